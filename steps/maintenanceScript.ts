@@ -1,5 +1,7 @@
 import { loadScript, renderSettings, type ShellSettings } from "./hostScript";
 
+/** Stands before a change that no step of `pulumi up` may meet; the script fails beside one. */
+export const HOST_LOCK = loadScript(__dirname, "hostLock.sh");
 /** The function `retry`, for scripts that wait. */
 export const RETRY = loadScript(__dirname, "retry.sh");
 /** The function `own_servers`, for scripts that end servers of the control plane. */

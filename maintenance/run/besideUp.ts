@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import { sharedHosts, upAtWork } from "../facts/upAtWork";
 import { LockHeldError } from "../workflow/lockErrors";
 
 /** Between two steps of an `up` none is at work for a moment. */
@@ -16,18 +17,11 @@ export async function refuseBesideUp(
     inventory: ClusterInventory,
     { hosts, clock }: Pick<ClusterPorts, "hosts" | "clock">,
 ): Promise<void> {
-    const serving = inventory.hosts.filter(({ role }) => role !== "worker").map(({ name }) => name);
-    const silent = new Set<string>();
+    let asked: readonly string[] = sharedHosts(inventory);
     for (let look = 1; look <= LOOKS; look++) {
-        const asked = serving.map((name) =>
-            silent.has(name) ? Promise.resolve("") : hosts.stepUnderWay(name).catch(() => (silent.add(name), "")),
-        );
-        const steps = await Promise.all(asked);
-        const busy = steps.findIndex((step) => step !== "");
-        if (busy >= 0) {
-            const up = `\`pulumi up\` (step ${steps[busy]} on ${serving[busy]})`;
-            throw new LockHeldError(up, undefined, "wait until it has ended, then run again");
-        }
+        const { step, answered } = await upAtWork(hosts, asked);
+        if (step !== undefined) throw new LockHeldError(step, undefined, "wait until it has ended, then run again");
+        asked = answered;
         if (look < LOOKS) await clock.pause(PAUSE.milliseconds);
     }
 }

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { CERTIFICATE_FOLDER } from "../loadBalancer/behindPound";
-import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
 
@@ -57,5 +57,5 @@ export function installBalancerScript({ address, port }: ClusterInventory["endpo
         endpoint: `${address}:${port}`,
         seconds: PROOF_SECONDS,
     };
-    return maintenanceScript("install-for-balancer", settings, RETRY, load("installForBalancer.sh"));
+    return maintenanceScript("install-for-balancer", settings, HOST_LOCK, RETRY, load("installForBalancer.sh"));
 }

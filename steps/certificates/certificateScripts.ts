@@ -7,7 +7,7 @@ import {
 } from "../apiServer/apiServerScripts";
 import { ETCD_CONFIG } from "../controlPlane/etcdCertificates";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 import { AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
@@ -61,7 +61,7 @@ export const INSTALL_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
 /** Gives a kubelet its prepared certificate, and the old one back when that does not work. */
 export function installKubeletScript(host: string): string {
     const settings = { ...KUBELET, host, seconds: PROOF_SECONDS };
-    return maintenanceScript("install-for-kubelet", settings, RETRY, load("installForKubelet.sh"));
+    return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));
 }
 
 /** Until an etcd member has ended that was told to, or one on a host of its own has begun anew. */
@@ -80,13 +80,13 @@ const renewalOf = ({ etcd }: EtcdTopology) => ({
 
 /** Renews the certificates of a control plane whose kubelet and API server are stopped, and ends its etcd member, if it has one. */
 export function renewControlPlaneScript(inventory: EtcdTopology): string {
-    const texts = [...AS_POD.functions, load("renewAll.sh"), load("renewControlPlane.sh")];
+    const texts = [HOST_LOCK, ...AS_POD.functions, load("renewAll.sh"), load("renewControlPlane.sh")];
     return maintenanceScript("renew-control-plane", { ...AS_POD.settings, ...renewalOf(inventory) }, ...texts);
 }
 
 /** Renews the certificates of an etcd member that has a host of its own, and starts it anew. */
 export function renewMemberScript(inventory: EtcdTopology): string {
-    const texts = [...AS_UNIT.functions, load("renewAll.sh"), load("renewMember.sh")];
+    const texts = [HOST_LOCK, ...AS_UNIT.functions, load("renewAll.sh"), load("renewMember.sh")];
     return maintenanceScript("renew-member", { ...AS_UNIT.settings, ...renewalOf(inventory) }, ...texts);
 }
 
@@ -101,6 +101,7 @@ export function renewInPlaceScript(host: string, inventory: EtcdTopology): strin
     return maintenanceScript(
         "renew-in-place",
         {},
+        HOST_LOCK,
         `(${stopApiServerScript([])}) && (${installKubeletScript(host)}) && (${renewControlPlaneScript(inventory)})`,
         "renewed=$?",
         `(${START_API_SERVER}) && exit $renewed`,

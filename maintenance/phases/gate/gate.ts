@@ -7,6 +7,7 @@ import type { Phase } from "../../workflow/phase";
 import { RefusedError } from "../../workflow/refusedError";
 import { DeadlineError, until } from "../../workflow/until";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { sharedHosts, upAtWork } from "../../facts/upAtWork";
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
@@ -84,12 +85,13 @@ function refusal({ host, action }: HostScope, { objections, pods }: Found): Refu
 async function look(scope: HostScope, options: GateOptions): Promise<Found> {
     const { afterDrain = false } = options;
     try {
-        const [objections, pods, ownWork] = await Promise.all([
+        const [objections, steps, pods, ownWork] = await Promise.all([
             found(scope, options),
+            stepsOfUp(scope),
             afterDrain ? podsSinceDrain(scope) : [],
             afterDrain ? ownWorkToNote(scope) : undefined,
         ]);
-        return { objections, pods, ownWork };
+        return { objections: [...objections, ...steps], pods, ownWork };
     } catch (error) {
         return { objections: [`it cannot be asked (${errorLine(error)})`], pods: [] };
     }
@@ -106,6 +108,12 @@ async function found({ inventory, ports, host, together, runId }: HostScope, opt
         ...reasons(GATE, { ...facts, runId, going: options.staysInPlace ? [] : together }),
         ...(options.afterDrain ? opened(facts, host.name) : []),
     ];
+}
+
+/** `pulumi up` may begin beside a run that has stopped, and changes workers beside any run. */
+async function stepsOfUp({ inventory, ports, host }: HostScope): Promise<string[]> {
+    const { step } = await upAtWork(ports.hosts, [...new Set([host.name, ...sharedHosts(inventory)])]);
+    return step === undefined ? [] : [`${step} is at work: wait until it has ended`];
 }
 
 /** Whoever has cordoned it, this run or a person before (F55). */

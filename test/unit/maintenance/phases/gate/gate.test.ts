@@ -50,7 +50,24 @@ describe("the gate before a host is touched", () => {
         assert.ok(world.now >= reported, "went on before kubelet of w2 had reported");
     });
 
-    it("refuses when that kubelet does not report", async () => {
+    for (const [where, busy] of Object.entries({ "the host itself": "w1", "a host that serves": "cp2" })) {
+        it(`waits for a step of pulumi up on ${where}, and refuses when it does not end`, async () => {
+            const { world, ports, scope } = setUp("w1");
+            const end = world.now + 90_000;
+            ports.hosts.stepUnderWay = (name) => Promise.resolve(name === busy && world.now < end ? "kubelet" : "");
+            await assert.rejects(gate("gate").run(scope), new RegExp(`step kubelet on ${busy}\\) is at work`));
+            await gate("gate").run(scope);
+            assert.ok(world.now >= end);
+        });
+    }
+
+    it("does not mind a step of pulumi up on another worker", async () => {
+        const { ports, scope } = setUp("w1");
+        ports.hosts.stepUnderWay = (name) => Promise.resolve(name === "w2" ? "kubelet" : "");
+        await gate("gate").run(scope);
+    });
+
+    it("refuses when the kubelet of a crashed host does not report", async () => {
         const { world, ports, scope } = setUp("w1");
         world.hosts.get("w2")!.boots = 1;
         const list = ports.nodes.list;

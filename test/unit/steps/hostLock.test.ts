@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { installBalancerScript } from "../../../steps/certificates/balancerScripts";
+import * as certificates from "../../../steps/certificates/certificateScripts";
+import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
+import { REBOOT } from "../../../steps/reboot/rebootScripts";
+import { sampleInventory } from "../../fakes/sampleCluster";
+import { bashHost } from "./bashHost";
+
+const inventory = sampleInventory();
+const CHANGES = {
+    "a reboot": REBOOT,
+    "a kubelet's new certificate": certificates.installKubeletScript("w1"),
+    "a control plane's new certificates": certificates.renewControlPlaneScript(inventory),
+    "a member's new certificates": certificates.renewMemberScript(inventory),
+    "a balancer's new certificates": installBalancerScript(inventory.endpoint),
+    "a renewal in place": certificates.renewInPlaceScript("cp1", inventory),
+};
+
+describe("the lock of a host", function () {
+    this.timeout(20_000);
+    const host = bashHost();
+    beforeEach(() => {
+        host().fake("systemctl", "exit 3");
+        host().write("/var/log/quorate/kubelet.log", "");
+    });
+    const holding = (how: string, script: string) =>
+        host().runWith(["flock", "ls", "head", "true"], `exec 7>>/run/quorate.lock; flock ${how} 7\n${script}`);
+
+    for (const [change, script] of Object.entries(CHANGES)) {
+        it(`keeps ${change} out of a step of pulumi up`, () => {
+            const { code, stderr } = holding("--exclusive", script.replace(/--wait \d+/, "--wait 0"));
+            assert.match(stderr, /^a step of `pulumi up` is at work here/);
+            assert.deepEqual([code, host().calls()], [1, []]);
+        });
+    }
+
+    it("keeps a step of pulumi up out of a change, and is nobody's but root's", () => {
+        host().fake("systemd-run", `flock --nonblock ${host().at("/run/quorate.lock")} true || echo held`);
+        assert.equal(host().run(REBOOT).stdout, "held\n");
+        assert.equal(host().mode("/run/quorate.lock"), "0600");
+    });
+
+    it("tells of a step of pulumi up, and not of a change that a killed run has left at work", () => {
+        assert.equal(holding("--exclusive", STEP_UNDER_WAY).stdout, "kubelet\n");
+        assert.equal(holding("--shared", STEP_UNDER_WAY).stdout, "");
+    });
+});
