@@ -10,8 +10,8 @@ all_registered() {
 }
 retry "$seconds" 1 all_registered || [ ${#late[@]} -gt 0 ] || { echo "its API server has not listed the nodes within $seconds s; run again" >&2; exit 1; }
 
-# What kubelet and controllers set by themselves is left to them.
-kept=$(grep -vE '^taint [^ ]+ node\.kubernetes\.io/|^label [^ ]+ (beta\.)?kubernetes\.io/(arch|os|hostname)=' "$nodes_file" 2>/dev/null)
+# What kubelet and controllers set by themselves is left to them. No run is left that would take its own taint off.
+kept=$(grep -vE '^taint [^ ]+ (node\.kubernetes\.io/|quorate\.dev/reboot-pending=)|^label [^ ]+ (beta\.)?kubernetes\.io/(arch|os|hostname)=' "$nodes_file" 2>/dev/null)
 for node in "${silent[@]}" "${late[@]}"; do echo "absent $node" $(sed -n "s/^\(label\|taint\) $node //p" <<<"$kept"); done
 [ -n "$kept" ] || exit 0
 now=$(describe_nodes) || exit 1

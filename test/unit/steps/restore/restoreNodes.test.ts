@@ -44,6 +44,11 @@ describe("nodes of a restored cluster", function () {
         assert.deepEqual(restored([]).changed, []);
     });
 
+    it("do not get the taint of a run back, which nobody would take off", () => {
+        host().write(KEPT, "taint w1 quorate.dev/reboot-pending=run1:PreferNoSchedule\n");
+        assert.deepEqual(restored([]).changed, []);
+    });
+
     it("are told of when they do not come, with what they had", () => {
         host().write(KEPT, "label w7 zone=z1\ntaint w7 key=:NoSchedule\nlabel w9 a=b\n");
         const { changed, stdout } = restored(["w8", "w9"], ["w7"]);
