@@ -1,16 +1,12 @@
-import type { EtcdReadings } from "../../cluster/etcd";
 import type { RestoreClaim, RestoreTraces } from "../../cluster/restore";
 import { askToBegin } from "../../command/agreement";
 import { EXIT } from "../../command/exitCodes";
 import { isDeadHere } from "../../command/runLockOf";
-import { openEtcdControl } from "../../ports/etcd/etcdControl";
-import { openEtcd } from "../../ports/etcd/etcdctl";
-import { systemClock } from "../../workflow/clock";
 import { RefusedError } from "../../workflow/refusedError";
 import { claimAll, commandOf, refuseAfterOther, refuseBeside } from "./claims";
 import { giveBack, hasNewData } from "./exchange";
 import { newClaim, runOf, UNDO, type Restoring } from "./restoring";
-import { besideNoRun } from "./restoringCluster";
+import { besideNoRun, servingHosts } from "./restoringCluster";
 import { together } from "./together";
 
 /**
@@ -25,7 +21,7 @@ export async function undoRestore(
 ): Promise<number> {
     refuseBeside(standing, isDeadHere, options.takeOver);
     refuseAfterOther("undoing a restore", standing, "quorate restore");
-    await refuseWhileServing(standing, traces, openEtcdControl(openEtcd(remote), cluster.inventory, systemClock));
+    await refuseWhileServing(standing, traces, () => servingHosts(remote, cluster.inventory));
     const { id } = standing;
     const text = `Would give etcd of ${cluster.inventory.clusterName} the data that it had before restore ${id}; what was written since is lost.`;
     if (options.dryRun) {
@@ -45,21 +41,17 @@ export async function undoRestore(
 
 /**
  * Whoever watches a restored cluster has seen higher revisions than the data of before has, and would hear of nothing with that.
- * @throws RefusedError when most members have the snapshot's data and etcd answers. Where it does not, the way back stays open; and an undoing
- * that broke off goes on
+ * @throws RefusedError when most members have the snapshot's data and an API server is ready. Where none is, the restore cannot be
+ * finished, so the way back stays open; and an undoing that broke off goes on
  */
 export async function refuseWhileServing(
     standing: RestoreClaim,
     traces: readonly RestoreTraces[],
-    etcd: EtcdReadings,
+    readyApiServers: () => Promise<readonly unknown[]>,
 ): Promise<void> {
     const restored = traces.filter((trace) => hasNewData(trace, standing.id));
     if (standing.snapshot === UNDO || restored.length <= traces.length / 2) return;
-    const serves = await etcd.view().then(
-        () => true,
-        () => false,
-    );
-    if (!serves) return;
+    if ((await readyApiServers()).length === 0) return;
     const why = "the restored cluster serves already, and whoever watches it would miss all changes after a step back";
     const next = `nothing was changed; finish the restore with \`${commandOf(standing)}\`, then undo it`;
     throw new RefusedError("undoing a restore that broke off", [why], next);

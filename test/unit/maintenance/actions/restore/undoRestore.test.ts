@@ -5,8 +5,8 @@ import { refuseWhileServing } from "../../../../../maintenance/actions/restore/u
 const ID = "0a";
 const OWN = { claim: undefined, made: [ID], kept: [] };
 const RESTORED = { claim: undefined, made: [], kept: [ID] };
-const serving = { view: () => Promise.resolve({ members: [], leader: "cp1", alarms: [] }) };
-const silent = { view: () => Promise.reject(new Error("no quorum")) };
+const serving = () => Promise.resolve(["cp1"]);
+const silent = () => Promise.resolve([]);
 const claim = (snapshot: string) => ({ id: ID, snapshot, holder: "me", since: "2026-11-28T10:00:00Z" });
 
 describe("the undoing of a restore that broke off", () => {
@@ -16,7 +16,7 @@ describe("the undoing of a restore that broke off", () => {
             /finish the restore with `quorate restore x`, then undo it/,
         ));
 
-    it("begins while most have their own data, and where the restored data does not serve", async () => {
+    it("begins while most have their own data, and where no API server gets ready on the restored data", async () => {
         await refuseWhileServing(claim("x"), [RESTORED, OWN, OWN], serving);
         await refuseWhileServing(claim("x"), [RESTORED, RESTORED, RESTORED], silent);
     });
