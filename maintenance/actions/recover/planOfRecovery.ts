@@ -27,6 +27,8 @@ export type Recovering = {
           readonly plan: RecoveryPlan;
           /** Of a recovery that broke off, with which it goes on. */
           readonly id: string | undefined;
+          /** Ids of the restores and recoveries that these hosts have been through. */
+          readonly earlier: readonly string[];
           /** What stands on hosts of a command that broke off. */
           readonly instead: RestoreClaim | undefined;
       }
@@ -68,7 +70,8 @@ export async function planOfRecovery(
         survivor === undefined
             ? planRecovery(await compared(found, recovery), readMemberLog(inventory))
             : planAround(survivor.host, found);
-    return { kind: "recover", plan, apiServers, id: own?.id, instead: standing };
+    const earlier = left.flatMap(({ traces }) => [...traces.made, ...traces.kept]);
+    return { kind: "recover", plan, apiServers, id: own?.id, earlier, instead: standing };
 }
 
 /** What stands of a command that broke off, with which a recovery may go on. @throws LockHeldError, RefusedError beside any other */

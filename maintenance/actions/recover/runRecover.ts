@@ -3,6 +3,7 @@ import type { BalancerChanges } from "../../cluster/balancers";
 import { isHealthyVoter } from "../../cluster/etcd";
 import type { Report } from "../../cluster/report";
 import type { RestoreClaim } from "../../cluster/restore";
+import { restoreId } from "../../cluster/restoreRevision";
 import { EXIT } from "../../command/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
 import type { Io } from "../../command/io";
@@ -38,7 +39,7 @@ export function runRecover(options: RecoverOptions, io: Io): Promise<number> {
             (plan) => mayBegin(textOf(plan), options, io),
         );
         if (wanted === undefined) return EXIT.ok;
-        const claim = wanted.kind === "recover" ? newClaim(RECOVER, wanted.id) : wanted.claim;
+        const claim = claimFor(wanted);
         const report = (line: string) => io.stderr.write(`quorate: ${line}\n`);
         await besideNoRun({ ...cluster, runId: runOf(claim) }, io, async () => {
             if (wanted.kind === "recover") return carryOut(cluster, { ...wanted, claim, restore, report }, io);
@@ -54,6 +55,11 @@ export function runRecover(options: RecoverOptions, io: Io): Promise<number> {
         });
         return EXIT.ok;
     });
+}
+
+function claimFor(wanted: Recovering): RestoreClaim {
+    if (wanted.kind === "take back") return wanted.claim;
+    return newClaim(RECOVER, wanted.id ?? restoreId(systemClock.now(), { ids: wanted.earlier, revision: 0 }));
 }
 
 function textOf(wanted: Recovering): string {

@@ -86,7 +86,14 @@ describe("a cluster that has lost most of its hosts of etcd for ever", function 
         for (const name of ["e2", "e3"]) members().kill(name);
         for (const name of ["cp2", "e2"]) lost.add(name);
         rmSync(members().host("e3").at("/var/lib/etcd/member"), { recursive: true });
-        assert.deepEqual(await planned(), { kind: "recover", plan, apiServers, id: undefined, instead: undefined });
+        assert.deepEqual(await planned(), {
+            kind: "recover",
+            plan,
+            apiServers,
+            earlier: [],
+            id: undefined,
+            instead: undefined,
+        });
         assert.ok(((await recovering([]).recovery.lastEntry("e1"))?.index ?? 0) > 3);
 
         // Later in each attempt: each begins with what the one before has left.
