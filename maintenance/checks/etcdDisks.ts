@@ -8,8 +8,8 @@ import { problem, warning, type Check, type Finding } from "./check";
 const MEBI = 2 ** 20;
 /** Room for some files of the log, 64 MiB each, and for the copy that a defragmentation or a new follower needs. */
 const LEAST_FREE_BYTES = 1024 * MEBI;
-/** From there on kubelet evicts pods (its default of `nodefs.available`). */
-const FREE_SHARE = 0.1;
+/** From there on kubelet evicts pods (its default of `imagefs.available`), and no snapshot is taken. */
+const FREE_SHARE = 0.15;
 /** What etcd's FAQ wants of 99 of 100 writes. */
 const USUAL_SECONDS = 0.01;
 /** The members' heartbeat: a leader that waits longer for its disk sends it late, and loses followers (etcd's tuning guide). */
