@@ -81,10 +81,13 @@ describe("a cluster that loses all its control planes at the same moment", funct
     };
 
     before(async () => {
-        lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingressHosts: WORKERS } }));
-        await applied(lab);
-        await kubectlOk(lab, "-n", "kube-system", "rollout", "status", "daemonset/skipper", "--timeout=180s");
-        await healthy(lab);
+        // In two moves: one host must keep the proxy through each.
+        for (const ingressHosts of [[...CONTROL_PLANES, ...WORKERS], WORKERS]) {
+            lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingressHosts } }));
+            await applied(lab);
+            await kubectlOk(lab, "-n", "kube-system", "rollout", "status", "daemonset/skipper", "--timeout=180s");
+            await healthy(lab);
+        }
     });
 
     it("serves users on, and gives up neither a worker nor a pod, when they are back after a minute", async () => {
