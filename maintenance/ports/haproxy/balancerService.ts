@@ -1,5 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { balancerUnits, type ClusterInventory, type InventoryLoadBalancer } from "../../../model/inventory";
+import { balancerStatesScript } from "../../../steps/loadBalancer/balancerQuestions";
 import type { BalancerServer } from "./haproxyOutput";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { balancerOn, type LoadBalancers } from "./loadBalancer";
@@ -19,16 +20,11 @@ export async function unservedByBalancer(
     const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host);
     if (balancer === undefined) throw new Error(`${host} is no load balancer`);
     const on = inventoryHost(inventory, host);
-    const { stdout } = await remote.exec(on, states(balancer), { timeout: TIMEOUT });
+    const { stdout } = await remote.exec(on, balancerStatesScript(balancer), { timeout: TIMEOUT });
     const local = unservedLocally(stdout, balancer);
     if (local.length > 0) return local;
     const servers = await balancers.servers(balancerOn(on, balancer));
     return unservedBackends(balancer, servers);
-}
-
-/** Asks for the states of the units, then for the addresses that are listened on, one line each. */
-function states(balancer: InventoryLoadBalancer): string {
-    return `systemctl is-active ${balancerUnits(balancer).join(" ")}; ss -Hltn | awk '{ print $4 }'`;
 }
 
 /** Reads the states of units and the listening addresses. Pure. */

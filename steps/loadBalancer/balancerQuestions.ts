@@ -1,0 +1,27 @@
+import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory";
+import { shellQuote } from "../shellQuote";
+
+/** Prints the states of a balancer's units, then the addresses that are listened on, one line each. */
+export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
+    return `systemctl is-active ${balancerUnits(balancer).join(" ")}; ss -Hltn | awk '{ print $4 }'`;
+}
+
+/**
+ * Tells Pound something, then prints what it has as JSON, and its connections to these servers.
+ * @param commands such as `disable /web/web/0`
+ */
+export function poundServersScript(
+    controlSocket: string,
+    servers: readonly { readonly address: string; readonly port: number }[],
+    commands: readonly string[],
+): string {
+    const control = `poundctl -s ${shellQuote(controlSocket)}`;
+    const peers = servers.map(({ address, port }) => `dst ${address}:${port}`).join(" or ");
+    return [
+        "set -e",
+        ...commands.map((command) => `${control} ${command} >&2`),
+        `${control} -j list`,
+        "echo",
+        `ss -HtinO state established ${shellQuote(`( ${peers} )`)}`,
+    ].join("\n");
+}
