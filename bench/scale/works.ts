@@ -36,7 +36,6 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
     const scope = drainedHost(ports, inventory);
     const full = WORKERS[0] ?? "";
     let evicted: Awaited<ReturnType<ClusterPorts["pods"]["evictable"]>> = [];
-    let facts: TakeOutFacts | undefined;
     const look = (title: string, run: () => Promise<unknown>): Work => ({ title, target: LOOK_TARGET, run });
     return [
         look("gate before a host is touched", () => gate("gate").run(scope)),
@@ -46,13 +45,9 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
         look("gate after the drain", () => gate("gate-again", { afterDrain: true }).run(scope)),
         look("wait for the node's own pods", () => nodeBack.run(scope)),
         {
-            title: `plan of ${inventory.hosts.length} hosts: its facts`,
+            title: `plan of ${inventory.hosts.length} hosts`,
             target: PLAN_TARGET,
-            run: async () => (facts = await planFacts(ports, inventory)),
-        },
-        {
-            title: `plan of ${inventory.hosts.length} hosts: its rules`,
-            run: () => Promise.resolve(facts && plan(facts)),
+            run: async () => plan(await planFacts(ports, inventory)),
         },
     ];
 }
