@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parse } from "yaml";
 import type { RebootOptions } from "../../../../../maintenance/actions/reboot/rebootOptions";
 import { rebootCluster } from "../../../../../maintenance/actions/reboot/runReboot";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/command/exitCodes";
@@ -209,11 +210,19 @@ describe("a reboot from its first request on", () => {
         });
     });
 
-    it("ends with 3 outside its window, with nothing left behind", async () => {
+    it("ends with 6 outside its window, with nothing left behind", async () => {
         const { world, reboot } = setUp();
         assert.equal(await reboot({ window: "daily 01:00-01:01 UTC" }), EXIT.outsideWindow);
         assert.equal(world.hosts.get("w1")!.boots, 0);
         assert.equal(world.lease?.holder, "");
+    });
+
+    it("prints the same plan as YAML and as JSON", async () => {
+        const [yaml, json] = [setUp(), setUp()];
+        assert.equal(await yaml.reboot({ dryRun: true, format: "yaml" }), EXIT.ok);
+        assert.equal(await json.reboot({ dryRun: true, format: "json" }), EXIT.ok);
+        assert.match(yaml.printed().out, /^steps:$/m);
+        assert.deepEqual(parse(yaml.printed().out), JSON.parse(json.printed().out));
     });
 
     it("reboots what it has planned", async () => {
