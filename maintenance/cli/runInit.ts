@@ -7,7 +7,7 @@ import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { saysYes, type Io } from "../command/io";
 import { clusterOf, hostsOf, type Answers } from "../init/answers";
-import { keysText, withKeys, type KeySources } from "../init/hostKeys";
+import { keysText, withKeys, type KeyedHost, type KeySources } from "../init/hostKeys";
 import { nextSteps } from "../init/nextSteps";
 import { problemsOf } from "../init/problems";
 import { missingProject } from "../init/project";
@@ -41,14 +41,11 @@ export async function runInit(
 ): Promise<void> {
     const ask = yes ? undefined : io.ask;
     const projectFiles = missingProject(cwd, PACKAGE_FOLDER);
-    const answers = await rightAnswers(given, io, ask);
+    const { answers, hosts } = await rightAnswers(given, io, ask, sources);
     const fileName = `Pulumi.${answers.stack}.yaml`;
     const file = new StackFile(fileName, textOf(join(cwd, fileName)));
     if (file.hasCluster && !replace) await agree(`${fileName} has a cluster already. Replace it?`, "--replace", ask);
 
-    const named = hostsOf(answers);
-    io.stderr.write(`quorate: asking ${named.length} hosts for their SSH keys\n`);
-    const hosts = await withKeys(named, Number(answers.sshPort), sources);
     io.stdout.write(`\n${keysText(hosts)}\n`);
     if (!yes) await agree("Are these the keys of your hosts?", "--yes", ask);
 
@@ -60,21 +57,37 @@ export async function runInit(
     io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
 }
 
-/** Asks until nothing is wrong any more, or the person has nothing else to say. */
-async function rightAnswers(given: Partial<Answers>, io: Io, ask: Io["ask"]): Promise<Answers> {
+/** Asks until nothing is wrong any more, or the same answers fail twice: a host may have been started in between. */
+async function rightAnswers(
+    given: Partial<Answers>,
+    io: Io,
+    ask: Io["ask"],
+    sources: KeySources,
+): Promise<{ answers: Answers; hosts: readonly KeyedHost[] }> {
     let answers = await answersTo(given, ask);
+    let before: Answers | undefined;
     for (;;) {
-        const problems = problemsOf(answers);
-        if (problems.length === 0) return answers;
-        const error = new ConfigError("the new cluster", problems);
-        if (ask === undefined) throw error;
-        io.stdout.write(
-            `\n${error.message}\n\nOnce more; nothing said keeps what stands in brackets, and \`${NONE}\` takes it out.\n`,
-        );
-        const before = answers;
+        try {
+            return { answers, hosts: await checkedHosts(answers, io, sources) };
+        } catch (error) {
+            if (!(error instanceof ConfigError || error instanceof RefusedError)) throw error;
+            if (ask === undefined || isDeepStrictEqual(answers, before)) throw error;
+            io.stdout.write(
+                `\n${error.message}\n\nOnce more; nothing said keeps what stands in brackets, and \`${NONE}\` takes it out.\n`,
+            );
+        }
+        before = answers;
         answers = await answersTo({}, ask, before);
-        if (isDeepStrictEqual(answers, before)) throw error;
     }
+}
+
+/** @throws ConfigError for wrong answers, before any host is asked; RefusedError for keys that cannot be taken */
+async function checkedHosts(answers: Answers, io: Io, sources: KeySources): Promise<readonly KeyedHost[]> {
+    const problems = problemsOf(answers);
+    if (problems.length > 0) throw new ConfigError("the new cluster", problems);
+    const named = hostsOf(answers);
+    io.stderr.write(`quorate: asking ${named.length} hosts for their SSH keys\n`);
+    return withKeys(named, Number(answers.sshPort), sources);
 }
 
 async function agree(question: string, option: string, ask: Io["ask"]): Promise<void> {

@@ -241,6 +241,32 @@ describe("quorate init", () => {
             assert.equal(cluster().hosts.length, 3);
         });
 
+        describe("when a host shows no key", () => {
+            const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", ""];
+            const silent = () => Promise.reject(new Error("no answer within 10s"));
+
+            it("says so and asks again, keeping the rest", async () => {
+                const { io, printed } = person(...first, "", "", "", "10.0.0.21", "", "", "", "", "", "yes");
+                const mistyped = (address: string) => (address === "10.0.0.99" ? silent() : scan(address));
+                await runInit(options({}), io, { ...keys, scan: mistyped });
+                assert.match(printed().out, /cp1 \(10\.0\.0\.99\) shows no SSH key.*\n\nOnce more/);
+                assert.deepEqual([cluster().name, cluster().hosts[0]?.address], ["shop", "10.0.0.21"]);
+            });
+
+            it("goes on with the same answers once the host is started", async () => {
+                const { io, asked } = person(...first, ...first, "yes");
+                const late = (address: string) => (asked.length > first.length ? scan(address) : silent());
+                await runInit(options({}), io, { ...keys, scan: late });
+                assert.equal(cluster().name, "shop");
+            });
+
+            it("ends when the same answers fail again", async () => {
+                const { io, asked } = person(...first);
+                await assert.rejects(runInit(options({}), io, { ...keys, scan: silent }), RefusedError);
+                assert.equal(asked.length, 2 * first.length);
+            });
+        });
+
         it("ends when nothing else is said to what is wrong", async () => {
             await assert.rejects(runInit(options({}), person().io, keys), ConfigError);
         });
