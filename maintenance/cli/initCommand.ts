@@ -18,16 +18,15 @@ export function initCommand(io: Io): Command {
         .description(
             "Asks for hosts and their roles, fetches the hosts' SSH keys, shows their fingerprints, and writes Pulumi.<stack>.yaml as `pulumi up` takes it.\nOnly looks at the hosts: nobody logs in. What an option says is not asked. Everything that is wrong is told at once, and nothing is written then (exit status 2).",
         );
-    const hosts = "<hosts>";
     inGroup("The cluster:", [
         new Option("--stack <name>", "name of the stack and of its file (default: prod)").env("QUORATE_STACK"),
         new Option("--name <name>", "name of the cluster (default: the stack's)"),
-        new Option(
-            `--load-balancers ${hosts}`,
+        hostsOption(
+            "--load-balancers",
             "two hosts that keep the endpoint's address; `control-planes` if those do it, too; none if you have your own",
         ),
-        new Option(`--control-planes ${hosts}`, "three, five or seven hosts for Kubernetes itself and etcd"),
-        new Option(`--workers ${hosts}`, "hosts for pods; without any, pods run on the control planes"),
+        hostsOption("--control-planes", "three, five or seven hosts for Kubernetes itself and etcd"),
+        hostsOption("--workers", "hosts for pods; without any, pods run on the control planes"),
         new Option(
             "--endpoint <address>",
             "what clients dial: a free address that the load balancers keep, or that of your own load balancer",
@@ -65,4 +64,10 @@ export function initCommand(io: Io): Command {
         const { runInit } = require("./runInit") as typeof import("./runInit");
         await runInit(options, io);
     });
+}
+
+/** An option that takes hosts; when it is repeated, they add up. */
+function hostsOption(flag: string, description: string): Option {
+    const added = (hosts: string, before: string | undefined) => (before ? `${before},${hosts}` : hosts);
+    return new Option(`${flag} <hosts>`, description).argParser(added);
 }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
-import type { InitOptions } from "../../../../maintenance/cli/initCommand";
+import { initCommand, type InitOptions } from "../../../../maintenance/cli/initCommand";
 import { runInit } from "../../../../maintenance/cli/runInit";
 import { InterruptedError } from "../../../../maintenance/workflow/interruptedError";
 import { RefusedError } from "../../../../maintenance/workflow/refusedError";
@@ -74,6 +74,15 @@ describe("quorate init", () => {
             assert.equal(hosts.length, 3);
             assert.deepEqual([endpoint.kind, endpoint.placement], ["haproxy", "control-planes"]);
             assert.equal(schedulePodsOnControlPlanes, true);
+        });
+
+        it("adds up the hosts of an option that is repeated", () => {
+            for (const option of ["--load-balancers", "--control-planes", "--workers"]) {
+                const command = initCommand(fakeIo().io);
+                command.parseOptions([option, "10.0.0.1,10.0.0.2", option, "box=10.0.0.3"]);
+                const { loadBalancers, controlPlanes, workers } = command.opts<InitOptions>();
+                assert.equal(loadBalancers ?? controlPlanes ?? workers, "10.0.0.1,10.0.0.2,box=10.0.0.3");
+            }
         });
 
         it("takes `none` for load balancers, as its help says", async () => {
