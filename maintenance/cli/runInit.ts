@@ -8,7 +8,7 @@ import { Duration } from "../../model/duration";
 import { saysYes, type Io } from "../command/io";
 import { clusterOf, hostsOf, type Answers } from "../init/answers";
 import { keysText, withKeys, type KeyedHost, type KeySources } from "../init/hostKeys";
-import { nextSteps } from "../init/nextSteps";
+import { nextSteps, ownBalancerNotice } from "../init/nextSteps";
 import { problemsOf } from "../init/problems";
 import { missingProject } from "../init/project";
 import { answersTo, NONE } from "../init/questions";
@@ -50,11 +50,12 @@ export async function runInit(
     if (!yes) await agree("Are these the keys of your hosts?", "--yes", ask);
 
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
-    parseClusterConfig(cluster, fileName);
+    const { endpoint } = parseClusterConfig(cluster, fileName);
     const schema = relative(cwd, join(PACKAGE_FOLDER, "docs/reference/stack.schema.json"));
     const files = { ...projectFiles, [fileName]: file.withCluster(cluster, schema) };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
     io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
+    if (endpoint.kind === "external") io.stdout.write(`\n${ownBalancerNotice(answers.endpoint, endpoint.port)}\n`);
 }
 
 /** Asks until nothing is wrong any more, or the same answers fail twice: a host may have been started in between. */

@@ -32,3 +32,11 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
     const lines = steps.map(([command, purpose]) => `  # ${purpose}\n  ${command}`);
     return `Written: ${files.join(", ")}\n\nWhat is next:\n${lines.join("\n")}\n`;
 }
+
+/** What it means to have named no load balancers, and how to get some while that is still possible. */
+export function ownBalancerNotice(address: string, port: number): string {
+    return [
+        `No load balancer is made (endpoint.kind: external): your own must answer at ${address}:${port} and pass that on to the control planes.`,
+        "This cannot be changed after the first `pulumi up`. If you have none, run init again with --replace and --load-balancers: two hosts, or `control-planes`.",
+    ].join("\n");
+}

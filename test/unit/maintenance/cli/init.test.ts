@@ -85,6 +85,15 @@ describe("quorate init", () => {
             }
         });
 
+        it("says so when no load balancer is made, and only then", async () => {
+            for (const loadBalancers of ["", "none", "control-planes", FIVE.loadBalancers]) {
+                const { io, printed } = fakeIo();
+                await runInit(options({ ...FIVE, loadBalancers, yes: true, replace: true }), io, keys);
+                const told = /No load balancer is made.* 10\.0\.0\.10:6443 .*\n.*cannot be changed/.test(printed().out);
+                assert.equal(told, cluster().endpoint.kind === "external", loadBalancers);
+            }
+        });
+
         it("takes `none` for load balancers, as its help says", async () => {
             await runInit(options({ ...FIVE, loadBalancers: "none", yes: true }), fakeIo().io, keys);
             assert.equal(cluster().endpoint.kind, "external");
