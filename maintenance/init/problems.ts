@@ -1,6 +1,6 @@
 import { parseClusterConfig } from "../../model/clusterConfig";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
-import { clusterOf, hostsOf, type Answers } from "./answers";
+import { clusterOf, hostsOf, ON_CONTROL_PLANES, type Answers, type NamedHost } from "./answers";
 
 /** Whole, and nobody's: stands for the keys of hosts that were not asked yet. */
 const ANY_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(43)}`;
@@ -46,11 +46,21 @@ export function problemsOf(answers: Answers): readonly ConfigProblem[] {
 /** Nobody has seen the list yet in which the configuration counts hosts, and a port was written as text. */
 function messageFor({ path, message }: ConfigProblem, answers: Answers): string {
     if (path === "ssh.port") return `"${answers.sshPort}" is no port; write a number up to 65535, usually 22`;
-    return message.replace(/\bhosts\[(\d+)\]/g, (place, index) => hostsOf(answers)[Number(index)]?.name ?? place);
+    const named = message.replace(/\bhosts\[\d+\]/g, (place) => hostIn(place, answers)?.name ?? place);
+    const inBothRoles =
+        path.endsWith(".address") &&
+        hostIn(path, answers)?.role === "control-plane" &&
+        hostIn(message, answers)?.role === "load-balancer";
+    return inBothRoles ? `${named}, or with few hosts write \`${ON_CONTROL_PLANES}\` for the load balancers` : named;
+}
+
+/** The first host that a text names by its place, as in `hosts[2]`. */
+function hostIn(text: string, answers: Answers): NamedHost | undefined {
+    const [, index] = /\bhosts\[(\d+)\]/.exec(text) ?? [];
+    return index === undefined ? undefined : hostsOf(answers)[Number(index)];
 }
 
 function optionOf(path: string, answers: Answers): string {
-    const [, index] = /^hosts\[(\d+)\]/.exec(path) ?? [];
-    const host = index === undefined ? undefined : hostsOf(answers)[Number(index)];
+    const host = hostIn(path, answers);
     return host === undefined ? (OPTIONS[path] ?? path) : `${ROLES[host.role]} ${host.name}`;
 }

@@ -17,7 +17,7 @@ const QUESTIONS: readonly Question[] = [
     {
         key: "loadBalancers",
         text: () =>
-            `\nWrite hosts as addresses with blanks between, or as NAME=ADDRESS.\nLoad balancers: two hosts that keep one address reachable and pass requests on. Write ${ON_CONTROL_PLANES} if those are to do it, too, and nothing if you have a load balancer of your own`,
+            `\nWrite hosts as addresses with blanks between, or as NAME=ADDRESS.\nLoad balancers: two hosts that keep one address reachable and pass requests on. With few hosts write \`${ON_CONTROL_PLANES}\` instead of addresses: those do it, too. Write nothing if you have a load balancer of your own`,
     },
     {
         key: "controlPlanes",

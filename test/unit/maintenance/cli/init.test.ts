@@ -285,6 +285,16 @@ describe("quorate init", () => {
             });
         });
 
+        it("tells of `control-planes` in the question, and when hosts are named for both roles", async () => {
+            const { io, asked } = person("", "", "10.0.0.21 10.0.0.22", FIVE.controlPlanes, "10.0.0.23", "10.0.0.10");
+            await assert.rejects(runInit(options({}), io, keys), (error: Error) => {
+                assert.match(error.message, /is already lb1; .*with few hosts write `control-planes`/);
+                assert.match(error.message, /is already cp3; give each host its own$/m);
+                return true;
+            });
+            assert.match(asked[2] ?? "", /With few hosts write `control-planes`/);
+        });
+
         it("ends when nothing else is said to what is wrong", async () => {
             await assert.rejects(runInit(options({}), person().io, keys), ConfigError);
         });
