@@ -44,10 +44,18 @@ export async function runInit(
     const { answers, hosts } = await rightAnswers(given, io, ask, sources);
     const fileName = `Pulumi.${answers.stack}.yaml`;
     const file = new StackFile(fileName, textOf(join(cwd, fileName)));
-    if (file.hasCluster && !replace) await agree(`${fileName} has a cluster already. Replace it?`, "--replace", ask);
+    if (file.hasCluster && !replace) {
+        const seen = `${fileName} has a cluster already`;
+        if (ask === undefined) throw new RefusedError("init", [seen], "write --replace to replace it");
+        await agree(`${seen}. Replace it?`, ask);
+    }
 
     io.stdout.write(`\n${keysText(hosts)}\n`);
-    if (!yes) await agree("Are these the keys of your hosts?", "--yes", ask);
+    if (!yes) {
+        const next = "if the fingerprints are those of your hosts, write --yes";
+        if (ask === undefined) throw new RefusedError("init", ["nobody has confirmed the keys"], next);
+        await agree("Are these the keys of your hosts?", ask);
+    }
 
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
     const { endpoint } = parseClusterConfig(cluster, fileName);
@@ -91,10 +99,7 @@ async function checkedHosts(answers: Answers, io: Io, sources: KeySources): Prom
     return withKeys(named, Number(answers.sshPort), sources);
 }
 
-async function agree(question: string, option: string, ask: Io["ask"]): Promise<void> {
-    if (ask === undefined) {
-        throw new RefusedError("init", [question], `nobody can be asked; write ${option} if so`);
-    }
+async function agree(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
     const answer = await ask(`${question} Only "yes" goes on: `);
     if (!saysYes(answer)) throw new InterruptedError("nothing was written");
 }
