@@ -19,6 +19,10 @@ export interface KeyedHost extends NamedHost {
     readonly known: boolean;
 }
 
+const IF_SILENT = "correct wrong addresses, start hosts that are off, and write --ssh-port if SSH has another port";
+const IF_CHANGED = "for a host that was installed anew run `ssh-keygen -R ADDRESS`, else find out who has its address";
+const IF_SHARED = "on each copy run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A` and start sshd again";
+
 /**
  * Fetches the keys of all hosts side by side.
  * @throws RefusedError with every host that shows no key, another one than the operator's SSH client knows, or that of another host
@@ -28,7 +32,8 @@ export async function withKeys(
     port: number,
     { scan, knownHosts }: KeySources,
 ): Promise<readonly KeyedHost[]> {
-    const seen: string[] = [];
+    const silent: string[] = [];
+    const changed: string[] = [];
     const keyed = await Promise.all(
         hosts.map(async (host) => {
             const { name, address } = host;
@@ -36,19 +41,22 @@ export async function withKeys(
                 const hostKey = await scan(address, port);
                 const judged = acquaintance(knownHosts, address, port, hostKey);
                 if (judged === "changed")
-                    seen.push(`${name} (${address}) shows another SSH key than the known hosts have`);
+                    changed.push(`${name} (${address}) shows another SSH key than the known hosts have`);
                 return { ...host, hostKey, known: judged === "known" };
             } catch (error) {
-                seen.push(`${name} (${address}) shows no SSH key at port ${port}: ${(error as Error).message}`);
+                silent.push(`${name} (${address}) shows no SSH key at port ${port}: ${(error as Error).message}`);
                 return { ...host, hostKey: "", known: false };
             }
         }),
     );
-    seen.push(...sharedKeys(keyed));
-    if (seen.length === 0) return keyed;
-    const next =
-        "start hosts that are off, correct wrong addresses, and for a host that was installed anew run `ssh-keygen -R ADDRESS`";
-    throw new RefusedError("init", seen.sort(), next);
+    const causes = [
+        { seen: silent, next: IF_SILENT },
+        { seen: changed, next: IF_CHANGED },
+        { seen: sharedKeys(keyed), next: IF_SHARED },
+    ].filter(({ seen }) => seen.length > 0);
+    if (causes.length === 0) return keyed;
+    const advice = causes.map(({ next }) => next).join("; ");
+    throw new RefusedError("init", causes.flatMap(({ seen }) => seen).sort(), advice);
 }
 
 /** Hosts with one key are one machine, or copies: whoever has one of them could pass for the others. */
@@ -61,7 +69,7 @@ function sharedKeys(hosts: readonly KeyedHost[]): string[] {
         .filter((group) => group.length > 1)
         .map((group) => {
             const names = group.map(({ name, address }) => `${name} (${address})`).join(", ");
-            return `${names} show the same SSH key: either these addresses are one machine, which can be one host only, or it was copied with its keys; on each copy run \`rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A\` and start sshd again`;
+            return `${names} show the same SSH key: either these addresses are one machine, which can be one host only, or it was copied with its keys`;
         });
 }
 

@@ -174,6 +174,21 @@ describe("quorate init", () => {
             assert.equal(printed().out, "");
         });
 
+        it("advises only what helps against the cause", async () => {
+            const causes = {
+                "--ssh-port": { scan: () => Promise.reject(new Error("connect ECONNREFUSED")) },
+                "ssh-keygen -R": { knownHosts: `10.0.0.21 ${OTHER_HOST_KEY}\n` },
+                "ssh-keygen -A": { scan: () => scan("10.0.0.21") },
+            };
+            for (const [advice, cause] of Object.entries(causes)) {
+                const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, ...cause });
+                await assert.rejects(run, (error: Error) => {
+                    assert.deepEqual(error.message.match(/--ssh-port|ssh-keygen -[RA]/g), [advice]);
+                    return true;
+                });
+            }
+        });
+
         it("leaves a cluster that is in the file already, until it may replace it", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             const other = { ...FIVE, endpoint: "10.0.0.9", yes: true };
