@@ -10,6 +10,7 @@ const ZONE = "topology.kubernetes.io/zone";
 export const spreadSchema = (nodes: "required" | "preferred") =>
     z
         .strictObject({
+            /** `required`: a replica waits rather than give a node two more than another. `preferred`: a wish. */
             nodes: z.enum(["required", "preferred"]).default(nodes),
             /** Whether nodes have the label `topology.kubernetes.io/zone`; then zones are evened out too, as a wish. */
             zones: z.boolean().default(false),

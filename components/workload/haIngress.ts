@@ -11,6 +11,7 @@ export type { HaIngressArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaIngress extends pulumi.ComponentResource {
+    /** The DaemonSet of the proxies, in kube-system. */
     readonly daemonSetName: pulumi.Output<string>;
     /** What Ingresses name to be served by it. */
     readonly ingressClassName: pulumi.Output<string>;

@@ -12,6 +12,7 @@ export type { HaStatefulWorkloadArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaStatefulWorkload extends pulumi.ComponentResource {
+    /** The StatefulSet of the replicas; their pods have this name and a number. */
     readonly statefulSetName: pulumi.Output<string>;
     /** The Service for clients. */
     readonly serviceName: pulumi.Output<string>;

@@ -11,7 +11,9 @@ export type { HaWorkloadArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaWorkload extends pulumi.ComponentResource {
+    /** The Deployment of the replicas. */
     readonly deploymentName: pulumi.Output<string>;
+    /** The Service for clients. */
     readonly serviceName: pulumi.Output<string>;
     /** Done when all replicas are available. */
     readonly ready: pulumi.Resource;

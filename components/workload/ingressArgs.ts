@@ -20,22 +20,41 @@ const fields = z.strictObject({
     ...podFields,
     /** Where the proxy listens, in its pod and on its nodes. */
     ports: z
-        .array(z.strictObject({ name: portName, containerPort: portNumber, hostPort: portNumber }), {
-            error: neededBecause(NO_PORTS),
-        })
+        .array(
+            z.strictObject({
+                /** Name of the port, for example `http`; at most 15 characters. */
+                name: portName,
+                /** Where the proxy listens in its pod. */
+                containerPort: portNumber,
+                /** The port of each ingress node that leads there. */
+                hostPort: portNumber,
+            }),
+            {
+                error: neededBecause(NO_PORTS),
+            },
+        )
         .min(1, { error: `is empty; ${NO_PORTS}` }),
     /** Answers 2xx while the proxy can serve, and no more from SIGTERM on. */
     health: z.strictObject(
-        { port: portNumber, path: httpPathSchema },
+        {
+            /** The port in the pod that the kubelet asks; need not be one of `ports`. */
+            port: portNumber,
+            /** The HTTP path that the readiness probe asks for. */
+            path: httpPathSchema,
+        },
         { error: neededBecause("write { port, path } of the proxy's own health check") },
     ),
+    /** Where the proxy serves metrics in its pod: declared as the port `metrics` unless another has that number. */
     metricsPort: portNumber.optional(),
     /** What the proxy may do with the Kubernetes API, in all namespaces. */
     rules: z
         .array(
             z.strictObject({
+                /** Groups of the API, for example `networking.k8s.io`; `""` is the core group. */
                 apiGroups: z.array(z.string()).min(1),
+                /** Resources of those groups, for example `ingresses`. */
                 resources: z.array(z.string().min(1)).min(1),
+                /** What it may do with them, for example `get`, `list` and `watch`. */
                 verbs: z.array(z.string().min(1)).min(1),
             }),
             {
@@ -45,8 +64,10 @@ const fields = z.strictObject({
             },
         )
         .min(1, { error: "is empty; the proxy could read no Ingress" }),
+    /** The IngressClass that is made for the proxy. */
     ingressClass: z.strictObject(
         {
+            /** What Ingresses write as their `ingressClassName`. */
             name: objectName(),
             /** What the proxy calls itself, for example `zalando.org/skipper`. */
             controller: z.string().regex(/^[a-z0-9.-]+\/[A-Za-z0-9._/-]+$/, {
@@ -61,12 +82,24 @@ const fields = z.strictObject({
      * What Ingresses that it serves must keep to, as CEL over `object` and `variables.annotations`; the API refuses others
      * with the message. For proxies whose annotations can do more than their authors may (TRAPS 76).
      */
-    admission: z.array(z.strictObject({ expression: z.string().min(1), message: z.string().min(1) })).default([]),
+    admission: z
+        .array(
+            z.strictObject({
+                /** CEL that must be true of an Ingress; an error in it refuses too. */
+                expression: z.string().min(1),
+                /** What the author of a refused Ingress is told. */
+                message: z.string().min(1),
+            }),
+        )
+        .default([]),
     /** Must succeed on each node before the proxy starts there, after every boot: for example reach a pod of another node. */
     gate: z
         .strictObject({
+            /** The image of this init container, with a digest or a tag other than `latest`. */
             image: imageSchema,
+            /** Replaces the image's entrypoint. */
             command: z.array(z.string()).default([]),
+            /** Arguments of the entrypoint; the image's own when both this and `command` are left out. */
             args: z.array(z.string()).default([]),
         })
         .optional(),
@@ -78,6 +111,7 @@ const fields = z.strictObject({
     grace: secondsSchema.optional(),
     /** How long a new proxy must have been ready before the next node's is replaced: until balancers use it again. */
     minReady: secondsWithDefault("10s"),
+    /** The PriorityClass of the pods; `system-node-critical`, the higher one, when left out. */
     priorityClassName: z.enum(["system-node-critical", "system-cluster-critical"]).default("system-node-critical"),
 });
 

@@ -11,15 +11,21 @@ import { containerSecurity, podSecurity, securitySchema } from "./security";
 
 /** What every workload's pods are made from. */
 export const podFields = {
-    /** Labels and annotations of all objects and pods of the workload. */
+    /** Labels of the workload's objects and pods, beside those that the component sets. */
     labels: labelsSchema,
+    /** Annotations of the workload's objects and pods. */
     annotations: annotationsSchema,
+    /** The container's image, with a digest or a tag other than `latest`. */
     image: z.string({ error: neededBecause("write the image with a tag or a digest") }).pipe(imageSchema),
     /** Replaces the image's entrypoint. */
     command: z.array(argumentSchema).default([]),
+    /** Arguments of the entrypoint; the image's own when both this and `command` are left out. */
     args: z.array(argumentSchema).default([]),
+    /** Environment variables by name: text, a key of a Secret or a ConfigMap, or a field of the pod. */
     env: environmentSchema,
+    /** CPU and memory kept for the container, and its limits, by class of service; amounts as `100m` and `128Mi`. */
     resources: resourcesSchema,
+    /** As whom the container runs and what it may do; not as root and without capabilities when left out. */
     security: securitySchema,
 };
 

@@ -7,7 +7,9 @@ import type { Rule } from "./rules";
 
 const portSchema = z
     .strictObject({
+        /** What probes and Ingresses call the port, for example `http`; at most 15 characters. */
         name: portName,
+        /** Where the application listens in its pod. */
         containerPort: portNumber,
         /** Where the Service listens; the container's port when left out. */
         servicePort: portNumber.optional(),

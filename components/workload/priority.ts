@@ -14,6 +14,7 @@ export const priorityFields = {
     /** A PriorityClass of this workload's own. */
     priorityClass: z
         .strictObject({
+            /** Pods of more value are scheduled first; at most 1000000000, and may be negative. */
             value: wholeNumber(-HIGHEST_PRIORITY, HIGHEST_PRIORITY),
             /** Whether pods of less value are evicted to make room. */
             preempts: z.boolean().default(true),

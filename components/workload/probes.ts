@@ -13,8 +13,11 @@ const readinessSchema = z.strictObject(
         path: z.string({ error: neededBecause(NO_READINESS) }).pipe(httpPathSchema),
         /** Name of the port; the first of `ports` when left out. */
         port: portName.optional(),
+        /** Time between checks; 2 s when left out. */
         period: secondsWithDefault("2s"),
+        /** How long an answer may take; 1 s when left out. */
         timeout: secondsWithDefault("1s"),
+        /** Failed checks in a row that take the pod out of the Service; 2 when left out. */
         failures: wholeNumber(1).default(2),
     },
     { error: neededBecause(NO_READINESS) },
@@ -27,9 +30,13 @@ const livenessSchema = z
          * connection: the readiness path would restart every pod whenever a database is away.
          */
         path: httpPathSchema.optional(),
+        /** Name of the port; the first of `ports` when left out. */
         port: portName.optional(),
+        /** Time between checks, longer than that of readiness; 10 s when left out. */
         period: secondsWithDefault("10s"),
+        /** How long an answer may take, also at startup; 5 s when left out. */
         timeout: secondsWithDefault("5s"),
+        /** Failed checks in a row until a restart, which must take longer than those of readiness; 6 when left out. */
         failures: wholeNumber(1).default(6),
     })
     .prefault({});
@@ -38,13 +45,21 @@ const startupSchema = z
     .strictObject({
         /** How long a container may take to pass its liveness check for the first time. */
         limit: secondsWithDefault("60s"),
+        /** Time between checks; 1 s when left out. */
         period: secondsWithDefault("1s"),
     })
     .prefault({});
 
 /** How a container is asked whether it can serve (readiness), must be restarted (liveness), and has begun (startup). */
 export const probesSchema = z.strictObject(
-    { readiness: readinessSchema, liveness: livenessSchema, startup: startupSchema },
+    {
+        /** Whether a pod can serve: the Service sends requests only to those that pass. */
+        readiness: readinessSchema,
+        /** Whether a container must be restarted; the first port must accept connections when left out. */
+        liveness: livenessSchema,
+        /** Whether a container has begun: asks what liveness asks, and holds the other two back until it passes. */
+        startup: startupSchema,
+    },
     { error: neededBecause(NO_READINESS) },
 );
 export type Probes = z.output<typeof probesSchema>;

@@ -15,11 +15,15 @@ import { rootIsMeant } from "./security";
 
 /** The arguments of workloads whose replicas serve behind a Service. */
 export const replicatedFields = {
+    /** Where the objects live. It must exist: the component does not make it. */
     namespace: namespaceSchema,
     ...podFields,
     ...priorityFields,
+    /** What the application serves over TCP, at least one port; the Service has all of them. */
     ports: portsSchema,
+    /** How the kubelet checks the container. Times are whole seconds, written as `10s`. */
     probes: probesSchema,
+    /** How a pod ends: it serves on while others forget it, then it is told to stop, then it is killed. */
     drain: drainSchema,
     /** At least 2; 3 when left out. */
     replicas: wholeNumber(1).optional(),

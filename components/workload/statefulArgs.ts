@@ -9,8 +9,11 @@ import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, withRules } from "./rules";
 
 const volumeSchema = z.strictObject({
+    /** Name of the volume, with which the names of its claims begin. */
     name: objectName(),
+    /** The folder in which the container finds it. */
     mountPath: folderSchema,
+    /** What each replica claims, for example `10Gi`. */
     size: memorySchema,
     /** The cluster's default when left out. */
     storageClass: otherObject.optional(),

@@ -9,6 +9,7 @@ import { type Rule, problemIf, withRules } from "./rules";
 const autoscalingSchema = z.strictObject({
     /** At least 2; the PodDisruptionBudget is measured against it. */
     min: wholeNumber(1),
+    /** Most replicas; at least `min`. */
     max: wholeNumber(1),
     /** Average use that replicas are added or removed to keep, in percent of the CPU requested. */
     cpuPercent: wholeNumber(1).default(70),
@@ -29,6 +30,7 @@ const ingressSchema = z.strictObject({
     port: portName.optional(),
     /** Secret with the certificate. */
     tlsSecret: otherObject.optional(),
+    /** Annotations of the Ingress alone; they win over the workload's. */
     annotations: annotationsSchema,
     /**
      * Makes `pulumi up` wait until the Ingress shows the address of a load balancer. Off, because on hosts of one's own most
@@ -40,12 +42,14 @@ const ingressSchema = z.strictObject({
 const fields = z.strictObject({
     name: objectName(),
     ...replicatedFields,
+    /** How replicas are spread over nodes and zones; `nodes` is `required` when left out. */
     spread: spreadSchema("required"),
     /**
      * Instead of `replicas`. A workload that already runs with `replicas` falls back to one of them for some seconds when it
      * changes over, so let the autoscaler take over while nobody needs more.
      */
     autoscaling: autoscalingSchema.optional(),
+    /** An Ingress that leads to the Service; none when left out. */
     ingress: ingressSchema.optional(),
 });
 
