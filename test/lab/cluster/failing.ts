@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import path from "node:path";
-import { type ClusterLab, untilPrinted } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { PROBED_OBJECT } from "../probedObject";
+import { moveAddressTo } from "./addressOwners";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
 
@@ -76,17 +77,4 @@ function report(host: string, off: number, samples: readonly Sample[]): void {
     const slowest = Math.max(...samples.map((sample) => sample.end - sample.start));
     console.log(`      ${host}: ${failed.length} of ${samples.length} failed; slowest ${slowest} ms`);
     if (moments.length > 0) console.log(`        ms after the cut: ${moments.join(", ")}`);
-}
-
-/** Makes a balancer the address's owner, by stopping keepalived on the other for a moment. */
-async function moveAddressTo(lab: ClusterLab, owner: string): Promise<void> {
-    const other = owner === "lb1" ? "lb2" : "lb1";
-    await lab.on(other, "systemctl stop keepalived");
-    await untilPrinted(
-        `${owner} to hold the address`,
-        20_000,
-        () => lab.lab("ssh", owner, "ip -o addr"),
-        /10\.89\.0\.10\//,
-    );
-    await lab.on(other, "systemctl start keepalived");
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { constants, setPriority } from "node:os";
+import { moveAddressTo, placesOfAddress } from "../cluster/addressOwners";
 import { HeldRun } from "../cluster/beside";
 import { assertClean } from "../cluster/changed";
 import { healthy } from "../cluster/healthy";
@@ -17,29 +18,33 @@ describe("pulumi up beside a reboot, under load", function () {
 
     it("takes no balancer and no worker out while the run is under way, and does so afterwards", async () => {
         assert.equal((await lab.lab("power", "lb3", "on")).status, 0);
+        await moveAddressTo(lab, "lb2");
+        await healthy(lab);
         // Pulumi works on a machine of its own elsewhere: here it takes no processor time from the cluster.
         setPriority(constants.priority.PRIORITY_LOW);
-        await whileProbing(
-            lab,
-            "up-beside-reboot",
-            async () => {
-                const run = await HeldRun.start(lab, "w1");
-                try {
-                    replaceHost(lab, "lb2", "lb3");
-                    removeHosts(lab, ["w3"]);
-                    const { status, stdout, stderr } = await lab.pulumi("up", "--yes", "--skip-preview");
-                    assert.notEqual(status, 0);
-                    assert.match(stdout + stderr, new RegExp(`pid ${run.pid} run ${run.id}`));
-                    assert.match(stdout + stderr, /exit status 75/);
-                } finally {
-                    run.goOn();
-                }
-                assert.equal(await run.ended, 0, run.said);
-                await applied(lab);
-                await healthy(lab);
-            },
-            LOAD,
-        );
+        const measured = () => whileProbing(lab, "up-beside-reboot", upBesideAndAfter, LOAD);
+        const places = await placesOfAddress(lab, ["lb1", "lb2", "lb3"], measured);
+        const way = places.map((now) => now.join(" and ") || "nowhere").join(", then ");
+        console.log(`      the virtual address: ${way}`);
+        assert.match(way, /^lb2\/.*, then lb[13]\/\w+$/);
+        assert.doesNotMatch(way, /nowhere/);
         for (const host of ["w3", "lb2"]) await assertClean(lab, host);
     });
+
+    async function upBesideAndAfter(): Promise<void> {
+        const run = await HeldRun.start(lab, "w1");
+        try {
+            replaceHost(lab, "lb2", "lb3");
+            removeHosts(lab, ["w3"]);
+            const { status, stdout, stderr } = await lab.pulumi("up", "--yes", "--skip-preview");
+            assert.notEqual(status, 0);
+            assert.match(stdout + stderr, new RegExp(`pid ${run.pid} run ${run.id}`));
+            assert.match(stdout + stderr, /exit status 75/);
+        } finally {
+            run.goOn();
+        }
+        assert.equal(await run.ended, 0, run.said);
+        await applied(lab);
+        await healthy(lab);
+    }
 });
