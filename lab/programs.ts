@@ -19,10 +19,12 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     age: ["age"],
     rclone: ["rclone"],
     zstd: ["zstd"],
+    zsh: ["zsh"],
+    fish: ["fish"],
 };
 
-/** Asked for only when something must be built, a page looked at, a packet forged, or a snapshot taken. */
-const onDemand = ["gcc", "chromium", "python3", "age", "rclone", "zstd"];
+/** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
+const onDemand = ["gcc", "chromium", "python3", "age", "rclone", "zstd", "zsh", "fish"];
 
 /** What hosts need of the machine. */
 export const hostPrograms: readonly string[] = Object.keys(packageOf).filter((program) => !onDemand.includes(program));

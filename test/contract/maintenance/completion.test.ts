@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ensurePrograms } from "../../../lab/programs";
+import { Progress } from "../../../lab/progress";
 import { completions } from "../../../maintenance/cli/completion/completions";
 import { program } from "../../../maintenance/cli/main";
 import { fakeIo } from "../../fakes/fakeIo";
@@ -32,7 +34,11 @@ const SHELLS = {
 for (const shell of ["bash", "zsh", "fish"] as const) {
     describe(`completions for ${shell}`, () => {
         let folder: string;
-        before(function () {
+        before(async function () {
+            this.timeout(10 * 60_000);
+            await ensurePrograms([shell], new Progress()).catch((error: unknown) =>
+                console.log(`    skipped: ${String(error)}`),
+            );
             if (spawnSync(shell, ["-c", "true"]).status !== 0) this.skip();
             folder = mkdtempSync(join(tmpdir(), "quorate completions "));
             writeFileSync(join(folder, "script"), completions(shell, quorate));
