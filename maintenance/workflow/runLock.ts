@@ -62,7 +62,9 @@ export class RunLock {
      * @throws LockLostError before anything more is changed
      */
     async guard<T>(change: () => Promise<T>): Promise<T> {
-        await this.look();
+        // Other hosts have their turn between the end of a look and this line.
+        do await this.look();
+        while (!this.isTrusted());
         try {
             return await fenced(() => this.look(), change);
         } catch (error) {
@@ -108,9 +110,13 @@ export class RunLock {
     private async look(): Promise<void> {
         this.refuseWhenGone();
         this.holder = holderText(this.options.holder);
-        if (ageOf(this.confirmed, this.options.clock) >= TRUSTED.milliseconds) await this.confirmPatiently();
-        while (this.record.holder !== this.holder) await this.confirmPatiently();
+        // The answer to a renewal may be old when it is read: the driver has stood still since it asked.
+        while (!this.isTrusted() || this.record.holder !== this.holder) await this.confirmPatiently();
         this.refuseWhenGone();
+    }
+
+    private isTrusted(): boolean {
+        return ageOf(this.confirmed, this.options.clock) < TRUSTED.milliseconds;
     }
 
     private refuseWhenGone(): void {

@@ -30,6 +30,33 @@ describe("the lock of a run", () => {
         assert.equal(store.record?.holder, "");
     });
 
+    it("is not proved by the answer to a renewal that was asked for before its driver stood still", async () => {
+        const { store, options, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const replace = store.replace.bind(store);
+        const change = lock.guard(async () => {
+            await clock.pause(40 * SECONDS);
+            store.replace = async (record) => {
+                store.replace = replace;
+                const renewed = await replace(record);
+                await clock.pause(120 * SECONDS);
+                await replace({ ...renewed!, holder: holderText(BOB) });
+                return renewed;
+            };
+            await lookFirst();
+        });
+        await assert.rejects(change, LockLostError);
+    });
+
+    it("is looked at again when its driver stood still between a look and the change", async () => {
+        const { store, options, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const change = lock.guard(() => Promise.resolve());
+        void clock.pause(120 * SECONDS);
+        void store.replace({ ...store.record!, holder: holderText(BOB) });
+        await assert.rejects(change, LockLostError);
+    });
+
     it("is free again after release", async () => {
         const { options } = setUp();
         await (await RunLock.acquire(options(ANN))).release();
