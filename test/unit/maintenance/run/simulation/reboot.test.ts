@@ -11,6 +11,7 @@ import { driveToTheEnd, eachSeed, mend } from "./drive";
 import { anHourLater, electLeader, takeDown } from "./meanwhile";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } from "./invariants";
 import { random } from "./random";
+import { settle } from "./simRollouts";
 import { Killed, openSession, planAll } from "./simSession";
 import { quietWorld, randomWorld } from "./world";
 
@@ -105,6 +106,8 @@ describe("a simulated rolling reboot", () => {
             world.now += 200_000;
             const holder = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
             world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
+            // So have controllers: the end of a rollout that was ordered before is no change of ours.
+            settle(world);
             before = changeable(world);
         };
         const session = await openSession(world, dice, [], { pid: 100, fate: { onEntry } });
