@@ -63,7 +63,7 @@ async function badAnswers(address: string, { host }: Application): Promise<strin
     const question = { secure: false, host: address, port: 80, path: "/hostname", headers: { host } };
     for (let answer = 1; answer <= GOOD_ANSWERS; answer++) {
         const ask = { ...question, method: "GET" } as const;
-        const { status, detail } = await exchange(ask, false, Date.now() + ANSWER_MILLISECONDS);
+        const { status, detail } = await exchange(ask, false, ANSWER_MILLISECONDS);
         if (status !== 200) return [`http://${host}/hostname answers ${status ?? detail}; expected 200`];
     }
     return [];
