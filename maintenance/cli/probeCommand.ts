@@ -57,7 +57,7 @@ const OPTIONS: readonly Option[] = [
     new Option("--no-api", "leave the API out; needs no kubeconfig"),
     rateOption("--api-rate <number>", "API reads and writes a second", 8),
     rateOption("--backend-rate <number>", "requests a second to each server directly", 1),
-    new Option("--namespace <name>", "where the ConfigMap is made that is written and watched").default("default"),
+    new Option("--namespace <name>", "where the ConfigMaps are made that are written and watched").default("default"),
     limitOption("--duration <duration>", "how long (default: until stopped)"),
     ...budgetOptions(),
     numberOption(

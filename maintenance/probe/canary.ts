@@ -2,43 +2,57 @@ import { randomBytes } from "node:crypto";
 import type { ApiSession } from "./apiSession";
 import { exchange, type Ask, type Exchange } from "./httpExchange";
 
-/** A ConfigMap of the prober's own, that it reads, writes and watches. */
+/**
+ * Writes go to so many objects in turn. An API server begins a write anew whenever another one to the same object has got ahead
+ * (`GuaranteedUpdate` in k8s.io/apiserver's pkg/storage/etcd3/store.go): with one object the prober's own writes keep each other
+ * waiting until they fail, where anybody else's takes half a second.
+ */
+export const CANARY_OBJECTS = 8;
+
+/** ConfigMaps of the prober's own, that it reads, writes and watches. */
 export interface Canary {
-    readonly name: string;
-    /** Path of the object. */
-    readonly path: string;
-    /** Path of its collection, for watching. */
+    /** Of labels; finds all of them, and no others. */
+    readonly selector: string;
+    /** Path of their collection. */
     readonly collection: string;
-    /** Deletes it; true when it is gone. */
+    /** Name of the one whose turn it is at the read or write of this number. */
+    nameAt(turn: number): string;
+    /** Deletes them; true when all are gone. */
     remove(): Promise<boolean>;
 }
+
+const INSTANCE = "app.kubernetes.io/instance";
 
 /** Setting up and clearing away may take this long, in milliseconds: longer than a request that is measured. */
 const SETUP_TIME = 10_000;
 
-/** Makes the object under a name of its own, so that probers beside each other do not meet. @throws Error saying why not */
+/** Makes all or none, under names of their own, so that probers beside each other do not meet. @throws Error saying why not */
 export async function makeCanary(session: ApiSession, namespace: string): Promise<Canary> {
-    const name = `quorate-probe-${randomBytes(4).toString("hex")}`;
+    const instance = `quorate-probe-${randomBytes(4).toString("hex")}`;
     const collection = `/api/v1/namespaces/${namespace}/configmaps`;
-    const path = `${collection}/${name}`;
+    const nameAt = (turn: number) => `${instance}-${turn % CANARY_OBJECTS}`;
     const headers = { ...session.headers, "content-type": "application/json" };
-    const labels = { "app.kubernetes.io/name": "quorate-probe", "app.kubernetes.io/managed-by": "quorate" };
-    const body = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, labels }, data: {} });
-    const made = await once({ ...session, headers, method: "POST", path: collection, body });
-    if (made.status !== 201) {
-        throw new Error(
-            `the probe's ConfigMap ${namespace}/${name} could not be made at ${session.host}:${session.port}: ${why(made)}; check \`quorate status\` and the kubeconfig's rights, or leave the API out with --no-api`,
-        );
-    }
-    return {
-        name,
-        path,
-        collection,
-        async remove() {
-            const gone = await once({ ...session, method: "DELETE", path });
-            return gone.status === 200 || gone.status === 404;
-        },
+    const labels = {
+        "app.kubernetes.io/name": "quorate-probe",
+        "app.kubernetes.io/managed-by": "quorate",
+        [INSTANCE]: instance,
     };
+    const make = async (name: string) => {
+        const body = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, labels }, data: {} });
+        return { name, ...(await once({ ...session, headers, method: "POST", path: collection, body })) };
+    };
+    const answers = await Promise.all(Array.from({ length: CANARY_OBJECTS }, (_, turn) => make(nameAt(turn))));
+    const remove = async () => {
+        const made = answers.filter(({ status }) => status === 201);
+        const gone = made.map(({ name }) => once({ ...session, method: "DELETE", path: `${collection}/${name}` }));
+        return (await Promise.all(gone)).every(({ status }) => status === 200 || status === 404);
+    };
+    const refused = answers.find(({ status }) => status !== 201);
+    if (refused === undefined) return { selector: `${INSTANCE}=${instance}`, collection, nameAt, remove };
+    await remove();
+    throw new Error(
+        `the probe's ConfigMap ${namespace}/${refused.name} could not be made at ${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and the kubeconfig's rights, or leave the API out with --no-api`,
+    );
 }
 
 function once(ask: Ask): Promise<Exchange> {

@@ -1,4 +1,6 @@
-/** The data of the prober's object. */
+import { CANARY_OBJECTS } from "./canary";
+
+/** The data of one or more of the prober's objects. */
 export type State = Readonly<Record<string, string>>;
 
 /** A write that the API has acknowledged. Times in milliseconds since 1970. */
@@ -13,12 +15,15 @@ export interface KeptWrites {
     acknowledge(write: KeptWrite): void;
     /** Whether a state may have come after a write: it shows the write, or one that may have taken its place. */
     shows(state: State, write: KeptWrite): boolean;
-    /** An acknowledged write that a state does not show although it was asked for later; undefined when none is missing. */
-    missing(state: State, asked: number): KeptWrite | undefined;
+    /**
+     * An acknowledged write that a state does not show although it was asked for later; undefined when none is missing.
+     * @param belongs whether the write of this number went to what was read; all did when it is left out
+     */
+    missing(state: State, asked: number, belongs?: (sequence: number) => boolean): KeptWrite | undefined;
 }
 
-/** So many writes are told apart in one object, which stays small; at most as many may be under way without blurring it. */
-const PLACES = 64;
+/** So many writes are told apart, each place in one object; at most as many may be under way without blurring it. */
+const PLACES = 8 * CANARY_OBJECTS;
 
 /** The change that a write makes: its number, and the same in a place that later writes leave alone for a while. */
 export function writtenData(sequence: number): State {
@@ -48,10 +53,10 @@ export function keptWrites(): KeptWrites {
             else writes.push(write);
         },
         shows,
-        missing(state, asked) {
+        missing(state, asked, belongs = () => true) {
             return [...places.values()]
                 .map((writes) => writes.findLast(({ acknowledged }) => acknowledged < asked))
-                .find((write) => write !== undefined && !shows(state, write));
+                .find((write) => write !== undefined && belongs(write.sequence) && !shows(state, write));
         },
     };
 }

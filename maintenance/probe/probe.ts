@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import { Duration } from "../../model/duration";
 import type { ClusterAccess } from "../ports/kubernetes/kubeconfig";
 import { apiSession, renewCredentials } from "./apiSession";
-import { makeCanary } from "./canary";
+import { CANARY_OBJECTS, makeCanary } from "./canary";
 import { apiTargets, ingressTargets, readinessTargets, type ProbePlan } from "./clusterTargets";
 import { firstLook } from "./firstLook";
 import { fixedLookup } from "./fixedLookup";
@@ -45,7 +45,7 @@ const CREDENTIALS_EVERY = Duration.seconds(60);
 /**
  * Probes until the end or until stopped, and clears away what it has made.
  * @throws ConfigError when what is to be probed has an unknown name, or answers as nobody who is served would be answered
- * @throws Error when the API cannot be probed at all, because its ConfigMap cannot be made
+ * @throws Error when the API cannot be probed at all, because its ConfigMaps cannot be made
  */
 export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">> {
     const ingress = await askedBefore(run);
@@ -83,7 +83,9 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         open.lanes.forEach((lane) => lane.close());
         open.watch?.stream.close();
         if (api !== undefined && !(await api.canary.remove())) {
-            run.warn(`ConfigMap ${run.namespace}/${api.canary.name} is left behind; delete it with kubectl`);
+            run.warn(
+                `ConfigMaps are left behind; run: kubectl -n ${run.namespace} delete configmap -l ${api.canary.selector}`,
+            );
         }
     }
 }
@@ -106,8 +108,9 @@ async function readOnceMore(lanes: readonly OpenLane[], dispatch: Map<string, Di
     const reader = lanes.find(({ name }) => name === "api-read/new");
     const sent = dispatch.get("api-read/new");
     if (reader === undefined || sent === undefined) return;
-    await reader.send({ channel: 0, planned: preciseNow(), patience: deadline.milliseconds });
-    dispatch.set(reader.name, { ...sent, planned: sent.planned + 1 });
+    const read = () => reader.send({ channel: 0, planned: preciseNow(), patience: deadline.milliseconds });
+    await Promise.all(Array.from({ length: CANARY_OBJECTS }, read));
+    dispatch.set(reader.name, { ...sent, planned: sent.planned + CANARY_OBJECTS });
 }
 
 function loopOf({ seed, duration, deadline, latest, maxInFlight, stop }: ProbeRun, start: number) {

@@ -21,7 +21,7 @@ export interface Recorder {
     moment(): Moment;
 }
 
-/** The API's address and credentials, the prober's object there, what was written to it, and a counter of writes. */
+/** The API's address and credentials, the prober's objects there, what was written to them, and a counter of writes. */
 export interface Api {
     readonly session: ApiSession;
     readonly canary: Canary;
@@ -35,11 +35,17 @@ export function getLane(target: HttpTarget, recorder: Recorder, session?: ApiSes
     return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
 }
 
-/** Reads of the canary, which must show every write that was acknowledged before. */
+/** Reads of the canary's objects in turn, each of which must show every write to it that was acknowledged before. */
 export function readLane(target: Target, api: Api, recorder: Recorder): OpenLane {
+    let turn = 0;
     return lane(target, recorder, true, async (call) => {
-        const { sample, answer } = await call({ ...api.session, method: "GET", path: api.canary.path });
-        recorder.add(sample.ok ? { ...sample, ...flawOf(answer, api) } : sample);
+        const name = api.canary.nameAt(turn++);
+        const { sample, answer } = await call({
+            ...api.session,
+            method: "GET",
+            path: `${api.canary.collection}/${name}`,
+        });
+        recorder.add(sample.ok ? { ...sample, ...flawOf(answer, name, api) } : sample);
     });
 }
 
@@ -56,7 +62,7 @@ export function writeLane(
             ...api.session,
             headers: { ...api.session.headers, "content-type": "application/merge-patch+json" },
             method: "PATCH",
-            path: api.canary.path,
+            path: `${api.canary.collection}/${api.canary.nameAt(sequence)}`,
             body: JSON.stringify({ data: writtenData(sequence) }),
         });
         recorder.add(sample);
@@ -82,12 +88,12 @@ function lane(target: Target, { moment }: Recorder, secure: boolean, ask: (call:
 }
 
 /** What is wrong with an answer that looks good; the API reads from a quorum of etcd when no version is asked for. */
-function flawOf({ body, start }: Call, { kept, canary }: Api): Partial<Sample> {
-    const state = stateIn(body, canary.name);
+function flawOf({ body, start }: Call, name: string, { kept, canary }: Api): Partial<Sample> {
+    const state = stateIn(body, name);
     if (state === undefined) {
-        return { ok: false, judged: true, error: "protocol", detail: `the answer is not ConfigMap ${canary.name}` };
+        return { ok: false, judged: true, error: "protocol", detail: `the answer is not ConfigMap ${name}` };
     }
-    const missing = kept.missing(state, start.at);
+    const missing = kept.missing(state, start.at, (sequence) => canary.nameAt(sequence) === name);
     if (missing === undefined) return {};
     const { sequence, acknowledged } = missing;
     const when = new Date(acknowledged).toISOString();

@@ -1,5 +1,5 @@
 import { isJudged } from "./judgement";
-import type { KeptWrite } from "./keptWrites";
+import type { KeptWrite, State } from "./keptWrites";
 import type { Dispatch } from "./measurement";
 import type { Api, Recorder } from "./runLanes";
 import type { Sample } from "./sample";
@@ -23,13 +23,16 @@ const LOOK_EVERY = 100;
 /** @param deadline milliseconds from an acknowledgement to its event */
 export function openWatchCanary(target: Target, api: Api, deadline: number, recorder: Recorder): WatchCanary {
     let expected = 0;
+    /** A watch that begins anew shows one object after the other. */
+    let present: State = {};
     const ledger = writeLedger(deadline, (write) => recorder.add(sampleOf(target, write, deadline)));
     const stream = openWatchStream({
         session: api.session,
-        path: `${api.canary.collection}?watch=1&fieldSelector=metadata.name%3D${api.canary.name}`,
+        path: `${api.canary.collection}?watch=1&labelSelector=${encodeURIComponent(api.canary.selector)}`,
         onData(data, anew) {
-            if (anew) ledger.catchUp((write) => api.kept.shows(data, keptWrite(write)), recorder.moment());
-            else ledger.see(Number(data["sequence"] ?? "0"), recorder.moment());
+            if (!anew) return ledger.see(Number(data["sequence"] ?? "0"), recorder.moment());
+            present = { ...present, ...data };
+            ledger.catchUp((write) => api.kept.shows(present, keptWrite(write)), recorder.moment());
         },
     });
     const timer = setInterval(() => ledger.expire(recorder.moment()), LOOK_EVERY);

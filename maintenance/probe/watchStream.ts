@@ -4,7 +4,7 @@ import type { ApiSession } from "./apiSession";
 import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
 
-/** An event of a watch on one ConfigMap. */
+/** An event of a watch on ConfigMaps that were made before it. */
 interface WatchEvent {
     readonly type: string;
     readonly object?: {
@@ -27,7 +27,7 @@ export interface WatchTarget {
     readonly session: ApiSession;
     /** Path with its query, without `resourceVersion`. */
     readonly path: string;
-    /** The object's data after a change, or, for `anew`, as a watch without a version found it. */
+    /** An object's data after a change, or, for `anew`, as a watch without a version found it. */
     onData(data: Readonly<Record<string, string>>, anew: boolean): void;
 }
 
@@ -80,13 +80,9 @@ export function openWatchStream(target: WatchTarget): WatchStream {
 /** Keeps the version that the watch has reached. A version that the API has forgotten (410) begins anew. */
 function eventReader({ onData }: WatchTarget) {
     let version: string | undefined;
-    let anew = true;
     return {
-        /** To be called for each watch; the version to begin from, or nothing for the present state. */
-        begin() {
-            anew = version === undefined;
-            return version;
-        },
+        /** The version to begin from, or nothing for the present state. */
+        begin: () => version,
         read(line: string) {
             const event = parse(line);
             if (event === undefined) return;
@@ -94,9 +90,10 @@ function eventReader({ onData }: WatchTarget) {
                 version = undefined;
                 return;
             }
-            version = event.object?.metadata?.resourceVersion ?? version;
+            const anew = event.type === "ADDED";
+            // The present state comes in no order of versions: from one of those a watch would miss changes of the others.
+            if (!anew) version = event.object?.metadata?.resourceVersion ?? version;
             onData(event.object?.data ?? {}, anew);
-            anew = false;
         },
     };
 }

@@ -21,6 +21,10 @@ export class ApiState {
     readonly objects = new Map<string, ConfigMap>();
     readonly watches = new Set<ServerResponse>();
     patches = 0;
+    /** Of each write by its number, the name of the object. */
+    readonly written = new Map<number, string>();
+    /** So many objects can be made. */
+    quota = Infinity;
     /** Whether watches are told of patches. */
     telling = true;
     /** Status for reads and writes instead of doing them. */
@@ -59,6 +63,7 @@ export class ApiState {
     patch(object: ConfigMap, change: Pick<ConfigMap, "data">): void {
         this.version += 1;
         this.patches += 1;
+        this.written.set(Number(change.data["sequence"]), object.metadata.name);
         Object.assign(object.data, change.data);
         object.metadata.resourceVersion = String(this.version);
         if (this.telling) this.watches.forEach((response) => tell(response, "MODIFIED", object));
@@ -86,6 +91,7 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     const name = url.pathname.split("/")[6];
     const say = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
+    if (request.method === "POST" && state.objects.size >= state.quota) return say(403, { message: "exceeded quota" });
     if (request.method === "POST") return say(201, state.make(JSON.parse(body) as ConfigMap));
     if (name === undefined) return state.watch(url.searchParams.get("resourceVersion"), response);
     if (request.method === "DELETE") return say(state.objects.delete(name) ? 200 : 404, {});

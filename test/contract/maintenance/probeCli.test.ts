@@ -50,6 +50,19 @@ describe("quorate probe", function () {
         assert.deepEqual([...api.state.objects.keys()], []);
     });
 
+    it("sends writes that follow on each other to different objects, so that none has to begin again for another", async () => {
+        assert.equal((await probe("--duration", "3s")).code, 0);
+        const objects = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((sequence) => api.state.written.get(sequence) ?? []);
+        assert.equal(new Set(objects).size, 8);
+    });
+
+    it("leaves none of its objects behind when only some can be made", async () => {
+        api.state.quota = 3;
+        const { code, stderr } = await probe("--duration", "1s");
+        assert.match(stderr, /could not be made at .*exceeded quota/);
+        assert.deepEqual([code, api.state.objects.size], [2, 0]);
+    });
+
     it("tells of failures, with the phase they fell into", async () => {
         web.manner = badGateway;
         const events = join(folder, "events.ndjson");
@@ -123,7 +136,10 @@ describe("quorate probe", function () {
         await cluster.api.close();
         const { code, stderr } = await probe("--duration", "1s");
         assert.equal(code, 2);
-        assert.match(stderr, /ConfigMap default\/quorate-probe-\w+ could not be made at 127\.0\.0\.1:\d+: refused: /);
+        assert.match(
+            stderr,
+            /ConfigMap default\/quorate-probe-[\w-]+ could not be made at 127\.0\.0\.1:\d+: refused: /,
+        );
         cluster.api = await startProbeApi(authority);
     });
 

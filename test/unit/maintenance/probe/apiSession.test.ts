@@ -33,7 +33,7 @@ describe("the prober's credentials", () => {
             secure: false,
             port: (server.address() as AddressInfo).port,
         });
-        const canary = { name: "c", path: "/c", collection: "/", remove: () => Promise.resolve(true) };
+        const canary = { selector: "", nameAt: () => "c", collection: "/", remove: () => Promise.resolve(true) };
         const api: Api = { session, canary, kept: keptWrites(), nextSequence: () => 1 };
         const recorder = { add: () => undefined, moment: unwatched };
         const target = { name: "api", connection: "new", channels: 1, rate: 1, counted: true } as const;
