@@ -43,12 +43,12 @@ export async function repairSpace(keeping: Keeping, check: () => void): Promise<
     report("forgetting old revisions");
     await upkeep.compact(first, (await upkeep.database(first)).revision);
     for (const host of hosts) await awaitCompacted(host, keeping);
-    await refuseFull(hosts, keeping);
 
     const members: Defragmented[] = [];
     for (const host of await leaderLast(hosts, keeping)) {
         check();
         members.push(await defragment(host, keeping));
+        await refuseFull(host, keeping);
     }
     // A member's data may have been found damaged meanwhile, and disarming clears that alarm, too.
     refuseDamaged(await etcd.view());
@@ -104,20 +104,22 @@ async function awaitCompacted(host: string, { upkeep, clock, report }: Keeping):
     });
 }
 
-async function refuseFull(hosts: readonly string[], { upkeep }: Keeping): Promise<void> {
-    for (const host of hosts) {
-        const { bytesInUse, quotaBytes } = await upkeep.database(host);
-        if (quotaBytes === 0 || bytesInUse < quotaBytes * FULL_SHARE) continue;
-        const kinds = await upkeep.fill(host);
-        throw new RefusedError(
-            SUBJECT,
-            [
-                `${mebibytes(bytesInUse)} of ${mebibytes(quotaBytes)} are in use without old revisions, so the databases would be full again at once`,
-                `most of it: ${kinds.map(inWords).join(", ")}`,
-            ],
-            "delete what is not needed, which etcd still takes (events, for example: `kubectl delete events --all --all-namespaces`), then run again; do not restart members while they are full",
-        );
-    }
+/**
+ * Asked after a defragmentation. Before it, pages that a compaction has freed may count as used until the next write, and a full
+ * etcd takes none (`begin` in etcd's server/storage/backend/backend.go).
+ */
+async function refuseFull(host: string, { upkeep }: Keeping): Promise<void> {
+    const { bytesInUse, quotaBytes } = await upkeep.database(host);
+    if (quotaBytes === 0 || bytesInUse < quotaBytes * FULL_SHARE) return;
+    const kinds = await upkeep.fill(host);
+    throw new RefusedError(
+        SUBJECT,
+        [
+            `${mebibytes(bytesInUse)} of ${mebibytes(quotaBytes)} are in use without old revisions, so the databases would be full again at once`,
+            `most of it: ${kinds.map(inWords).join(", ")}`,
+        ],
+        "delete what is not needed, which etcd still takes (events, for example: `kubectl delete events --all --all-namespaces`), then run again; do not restart members while they are full",
+    );
 }
 
 function inWords({ prefix, count, bytes }: KindSize): string {
