@@ -43,6 +43,8 @@ export async function startAwkwardPods(lab: ClusterLab): Promise<void> {
     }
     await kubectlOk(lab, "wait", "--for=condition=Ready", "pod", "-l", "app=errand", "--timeout=120s");
     await kubectlOk(lab, "delete", "namespace", "leaving", "--wait=false");
+    const phase = ["-n", "leaving", "get", "pod", "last", "-o", "jsonpath={.status.phase}"];
+    await untilPrinted("its last pod to end", 90_000, () => lab.kubectl(...phase), /^(Succeeded|Failed)$/);
     await kubectlOk(lab, "apply", "-f", blockingBudget(lab, 1));
     const counted = ["get", "pdb", "idle", "-o", "jsonpath={.status.currentHealthy}"];
     await untilPrinted("the budget to count its pod", 20_000, () => lab.kubectl(...counted), /^1$/);
