@@ -136,10 +136,7 @@ describe("quorate probe", function () {
         await cluster.api.close();
         const { code, stderr } = await probe("--duration", "1s");
         assert.equal(code, 2);
-        assert.match(
-            stderr,
-            /ConfigMap default\/quorate-probe-[\w-]+ could not be made at 127\.0\.0\.1:\d+: refused: /,
-        );
+        assert.match(stderr, /ConfigMap default\/quorate-probe-\w+-0 could not be made at 127\.0\.0\.1:\d+: refused: /);
         cluster.api = await startProbeApi(authority);
     });
 
