@@ -17,8 +17,13 @@ local SETTLED = tonumber(os.getenv("QUORATE_SETTLED_MS")) / 1000
 local RECOVERED, HOSTS_RECOVERED = 10, 1
 -- Seconds that checks may take to pass again after a host was silent for a moment.
 local RETURN = 3
+-- A check that passes after so many milliseconds tells of a busy server.
+local SLOW_MS = tonumber(os.getenv("QUORATE_SLOW_MS"))
+-- Seconds that an API server may be out for checks that time out, while all others are busy.
+local PATIENCE = 5
 
--- By backend and server: since when its last check was good, was not, and was one too many; whether it is out for its silent host.
+-- By backend and server: since when its last check was good, was good and not slow, was not good, and was one too many; whether it
+-- is out for its silent host.
 local seen = {}
 
 local function seconds()
@@ -33,6 +38,7 @@ local function look(server, before, now)
         status = stats.status,
         check = stats.check_status or "",
         well = well and (before.well or now) or nil,
+        prompt = well and (stats.check_duration or 0) < SLOW_MS and (before.prompt or now) or nil,
         ill = not well and (before.ill or now) or nil,
         down = stats.status == "DOWN" and (before.down or now) or nil,
         forced = before.forced,
@@ -72,13 +78,23 @@ local function follow_host(backend, name, server, silent, now)
     end
 end
 
+-- A server that hangs does so alone. Where no other has been prompt meanwhile it is rather busy as they are: it would still answer
+-- what it has accepted, and its clients, all connecting anew, would bring the next one down.
+local function hangs(servers, server, now)
+    for _, other in pairs(servers) do
+        if other.prompt and other.prompt < server.ill then return true end
+    end
+    return now - server.down >= PATIENCE
+end
+
 -- An ingress proxy that fails its checks may be leaving, and still answers what it has accepted: only a silent host ends that. An
--- API server that takes connections and answers nothing hangs: that its checks have timed out took long enough.
-local function is_out(backend, server, silent, now)
+-- API server that takes connections and answers nothing need not settle: that its checks have timed out took long enough.
+local function is_out(backend, servers, server, silent, now)
     local settled = server.down and now - server.down >= SETTLED
     if backend ~= API then return silent and settled end
-    if settled and (silent or not server.check:find("OK")) then return true end
-    return server.status:find("^MAINT") or server.down and server.check:find("L[67]TOUT")
+    if silent and settled or server.status:find("^MAINT") then return true end
+    if server.down and server.check:find("L[67]TOUT") then return hangs(servers, server, now) end
+    return settled and not server.check:find("OK")
 end
 
 -- @param since when the server is out, for good when left out
@@ -96,7 +112,7 @@ local function watch(backend, hosts, now)
     for name, server in pairs(servers) do
         local silent = is_silent(hosts, servers, name, now)
         follow_host(backend, name, server, silent, now)
-        if is_out(backend, server, silent, now) and (silent or has_other(servers, servers, server.ill, now, RECOVERED)) then
+        if is_out(backend, servers, server, silent, now) and (silent or has_other(servers, servers, server.ill, now, RECOVERED)) then
             end_sessions(backend, name, server.down, now)
         end
     end

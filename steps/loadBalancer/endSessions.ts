@@ -12,5 +12,6 @@ export function endSessionsFile(path: string): HostFile {
 /** Has HAProxy run it. */
 export function endSessionsLines(path: string, { connectTimeout, apiCheck }: ClusterConfig["endpoint"]): string[] {
     const settled = Math.max(connectTimeout.milliseconds, apiCheck.interval.milliseconds) + 100;
-    return [`setenv QUORATE_SETTLED_MS ${settled}`, `lua-load ${path}`];
+    const slow = Math.ceil(apiCheck.timeout.milliseconds / 4);
+    return [`setenv QUORATE_SETTLED_MS ${settled}`, `setenv QUORATE_SLOW_MS ${slow}`, `lua-load ${path}`];
 }

@@ -20,6 +20,8 @@ const NAMES = ["cp1", "cp2", "cp3"] as const;
 const DEADLINE_MS = 30_000;
 /** Longer than the balancer takes to end sessions. */
 const LOOKS_MS = 3500;
+/** A check that takes so long passes, and tells of a busy server. */
+const SLOW_MS = 300;
 
 /** A cable that nobody listens at: whoever speaks to an address that is routed there hears nothing, as without power. */
 const NOWHERE = "quorate-nowhere";
@@ -36,6 +38,8 @@ describe("HAProxy before the API", function () {
     const agents: Agent[] = [];
     /** Those whose checks fail. */
     const unready = new Set<string>();
+    /** Milliseconds that those take for a check who are not prompt. */
+    const delays = new Map<string, number>();
     let servers: Server[] = [];
     let haproxy: ChildProcess | undefined;
 
@@ -52,6 +56,7 @@ describe("HAProxy before the API", function () {
     beforeEach(() => untilReady(3));
     afterEach(() => {
         unready.clear();
+        delays.clear();
         for (const agent of agents.splice(0)) agent.destroy();
     });
     after(async () => {
@@ -67,7 +72,8 @@ describe("HAProxy before the API", function () {
         const tls = testAuthority().issue(address, new Date(Date.now() + 86_400_000));
         const server = createServer({ ...tls, keepAliveTimeout: DEADLINE_MS }, ({ url }, response) => {
             response.statusCode = url === "/readyz" && unready.has(name) ? 500 : 200;
-            response.end(name);
+            const answer = setTimeout(() => response.end(name), url === "/readyz" ? delays.get(name) : 0);
+            response.once("close", () => clearTimeout(answer));
         });
         return new Promise((resolve, reject) =>
             server.once("error", reject).listen(6443, address, () => resolve(server)),
@@ -128,11 +134,12 @@ describe("HAProxy before the API", function () {
         });
     }
 
-    it("ends the sessions of an API server that is out, and those of no other", async () => {
+    /** Whose sessions were ended by the time that nobody is answered by cp2. @param fail has cp2 fail */
+    async function endedWhen(fail: () => void): Promise<string[]> {
         const made = await connections();
         const before = await Promise.all(made.map(ask));
         const anew = new Set<string>();
-        unready.add("cp2");
+        fail();
         await until({
             what: "nobody to be answered by cp2",
             deadlineMs: DEADLINE_MS,
@@ -147,7 +154,33 @@ describe("HAProxy before the API", function () {
             satisfied: (names) => names.every((name) => name === "cp1" || name === "cp3"),
             describe: (names) => names.join(", "),
         });
-        assert.deepEqual([...anew], ["cp2"]);
+        return [...anew];
+    }
+
+    function overload(): void {
+        delays.set("cp1", SLOW_MS).set("cp2", DEADLINE_MS).set("cp3", SLOW_MS);
+    }
+
+    it("ends the sessions of an API server that is out, and those of no other", async () => {
+        assert.deepEqual(await endedWhen(() => unready.add("cp2")), ["cp2"]);
+    });
+
+    it("ends the sessions of one that answers no check", async () => {
+        assert.deepEqual(await endedWhen(() => delays.set("cp2", DEADLINE_MS)), ["cp2"]);
+    });
+
+    it("spares those of one that misses its checks for a moment while the others are slow, too", async () => {
+        const made = await connections();
+        overload();
+        await untilReady(2);
+        delays.clear();
+        await untilReady(3);
+        const answers = await Promise.all(made.map(ask));
+        assert.ok(answers.every(({ kept }) => kept));
+    });
+
+    it("ends them all the same when it stays so", async () => {
+        assert.deepEqual(await endedWhen(overload), ["cp2"]);
     });
 
     it("goes on with all of them while none passes its checks, and ends no session", async () => {
