@@ -9,4 +9,9 @@ describe("YAML for Kubernetes' programs", () => {
         const read = parseAllDocuments(yamlDocuments(objects), { version: "1.1" }).map((document) => document.toJS());
         assert.deepEqual(read, objects);
     });
+
+    for (const text of ["-0o7", "0o1_7", "0X1F", "0_x1", "+_1", "1e1_0"])
+        it(`quotes ${text}, which Go reads as a number`, () => {
+            assert.equal(yamlDocuments([{ [text]: text }]), `"${text}": "${text}"\n`);
+        });
 });
