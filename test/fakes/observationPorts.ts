@@ -17,6 +17,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             status: async (on) => given(facts.etcd.status[on.name]),
             health: async (on) => given(facts.etcd.health[on.name]),
             alarms: async (on) => [...given(facts.etcd.alarms[on.name])],
+            healthAt: () => Promise.reject(new Error("an observation asks each member on its own host")),
             moveLeader: forbidden,
             removeMember: forbidden,
             addLearner: forbidden,

@@ -72,7 +72,7 @@ const statusSchema = z.object({
 });
 
 const statusListSchema = z.tuple([z.object({ Status: statusSchema })]);
-const healthListSchema = z.tuple([z.object({ health: z.boolean(), error: z.string().default("") })]);
+const healthSchema = z.object({ endpoint: z.string(), health: z.boolean(), error: z.string().default("") });
 const ALARM_NAMES: Readonly<Record<number, string>> = { 1: "NOSPACE", 2: "CORRUPT" };
 const alarmListSchema = z.object({
     alarms: z.array(z.object({ memberID: idSchema, alarm: z.number().default(0) })).default([]),
@@ -112,7 +112,15 @@ const ALARMED = /^Active Alarm\(s\)/;
 
 /** Reads `etcdctl endpoint health -w json` of one endpoint. @throws Error naming the output that does not fit */
 export function parseEndpointHealth(text: string): EtcdHealth {
-    const [{ health, error }] = read(healthListSchema, text, "endpoint health");
+    return healthOf(read(z.tuple([healthSchema]), text, "endpoint health")[0]);
+}
+
+/** The same of several, which it lists in the order of their answers. */
+export function parseHealthByEndpoint(text: string): Map<string, EtcdHealth> {
+    return new Map(read(z.array(healthSchema), text, "endpoint health").map((one) => [one.endpoint, healthOf(one)]));
+}
+
+function healthOf({ health, error }: z.output<typeof healthSchema>): EtcdHealth {
     return ALARMED.test(error) ? { healthy: true, reason: "" } : { healthy: health, reason: error.trim() };
 }
 

@@ -1,7 +1,7 @@
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import type { EtcdMemberView, EtcdView } from "../../cluster/etcd";
 import { errorLine } from "../../workflow/errorLine";
-import type { EtcdMember } from "./etcdOutput";
+import type { EtcdHealth, EtcdMember } from "./etcdOutput";
 import type { Etcd } from "./etcdctl";
 
 /** Control plane that answered. */
@@ -34,7 +34,7 @@ export class EtcdViews {
     async view(avoid?: string): Promise<Asked & EtcdView> {
         const { on, members } = await this.list(avoid);
         const [views, { leaderId }, alarms] = await Promise.all([
-            Promise.all(members.map((member) => this.memberView(on, member))),
+            this.memberViews(on, members),
             this.etcd.status(on),
             this.etcd.alarms(on),
         ]);
@@ -47,14 +47,17 @@ export class EtcdViews {
         };
     }
 
-    private async memberView(on: InventoryHost, member: EtcdMember): Promise<EtcdMemberView> {
-        return {
+    /** Asks each member itself, at its own address: answers of others prove nothing about it. */
+    private async memberViews(on: InventoryHost, members: readonly EtcdMember[]): Promise<EtcdMemberView[]> {
+        const addresses = members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+        const answers = await this.etcd.healthAt(on, addresses).catch(errorLine);
+        return members.map((member) => ({
             host: hostOfMember(this.inventory, member),
             id: member.id,
             started: member.started,
             learner: member.learner,
-            unhealthy: await whyUnhealthy(this.etcd, on, member),
-        };
+            unhealthy: whyUnhealthy(member, answers),
+        }));
     }
 }
 
@@ -64,13 +67,10 @@ export function hostOfMember(inventory: ClusterInventory, { peerUrls }: EtcdMemb
     return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
 }
 
-/** Asks the member itself, at its own address: answers of others prove nothing about it. */
-async function whyUnhealthy(etcd: Etcd, on: InventoryHost, { clientUrls: [clientUrl] }: EtcdMember): Promise<string> {
-    if (clientUrl === undefined) return "it has no client address";
-    try {
-        const { healthy, reason } = await etcd.health(on, clientUrl);
-        return healthy ? "" : reason || "no linearizable read";
-    } catch (error) {
-        return errorLine(error);
-    }
+/** @param answers a text says why there are none */
+function whyUnhealthy({ clientUrls: [url] }: EtcdMember, answers: ReadonlyMap<string, EtcdHealth> | string): string {
+    if (url === undefined) return "it has no client address";
+    if (typeof answers === "string") return answers;
+    const answer = answers.get(url);
+    return answer?.healthy ? "" : answer?.reason || "no linearizable read";
 }

@@ -3,6 +3,7 @@ import {
     parseAlarms,
     parseEndpointHealth,
     parseEndpointStatus,
+    parseHealthByEndpoint,
     parseMemberList,
     type EtcdAlarm,
     type EtcdHealth,
@@ -18,8 +19,10 @@ export interface Etcd {
     /** `consistent` asks through consensus and fails without quorum; otherwise it is what this member knows. */
     members(on: RemoteHost, options: { readonly consistent: boolean }): Promise<EtcdMember[]>;
     status(on: RemoteHost): Promise<EtcdStatus>;
-    /** A linearizable read through the member on this host, or through the one at `clientUrl`, asked from this host. */
-    health(on: RemoteHost, clientUrl?: string): Promise<EtcdHealth>;
+    /** A linearizable read through the member on this host. */
+    health(on: RemoteHost): Promise<EtcdHealth>;
+    /** The same through the member at each of these, all at once from this host; by address. */
+    healthAt(on: RemoteHost, clientUrls: readonly string[]): Promise<ReadonlyMap<string, EtcdHealth>>;
     alarms(on: RemoteHost): Promise<EtcdAlarm[]>;
     /** Asks the leader to hand over to a voter. */
     moveLeader(on: RemoteHost, options: MoveLeaderOptions): Promise<void>;
@@ -56,7 +59,8 @@ export function openEtcd(remote: Remote): Etcd {
             parseMemberList(await ask(on, `member list -w json --consistency=${consistent ? "l" : "s"}`)),
         status: async (on) => parseEndpointStatus(await ask(on, "endpoint status -w json")),
         alarms: async (on) => parseAlarms(await ask(on, "alarm list -w json")),
-        health: (on, clientUrl = LOCAL_ENDPOINT) => health(remote, on, clientUrl),
+        health: async (on) => parseEndpointHealth(await askHealth(remote, on, [LOCAL_ENDPOINT])),
+        healthAt: async (on, clientUrls) => parseHealthByEndpoint(await askHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
             const command = etcdctl(`move-leader ${shellQuote(to)}`, clientUrls);
             const options = { timeout: EXEC_TIMEOUT, what: "etcdctl move-leader" };
@@ -90,9 +94,9 @@ export function etcdctl(
 }
 
 /** An unhealthy member makes etcdctl exit with 1 and still print its answer. */
-async function health(remote: Remote, on: RemoteHost, clientUrl: string): Promise<EtcdHealth> {
-    const result = await remote.exec(on, etcdctl("endpoint health -w json", [clientUrl]), { timeout: EXEC_TIMEOUT });
-    if (result.stdout.startsWith("[")) return parseEndpointHealth(result.stdout);
+async function askHealth(remote: Remote, on: RemoteHost, clientUrls: readonly string[]): Promise<string> {
+    const result = await remote.exec(on, etcdctl("endpoint health -w json", clientUrls), { timeout: EXEC_TIMEOUT });
+    if (result.stdout.startsWith("[")) return result.stdout;
     throw new RemoteError(on.name, "etcdctl endpoint health has no answer", result.code, tail(result.stderr));
 }
 

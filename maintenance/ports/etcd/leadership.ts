@@ -4,7 +4,7 @@ import type { Leadership } from "../../cluster/membership";
 import type { Clock } from "../../workflow/clock";
 import { errorLine } from "../../workflow/errorLine";
 import { until } from "../../workflow/until";
-import type { EtcdMember, EtcdStatus } from "./etcdOutput";
+import type { EtcdStatus } from "./etcdOutput";
 import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 
@@ -56,11 +56,11 @@ export async function leadElsewhere(host: string, leading: Leading): Promise<voi
             satisfied: ({ leader }) => satisfied(leader),
             describe: ({ leader }) => why || (leader === undefined ? "no leader" : `${leader} leads`),
         });
-    const { heard, members, leader } = await led("", (now) => now !== undefined);
+    const { heard, leader } = await led("", (now) => now !== undefined);
     if (leader !== host) return;
     const [successor] = successorsOf(heard);
     if (successor === undefined) throw new Error(`no healthy voter can take etcd's leadership from ${host}`);
-    const refusal = await order(successor, members, leading);
+    const refusal = await order(successor, leading);
     // Another one than the successor may have been faster.
     await led(` by another member than ${host}`, (now) => now !== undefined && now !== host, refusal);
 }
@@ -72,7 +72,7 @@ export async function leadAt(host: string, leading: Leading): Promise<void> {
     if (on === undefined) throw new Error(`${host} has no etcd member in the inventory`);
     const own = await etcd.status(on);
     if (own.leaderId === own.id) return;
-    const refusal = await order({ ...own, on }, await etcd.members(on, { consistent: false }), leading);
+    const refusal = await order({ ...own, on }, leading);
     await until({
         what: `etcd to be led by ${host}`,
         deadline: LEADER_DEADLINE,
@@ -87,13 +87,16 @@ export async function leadAt(host: string, leading: Leading): Promise<void> {
 async function whoLeads({ etcd, inventory }: Leading) {
     const heard = await voices(etcd, inventory);
     const voice = heard.find(({ leaderId }) => leaderId !== undefined);
-    const members = voice === undefined ? [] : await etcd.members(voice.on, { consistent: false });
-    const leader = members.find(({ id }) => id === voice?.leaderId);
-    return { heard, members, leader: leader && hostOfMember(inventory, leader) };
+    const leading = heard.find(({ id }) => id === voice?.leaderId);
+    if (voice === undefined || leading !== undefined) return { heard, leader: leading?.on.name };
+    const members = await etcd.members(voice.on, { consistent: false });
+    const leader = members.find(({ id }) => id === voice.leaderId);
+    return { heard, leader: leader && hostOfMember(inventory, leader) };
 }
 
 /** Tells the leader to hand over to this member. Returns its refusal: one with a slow disk may do it and say so too late. */
-async function order(to: Voice, members: readonly EtcdMember[], { etcd, inventory }: Leading): Promise<string> {
+async function order(to: Voice, { etcd, inventory }: Leading): Promise<string> {
+    const members = await etcd.members(to.on, { consistent: false });
     const clientUrls = members.find(({ id }) => id === to.leaderId)?.clientUrls ?? [];
     const writers = inventoryHosts(inventory, "control-plane");
     return etcd.moveLeader(to.on, { clientUrls, to: to.id, writers }).then(() => "", errorLine);

@@ -49,6 +49,16 @@ describe("a member on a host that lives", function () {
         assert.equal(cluster().etcdctl("cp2", "get", "key", "--print-value-only").trim(), "value");
     }
 
+    it("is the only one that is unhealthy while it does not run", async () => {
+        const { remote, inventory } = cluster();
+        await endMember();
+        const { members } = await openEtcdControl(openEtcd(remote), inventory, systemClock).view();
+        cluster().startKubelet("cp2");
+        await cluster().answers("cp2");
+        const health = Object.fromEntries(members.map(({ host, unhealthy }) => [host, unhealthy === ""]));
+        assert.deepEqual(health, { cp1: true, cp2: false, cp3: true });
+    });
+
     it("has everything again after it had lost its data (F12)", async () => {
         cluster().etcdctl("cp1", "put", "key", "value");
         await endMember();

@@ -32,9 +32,13 @@ class FakeEtcd implements Etcd {
         if (on.name === this.sick) return Promise.reject(new Error("too slow"));
         return Promise.resolve(sampleStatus(on.name, { id: `id-${on.name}`, leaderId: this.leader }));
     }
-    health(_on: RemoteHost, clientUrl = "") {
-        const isSick = members.some(({ name, clientUrls }) => name === this.sick && clientUrls.includes(clientUrl));
-        return Promise.resolve({ healthy: !isSick, reason: isSick ? "too slow" : "" });
+    health() {
+        return Promise.reject(new Error("all members are asked by one command"));
+    }
+    healthAt(_on: RemoteHost, clientUrls: readonly string[]) {
+        const sick = members.find(({ name }) => name === this.sick)?.clientUrls[0];
+        const answer = (url: string) => ({ healthy: url !== sick, reason: url === sick ? "too slow" : "" });
+        return Promise.resolve(new Map(clientUrls.map((url) => [url, answer(url)])));
     }
     alarms() {
         return Promise.resolve([{ memberId: "id-cp3", alarm: "NOSPACE" }]);
