@@ -4,6 +4,7 @@ admin() { socat -t 3 - "UNIX-CONNECT:$admin_socket"; }
 
 # For awk: reads sessions from `show sess`, a line "clients", and sockets from `ss -HtinO`. Prints how many of the clients have a
 # session, then the commands for HAProxy that end the quiet ones. `sent` and `received` are milliseconds since the balancer did either.
+# `choosy` waits for the best moments only.
 quiet_ones='
 BEGIN {
     # HTTP/2 clients acknowledge an answer with a frame of their own that wants no answer.
@@ -29,23 +30,30 @@ $4 in session {
     }
     answered = sent <= received + acknowledged
     fresh = answered && sent >= soon && sent <= late
+    # A client keeps time by its requests, so after a slow answer the next one is due (TRAPS 82); and what follows on an answer at
+    # once may be a request. Whoever hears something long after it has asked watches.
+    if (choosy) fresh = fresh && sent <= received && (received <= late || received >= long)
     idle = answered && sent >= long && received >= long
     waiting = sent >= very_long && received >= very_long
     if (!young[$4] && (fresh || idle || waiting)) commands = commands "shutdown session " session[$4] ";"
 }
 END { print left + 0; print commands }'
 
-# end_quiet_ones SOCKETS SESSIONS: those of this moment. Succeeds when there is nothing more to do.
+# end_quiet_ones SOCKETS SESSIONS CHOOSY: those of this moment. Succeeds when there is nothing more to do.
 end_quiet_ones() {
     local lines plan
     left=0
     lines=$(echo "show sess" | admin | grep -E -- " $2") || return 0
-    plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$1"; } | awk "$quiet_ones")
+    plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$1"; } | awk -v choosy="$3" "$quiet_ones")
     left=${plan%%[!0-9]*}
     [ "$left" != 0 ] || return 0
     ! printf '%s\n' "${plan#*[!0-9]}" | admin >/dev/null
 }
 
 # end_quietly SECONDS SOCKETS SESSIONS: for so long at most, those whose clients' sockets pass this filter of `ss`, and whose lines
-# of `show sess` match this expression. `left` is how many there still are.
-end_quietly() { retry "$1" 0.1 end_quiet_ones "$2" "$3" || true; }
+# of `show sess` match this expression. `left` is how many there still are. In the last third of the time a fair moment is
+# better than none.
+end_quietly() {
+    local last=$(($1 / 3))
+    retry $(($1 - last)) 0.1 end_quiet_ones "$2" "$3" 1 || retry "$last" 0.1 end_quiet_ones "$2" "$3" 0 || true
+}

@@ -6,15 +6,17 @@ import { join } from "node:path";
 import { endConnectionsScript } from "../../../../steps/virtualAddress/addressScripts";
 
 const CLIENTS = [
-    { peer: "10.89.0.1:1001", what: "was answered just now", sent: 200, received: 220, ends: true },
-    { peer: "10.89.0.1:1002", what: "was answered, and has acknowledged it", sent: 204, received: 200, ends: true },
-    { peer: "10.89.0.1:1003", what: "waits for an answer", sent: 450, received: 300, ends: false },
-    { peer: "10.89.0.1:1004", what: "is being answered", sent: 20, received: 60, ends: false },
-    { peer: "10.89.0.1:1005", what: "has been idle for long", sent: 9000, received: 9500, ends: true },
-    { peer: "10.89.0.1:1008", what: "has been idle for a while", sent: 2600, received: 2650, ends: true },
-    { peer: "10.89.0.1:1006", what: "may ask again at any moment", sent: 1900, received: 1950, ends: false },
-    { peer: "10.89.0.1:1007", what: "has waited long for an answer", sent: 9000, received: 2600, ends: false },
-    { peer: "10.89.0.1:1009", what: "may still be opening it", sent: 200, received: 220, ends: false, age: "2s" },
+    { peer: "10.89.0.1:1001", what: "was answered just now", sent: 200, received: 220, ends: "at once" },
+    { peer: "10.89.0.1:1002", what: "has acknowledged an answer, or asked again", sent: 204, received: 200, ends: "late" },
+    { peer: "10.89.0.1:1010", what: "was answered slowly, and is due again", sent: 400, received: 1200, ends: "late" },
+    { peer: "10.89.0.1:1011", what: "watches, and has had an event", sent: 200, received: 9000, ends: "at once" },
+    { peer: "10.89.0.1:1003", what: "waits for an answer", sent: 450, received: 300, ends: "never" },
+    { peer: "10.89.0.1:1004", what: "is being answered", sent: 20, received: 60, ends: "never" },
+    { peer: "10.89.0.1:1005", what: "has been idle for long", sent: 9000, received: 9500, ends: "at once" },
+    { peer: "10.89.0.1:1008", what: "has been idle for a while", sent: 2600, received: 2650, ends: "at once" },
+    { peer: "10.89.0.1:1006", what: "may ask again at any moment", sent: 1900, received: 1950, ends: "never" },
+    { peer: "10.89.0.1:1007", what: "has waited long for an answer", sent: 9000, received: 2600, ends: "never" },
+    { peer: "10.89.0.1:1009", what: "may still be opening it", sent: 200, received: 220, ends: "never", age: "2s" },
 ] as const;
 
 /** Programs of a load balancer that answer from these clients and note what HAProxy is told. */
@@ -32,10 +34,12 @@ function programs(folder: string, left = ""): void {
 *-HtinO*) printf '%s\\n' ${sockets.map((line) => `"${line}"`).join(" ")} ;;
 *"established src 10.89.0.10 and ! dst 10.89.0.10") printf '${left}' ;;
 esac`,
-        // the second time they are asked for, all sessions have ended
+        // Each look takes a second.
+        date: `cat ${folder}/told 2>/dev/null | wc -l`,
+        sleep: "",
         socat: `read -r command
 case "$command" in
-"show sess") [ -e ${folder}/told ] || printf '%s\\n' ${sessions.map((line) => `"${line}"`).join(" ")} ;;
+"show sess") printf '%s\\n' ${sessions.map((line) => `"${line}"`).join(" ")} ;;
 *) echo "$command" >>${folder}/told ;;
 esac`,
         systemctl: `echo "$*" >>${folder}/units`,
@@ -49,22 +53,23 @@ esac`,
 describe("a balancer that has given the address away", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-address-"));
     const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
-    let told = "";
+    let told: string[] = [];
     const end = () => {
         const env = { PATH: `${folder}:${process.env["PATH"]}` };
-        return execFileSync("bash", ["-c", endConnectionsScript(moving, 5, 5)], { env, encoding: "utf8" }).trim();
+        return execFileSync("bash", ["-c", endConnectionsScript(moving, 3, 5)], { env, encoding: "utf8" }).trim();
     };
 
     before(() => {
         programs(folder);
         assert.equal(end(), "0");
-        told = readFileSync(join(folder, "told"), "utf8");
+        told = readFileSync(join(folder, "told"), "utf8").trim().split("\n");
     });
     after(() => rmSync(folder, { recursive: true }));
 
     for (const [index, { what, ends }] of CLIENTS.entries()) {
-        it(`${ends ? "ends" : "leaves"} the API connection of a client that ${what}`, () => {
-            assert.equal(told.includes(`shutdown session 0x7f${index};`), ends, told);
+        it(`ends the API connection of a client that ${what}: ${ends}`, () => {
+            const look = told.findIndex((commands) => commands.includes(`shutdown session 0x7f${index};`));
+            assert.equal(look, { "at once": 0, late: 2, never: -1 }[ends], told.join("\n"));
         });
     }
 
