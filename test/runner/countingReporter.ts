@@ -5,6 +5,9 @@ import { SuiteTimes } from "./suiteTimes";
 const { EVENT_RUN_END, EVENT_SUITE_BEGIN, EVENT_SUITE_END, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
     Mocha.Runner.constants;
 
+/** Of a failure's message, which may be all that a program has said. */
+const LAST_LINES = 30;
+
 /** Mocha's ordinary output for people and what each suite took; the counts go to the runner over the process channel. */
 class CountingReporter extends Mocha.reporters.Spec {
     constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
@@ -14,7 +17,11 @@ class CountingReporter extends Mocha.reporters.Spec {
         const times = new SuiteTimes();
         runner.on(EVENT_SUITE_BEGIN, (suite) => suite.root || times.begin(suite.title));
         runner.on(EVENT_SUITE_END, (suite) => suite.root || times.end());
-        runner.on(EVENT_TEST_FAIL, (test) => failed.push(test.fullTitle()));
+        runner.on(EVENT_TEST_FAIL, (test, error: Error) => {
+            failed.push(test.fullTitle());
+            // Mocha tells why only at its end, which a run that is cut off never reaches.
+            console.log(String(error.message).split("\n").slice(-LAST_LINES).join("\n").replace(/^/gm, "        "));
+        });
         runner.on(EVENT_TEST_PENDING, (test) => skipped.push(test.fullTitle()));
         runner.once(EVENT_RUN_END, () => {
             for (const line of times.lines()) console.log(line);
