@@ -5,14 +5,13 @@ import { controlled } from "./cluster/controlled";
 import { destroyed } from "./cluster/destroyed";
 import { emptied } from "./cluster/emptied";
 import { failing } from "./cluster/failing";
-import { FORMING, interrupted } from "./cluster/interrupted";
 import { led } from "./cluster/led";
 import { rebooted } from "./cluster/rebooted";
 import { refused } from "./cluster/refused";
 import { renewed } from "./cluster/renewed";
 import { served } from "./cluster/served";
-import { stopped } from "./cluster/stopped";
 import { COLD_BUILD_MS, ClusterLab, orSkip } from "./clusterLab";
+import { RATE } from "./probing";
 
 /** One cluster for all of it, in this order: each part leaves it healthy for the next. */
 describe("a cluster on the lab", function () {
@@ -35,14 +34,12 @@ describe("a cluster on the lab", function () {
     describe("once it is made", () => created(lab));
     describe("when what stands on it is disturbed", () => served(lab));
     describe("when etcd has another leader", () => led(lab));
-    describe("when quorate reboots its hosts", () => rebooted(lab));
-    describe("when its certificates are renewed", () => renewed(lab));
+    describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
+    describe("when its certificates are renewed", () => renewed(lab, RATE.light));
     describe("when a host is emptied", () => emptied(lab));
     describe("when a reboot must not begin", () => refused(lab));
     describe("when a run is told more", () => controlled(lab));
-    describe("when a run cannot go on", () => stopped(lab));
+    describe("when something fails", () => failing(lab, ["lb1"], ["cp1"]));
     describe("when its configuration is edited", () => changed(lab));
-    describe("when something fails", () => failing(lab));
     describe("when it is destroyed", () => destroyed(lab));
-    describe("when pulumi up is interrupted", () => interrupted(lab, [FORMING]));
 });

@@ -17,6 +17,20 @@ const PATIENCE = { stall: "4s", answer: "15s" };
 export const PATIENT: readonly string[] = ["--max-stall", PATIENCE.stall, "--timeout", PATIENCE.answer];
 export const PATIENT_RUN: readonly string[] = ["--max-stall", PATIENCE.stall, "--probe-timeout", PATIENCE.answer];
 
+/**
+ * Requests a second to the application beside a run. With `full` the lab needs all of two good processors, and slower ones fail
+ * requests by themselves: that is for long tests.
+ */
+export const RATE = { light: 20, full: 100 } as const;
+
+/** Options of a run whose prober asks the application so many times a second, and the API. */
+export function underLoad(rate: number): string[] {
+    return [
+        ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
+        ...["--probe-ingress-host", applicationHost, "--probe-rate", String(rate), ...PATIENT_RUN],
+    ];
+}
+
 /** 50 requests a second to the application, on new and kept connections, and the API. */
 export const APPLICATION: readonly string[] = [
     ...["--ingress-url", `http://${labNetwork.virtualAddress}/hostname`],

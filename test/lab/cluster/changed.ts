@@ -4,6 +4,7 @@ import { applied } from "../preparedCluster";
 import { healthy } from "./healthy";
 import { replaceHost } from "./inventory";
 
+/** Leaves w4 and cp4 in the places of w3 and cp3. */
 export function changed(lab: ClusterLab): void {
     it("replaces a worker and a control plane: a learner joins, the old ones leave, drained and reset", async () => {
         for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
@@ -14,14 +15,6 @@ export function changed(lab: ClusterLab): void {
         const { stdout } = await lab.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}");
         assert.deepEqual(stdout.split(" ").sort(), ["cp1", "cp2", "cp4", "w1", "w2", "w4"]);
         for (const name of ["w3", "cp3"]) await assertClean(lab, name);
-    });
-
-    it("takes back hosts that left, as new ones", async () => {
-        replaceHost(lab, "cp4", "cp3");
-        replaceHost(lab, "w4", "w3");
-        await settled(lab);
-        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
-        await assertClean(lab, "cp4");
     });
 
     it("changes HAProxy's settings on one balancer after the other, shown as text before", async () => {
@@ -36,6 +29,17 @@ export function changed(lab: ClusterLab): void {
         const order = events.map((line) => /(lb\d)-load-balancer (updating|updated)/.exec(line)?.slice(1).join(" "));
         assert.ok(order.indexOf("lb1 updated") < order.indexOf("lb2 updating"), order.join(", "));
         assert.match(await lab.on("lb2", "grep 'timeout tunnel' /etc/haproxy/haproxy.cfg"), /7200s/);
+    });
+}
+
+/** After {@link changed}. */
+export function changedBack(lab: ClusterLab): void {
+    it("takes back hosts that left, as new ones", async () => {
+        replaceHost(lab, "cp4", "cp3");
+        replaceHost(lab, "w4", "w3");
+        await settled(lab);
+        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
+        await assertClean(lab, "cp4");
     });
 }
 

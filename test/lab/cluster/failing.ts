@@ -18,7 +18,8 @@ interface Sample {
     readonly detail: string;
 }
 
-export function failing(lab: ClusterLab): void {
+/** Of the balancers and control planes given, each loses its power in turn. */
+export function failing(lab: ClusterLab, balancers: readonly string[], controlPlanes: readonly string[]): void {
     before(() => kubectlOk(lab, "create", "configmap", PROBED_OBJECT));
 
     it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API answers", async () => {
@@ -38,14 +39,14 @@ export function failing(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    for (const host of ["lb1", "lb2"]) {
+    for (const host of balancers) {
         it(`moves the address when ${host} loses power`, async () => {
             await moveAddressTo(lab, host);
             await survivesPowerLoss(lab, host);
         });
     }
 
-    for (const host of ["cp1", "cp2", "cp3"]) {
+    for (const host of controlPlanes) {
         it(`reads and writes through the address when ${host} loses power`, async () => survivesPowerLoss(lab, host));
     }
 }

@@ -7,24 +7,22 @@ import { memberNames } from "./changed";
 import { healthy } from "./healthy";
 
 /** Where `up` is interrupted, by what it has just begun, and how. */
-export interface Interruption {
+interface Interruption {
     readonly during: string;
     readonly signal: NodeJS.Signals;
 }
 
-/** The control planes have just found each other; nothing is written into the cluster yet. */
-export const FORMING: Interruption = { during: "lab-control-plane-initialise", signal: "SIGKILL" };
-
-export const INTERRUPTIONS: readonly Interruption[] = [
+const INTERRUPTIONS: readonly Interruption[] = [
     { during: "cp1-runtime", signal: "SIGINT" },
     { during: "cp2-found", signal: "SIGKILL" },
-    FORMING,
+    // The control planes have just found each other; nothing is written into the cluster yet.
+    { during: "lab-control-plane-initialise", signal: "SIGKILL" },
     { during: "w2-joined", signal: "SIGINT" },
     { during: "lab-verify", signal: "SIGKILL" },
 ];
 
-export function interrupted(lab: ClusterLab, interruptions: readonly Interruption[]): void {
-    for (const { during, signal } of interruptions) {
+export function interrupted(lab: ClusterLab): void {
+    for (const { during, signal } of INTERRUPTIONS) {
         it(`by ${signal} while ${during} runs, a second pulumi up converges`, async () => {
             await startOver(lab);
             await interruptAt(lab.startUp(), during, signal);

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
-import { labNetwork } from "../../../lab/topology";
 import type { CertificateList } from "../../../maintenance/report/certificateList";
 import type { ClusterLab } from "../clusterLab";
-import { PATIENT_RUN } from "../probing";
+import { countedText, underLoad } from "../probing";
 import { bootIds, nothingLeft } from "./traces";
 
 /** Ends within a week, so that the cluster is not healthy until it is renewed. */
@@ -11,14 +9,13 @@ const SHORT_LIVED = `
 sed '/^kind: ClusterConfiguration/a certificateValidityPeriod: 96h' /etc/kubernetes/quorate/cluster.yaml >/root/short.yaml
 kubeadm certs renew scheduler.conf --config /root/short.yaml >/dev/null && rm /root/short.yaml`;
 
-export function renewed(lab: ClusterLab): void {
-    it("fails no request, of 100 a second to the application and those to the API, while every certificate is made anew", async () => {
+/** @param rate requests a second to the application */
+export function renewed(lab: ClusterLab, rate: number): void {
+    it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is made anew`, async () => {
         const [before, boots] = [await certificates(lab), await bootIds(lab)];
-        const ingress = `http://${labNetwork.virtualAddress}/hostname`;
-        const probe = ["--probe-ingress", ingress, "--probe-ingress-host", applicationHost, "--probe-rate", "100"];
-        const { status, stdout, stderr } = await lab.quorate("certs", "renew", ...probe, ...PATIENT_RUN);
+        const { status, stdout, stderr } = await lab.quorate("certs", "renew", ...underLoad(rate));
         assert.equal(status, 0, stderr + stdout);
-        console.log(`      ${/\d+ of \d+ requests failed in \d+ s/.exec(stdout)?.[0] ?? stdout}`);
+        console.log(`      ${countedText(lab)}`);
         const after = await certificates(lab);
         const old = [...before].filter(([name, notAfter]) => after.get(name) === notAfter).map(([name]) => name);
         assert.deepEqual(old, []);

@@ -5,6 +5,7 @@ import { labNetwork } from "../../../lab/topology";
 import { Beside } from "../cluster/beside";
 import { kubectlOk } from "../cluster/pods";
 import { renewed } from "../cluster/renewed";
+import { RATE } from "../probing";
 import { profileCluster } from "../profileCluster";
 
 describe("a cluster behind Pound", function () {
@@ -65,7 +66,7 @@ describe("a cluster behind Pound", function () {
         }
     });
 
-    renewed(lab);
+    renewed(lab, RATE.full);
 
     const running: Beside[] = [];
     after(() => running.forEach((program) => program.signal("SIGTERM")));

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { ClusterLab } from "./clusterLab";
-import { assertClean } from "./cluster/changed";
-import { healthy } from "./cluster/healthy";
-import { removeHosts } from "./cluster/inventory";
-import { HOSTS, bootIds, nothingLeft } from "./cluster/traces";
-import { Offer } from "./deploy/foreign";
-import { STRANGE, throughBastion } from "./deploy/strangeHosts";
-import { applied, preparedCluster } from "./preparedCluster";
-import { PATIENT_RUN } from "./probing";
+import { ClusterLab } from "../clusterLab";
+import { assertClean } from "../cluster/changed";
+import { healthy } from "../cluster/healthy";
+import { removeHosts } from "../cluster/inventory";
+import { HOSTS, bootIds, nothingLeft } from "../cluster/traces";
+import { Offer } from "../deploy/foreign";
+import { STRANGE, throughBastion } from "../deploy/strangeHosts";
+import { applied, preparedCluster } from "../preparedCluster";
+import { PATIENT_RUN } from "../probing";
 
 /** One cluster for all of it, in this order. */
 describe("a cluster of strange hosts, which the user deploy reaches through a bastion", function () {

@@ -1,0 +1,13 @@
+import { rebooted } from "../cluster/rebooted";
+import { renewed } from "../cluster/renewed";
+import { suiteCluster } from "../clusterLab";
+import { RATE } from "../probing";
+
+/** For a quiet machine; `npm test` has the same under a light load. */
+describe("maintenance under full load", function () {
+    this.timeout(20 * 60_000);
+    const lab = suiteCluster();
+
+    rebooted(lab, RATE.full);
+    renewed(lab, RATE.full);
+});
