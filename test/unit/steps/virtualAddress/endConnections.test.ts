@@ -7,7 +7,13 @@ import { endConnectionsScript } from "../../../../steps/virtualAddress/addressSc
 
 const CLIENTS = [
     { peer: "10.89.0.1:1001", what: "was answered just now", sent: 200, received: 220, ends: "at once" },
-    { peer: "10.89.0.1:1002", what: "has acknowledged an answer, or asked again", sent: 204, received: 200, ends: "late" },
+    {
+        peer: "10.89.0.1:1002",
+        what: "has acknowledged an answer, or asked again",
+        sent: 204,
+        received: 200,
+        ends: "late",
+    },
     { peer: "10.89.0.1:1010", what: "was answered slowly, and is due again", sent: 400, received: 1200, ends: "late" },
     { peer: "10.89.0.1:1011", what: "watches, and has had an event", sent: 200, received: 9000, ends: "at once" },
     { peer: "10.89.0.1:1003", what: "waits for an answer", sent: 450, received: 300, ends: "never" },
