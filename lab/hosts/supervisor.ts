@@ -13,6 +13,13 @@ export interface BootSettings {
 /** systemd-nspawn's exit status when the host has asked for a reboot. */
 export const rebootStatus = 133;
 
+/**
+ * By so many nanoseconds a timer of a host's programs may be late, so that the kernel can serve several at once (prctl(2),
+ * PR_SET_TIMERSLACK; children inherit it). With the default of 50 µs, the short sleeps of Go's runtime in some hundred programs
+ * are nearly half of what an idle lab costs.
+ */
+export const timerSlackNs = 4_000_000;
+
 /** Arguments of systemd-nspawn that make a host as close to a machine as the kernel's namespaces allow. */
 export function nspawnArguments(host: LabHost, folders: HostFolders, settings: BootSettings): string[] {
     const { data } = folders;
@@ -45,6 +52,7 @@ export function renderSupervisor(host: LabHost, folders: HostFolders, settings: 
 groups="${settings.cgroups.join(" ")}"
 ${legacy ? enterLegacyGroups : prepareUnifiedGroup}
 echo $$ > ${quote(folders.supervisorPid)}
+echo ${timerSlackNs} > /proc/self/timerslack_ns
 while :; do
     for attempt in 1 2 3 4 5 6 7 8 9 10; do
         left=$(for group in $groups; do
