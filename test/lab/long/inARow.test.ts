@@ -13,6 +13,8 @@ const CONNECTIONS: readonly Attack["connection"][] = ["new", "reused"];
 /** For a quiet machine: everything here is measured. */
 describe(`${REBOOTS} reboots of all hosts in a row`, function () {
     this.timeout(20 * 60_000);
+    // A run that fails may keep its lock, and the row is broken anyway.
+    this.bail(true);
     const lab = suiteCluster();
     let program: string;
 
