@@ -97,7 +97,7 @@ async function prepare(
 /** Hands the host to a supervisor of its own that outlives this program. */
 async function launch(host: LabHost, folders: HostFolders): Promise<void> {
     const layout = machineCgroups();
-    await createHostCgroups(layout, host.name);
+    await createHostCgroups(layout, host);
     const settings: BootSettings = {
         cgroupVersion: layout.version,
         cgroups: hostCgroups(layout, host.name),

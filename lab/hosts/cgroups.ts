@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { mkdir, readFile, rmdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { stateDirectory } from "../settings";
+import type { LabHost, LabRole } from "../topology";
 
 /** How the machine's control groups are mounted. */
 export interface CgroupLayout {
@@ -39,12 +40,27 @@ export function hostCgroups(layout: CgroupLayout, host: string, state = stateDir
     return layout.hierarchies.map((hierarchy) => path.join(hierarchy, labCgroup(state), host));
 }
 
+/**
+ * Who gets how much of processors that are not enough, 1 being what one thread of this machine gets. Left alone, the whole lab would
+ * count as one thread, and a worker that boots would take as much as a control plane, which all requests pass.
+ */
+const labWeight = 8;
+const hostWeights: Readonly<Record<LabRole, number>> = {
+    controlPlane: 4,
+    etcd: 2,
+    loadBalancer: 2,
+    worker: 1,
+    bastion: 1,
+};
+
 /** Makes the host's control groups and hands the machine's processors down to them. */
-export async function createHostCgroups(layout: CgroupLayout, host: string): Promise<void> {
+export async function createHostCgroups(layout: CgroupLayout, { name: host, role }: LabHost): Promise<void> {
     for (const hierarchy of layout.hierarchies) {
         const above = path.join(hierarchy, labCgroup());
         await mkdir(path.join(above, host), { recursive: true });
         await Promise.all([hierarchy, above].map(delegateControllers));
+        await setWeight(layout, above, labWeight);
+        await setWeight(layout, path.join(above, host), hostWeights[role]);
         for (const file of ["cpuset.cpus", "cpuset.mems"]) {
             await copySetting(path.join(hierarchy, file), path.join(above, file));
             await copySetting(path.join(above, file), path.join(above, host, file));
@@ -98,6 +114,13 @@ async function delegateControllers(group: string): Promise<void> {
     for (const controller of ["cpu", "cpuset", "io", "memory", "pids"]) {
         await writeFile(file, `+${controller}`, { flag: "r+" }).catch(() => undefined);
     }
+}
+
+/** Does nothing in a hierarchy without the cpu controller. */
+async function setWeight({ version }: CgroupLayout, group: string, weight: number): Promise<void> {
+    const [name, unit] = version === 1 ? ["cpu.shares", 1024] : ["cpu.weight", 100];
+    const file = path.join(group, name);
+    if (existsSync(file)) await writeFile(file, String(weight * unit));
 }
 
 async function copySetting(from: string, to: string): Promise<void> {

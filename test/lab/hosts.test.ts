@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { imageRecipes } from "../../lab/artifacts/imageCatalogue";
 import { labCgroup, machineCgroups } from "../../lab/hosts/cgroups";
+import { timerSlackNs } from "../../lab/hosts/supervisor";
 import { machineFacts, machineFindings } from "../../lab/machine";
 import { type PreparedLab, prepareLab } from "../../lab/prepare";
 import { Progress } from "../../lab/progress";
@@ -44,6 +45,10 @@ describe("lab hosts", function () {
         const services = "haproxy keepalived pound";
         assert.equal(await hosts.on("w1", `systemctl is-enabled ${services} || true`), "disabled\ndisabled\ndisabled");
         assert.equal(await hosts.on("w1", `systemctl is-active ${services} || true`), "inactive\ninactive\ninactive");
+    });
+
+    it("let the timers of their programs be late", async () => {
+        assert.equal(await hosts.on("w1", "cat /proc/self/timerslack_ns"), String(timerSlackNs));
     });
 
     it("hold the bundle whose checksums were promised", async () => {
