@@ -21,10 +21,14 @@ for argument in "$@"; do
 done
 # A member that is down is told at once, and not when all that time is over.
 [[ " \${arguments[*]} " =~ --endpoints=([^ ]+) ]]
-for url in \${BASH_REMATCH[1]//,/ }; do
+asked=\${BASH_REMATCH[1]} up=
+for url in \${asked//,/ }; do
     address=\${url#http://}
-    (exec 3<>"/dev/tcp/\${address%:*}/\${address##*:}") 2>/dev/null || { echo "$url: connection refused" >&2; exit 1; }
+    if (exec 3<>"/dev/tcp/\${address%:*}/\${address##*:}") 2>/dev/null; then up+=\${up:+,}$url; else echo "$url: connection refused" >&2; fi
 done
+# The health of the others is told all the same, as etcdctl does.
+[[ $up == "$asked" || ($up && $* == *"endpoint health"*) ]] || exit 1
+arguments=("\${arguments[@]/#--endpoints=*/--endpoints=$up}")
 unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 exec ${program} --dial-timeout=60s --command-timeout=60s "\${arguments[@]}"`;
 
