@@ -3,6 +3,7 @@ import { chmod, mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { kill, machineProcesses } from "./processes";
 import { cachePath } from "./settings";
+import { until } from "./wait";
 
 const partialMark = ".partial-";
 
@@ -35,9 +36,19 @@ export async function removeAbandonedEntries(): Promise<void> {
     }
 }
 
+/** Again until nobody is found: between the look and its end a process may have started another. */
 async function removeAbandoned(directory: string): Promise<void> {
-    const orphans = machineProcesses().filter(({ words }) => words.some((word) => word.startsWith(directory)));
-    orphans.forEach(({ pid }) => kill(pid));
+    await until({
+        what: `the work on ${directory} to end`,
+        deadlineMs: 60_000,
+        observe: () => {
+            const orphans = machineProcesses().filter(({ words }) => words.some((word) => word.startsWith(directory)));
+            orphans.forEach(({ pid }) => kill(pid));
+            return orphans;
+        },
+        satisfied: (orphans) => orphans.length === 0,
+        describe: (orphans) => `processes ${orphans.map(({ pid }) => pid).join(", ")}`,
+    });
     await rm(directory, { recursive: true, force: true, maxRetries: 20 });
 }
 

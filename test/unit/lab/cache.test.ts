@@ -60,8 +60,9 @@ describe("lab cache", () => {
     it("ends what a killed run's child still does in the folder it removes", async () => {
         const folder = lab.path("cache", "image-1.partial-4194305-x");
         mkdirSync(folder, { recursive: true });
-        const script = `while :; do mkdir -p "$0/$$"; done`;
-        const orphan = spawn("sh", ["-c", script, folder], { stdio: "ignore" });
+        const script = `echo; while :; do mkdir -p "$0/$$"; done`;
+        const orphan = spawn("sh", ["-c", script, folder], { stdio: ["ignore", "pipe", "ignore"] });
+        await once(orphan.stdout, "data");
         await removeAbandonedEntries();
         assert.deepEqual(readdirSync(lab.path("cache")), []);
         if (orphan.signalCode === null) await once(orphan, "exit");
