@@ -62,6 +62,8 @@ export interface PodObstacle {
     readonly why: string;
     /** What to do. */
     readonly next: string;
+    /** Equal for pods of which one is told for all: a DaemonSet has one on each of hundreds of nodes. */
+    readonly kin?: string | undefined;
 }
 
 /** What the API tells of pods that would have to move. */

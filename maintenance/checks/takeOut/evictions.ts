@@ -1,3 +1,4 @@
+import { groupBy } from "../../../model/groupBy";
 import type { PodObstacle } from "../../cluster/pods";
 import type { BlockedPod, PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, stays, type Check, type Finding } from "../check";
@@ -32,7 +33,10 @@ export const podsAreLost: Check<TakeOutFacts> = {
     name: "pods-lost",
     title: "nothing is lost with a pod that moves",
 
-    findings: (view) => view.obstacles.filter(({ node, isLasting }) => !isLasting && !stays(view, node)).map(hindered),
+    findings(view) {
+        const told = view.obstacles.filter(({ node, isLasting }) => !isLasting && !stays(view, node));
+        return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
+    },
 };
 
 /** What a host's drain or its way back waits for is there before, or the wait would be in vain (TRAPS 32, 64). */
@@ -57,6 +61,11 @@ function blocked({ pod: { namespace, name, node }, budget, reason }: BlockedPod)
 
 function hindered({ pod, node, why, next }: PodObstacle): Finding {
     return against(`pod ${pod} on ${node} ${why}`, next);
+}
+
+function oneForAll([first, ...others]: readonly PodObstacle[]): Finding[] {
+    if (first === undefined) return [];
+    return [hindered(others.length === 0 ? first : { ...first, why: `${first.why} (${others.length} more alike)` })];
 }
 
 /** What to do about words of the API server that no budget has caused. */

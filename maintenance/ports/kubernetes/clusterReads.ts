@@ -3,6 +3,7 @@ import type {
     V1Deployment,
     V1EndpointSlice,
     V1Job,
+    V1Namespace,
     V1PersistentVolume,
     V1PersistentVolumeClaim,
     V1PodDisruptionBudget,
@@ -25,6 +26,7 @@ import type { Message } from "./protobuf/message";
 
 /** Objects by group, version and resource, without `managedFields`. Their times are texts, as the server writes them. */
 export interface Resources {
+    "v1/namespaces": V1Namespace;
     "v1/nodes": Node;
     "v1/persistentvolumeclaims": V1PersistentVolumeClaim;
     "v1/persistentvolumes": V1PersistentVolume;

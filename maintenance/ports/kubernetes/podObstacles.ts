@@ -1,7 +1,8 @@
-import type { V1Job, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
+import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodObstacle } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
+import { held, isHeld, mayBeHeld, overdue, type Found } from "./endingPods";
 import type { Node } from "./node";
 import { misfit } from "./placement";
 import { INDEX_FAILURES, type Pod } from "./pod";
@@ -9,12 +10,15 @@ import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
 import { exceededBy } from "./quotas";
 import { crowded, replicaLimits, replicasOf, type Replicas } from "./replicaLimits";
-import { belongsToNode, controllerOf, isFinished, lastingClaimsOf, toleratesCordon } from "./podView";
-
-/** A pod so long past its grace does not end by itself: kubelet needs a moment, and clocks differ. */
-const OVERDUE_MILLISECONDS = 60_000;
-/** On every pod of a Job, taken off by the Job's controller when it has counted the pod. */
-const JOB_FINALIZER = "batch.kubernetes.io/job-tracking";
+import {
+    belongsToNode,
+    claimsOf,
+    controllerOf,
+    isFinished,
+    isMirror,
+    lastingClaimsOf,
+    toleratesCordon,
+} from "./podView";
 
 /** What the pods are judged by. */
 interface Surroundings {
@@ -27,6 +31,8 @@ interface Surroundings {
     readonly replicas: Replicas | undefined;
     /** By uid. */
     readonly jobs: ReadonlyMap<string | undefined, V1Job>;
+    /** Empty where no pod is held by a finalizer. */
+    readonly namespaces: readonly V1Namespace[];
 }
 
 /**
@@ -34,17 +40,21 @@ interface Surroundings {
  * needs them.
  */
 export async function podObstacles(reads: ClusterReads, nodes: readonly string[]): Promise<PodObstacle[]> {
-    const pods = (await podsOnNodes(reads, nodes)).filter(
-        (pod) => !belongsToNode(pod) && (!isFinished(pod) || isHeld(pod)),
-    );
+    const all = await podsOnNodes(reads, nodes);
+    const going = all.filter((pod) => !belongsToNode(pod) && (!isFinished(pod) || isHeld(pod)));
+    return [...(await againstMoving(reads, going)), ...all.filter(belongsToNode).flatMap(keptVolumes)];
+}
+
+async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise<PodObstacle[]> {
     if (pods.length === 0) return [];
-    const [owners, others, quotas, volumes, everywhere, jobs] = await Promise.all([
+    const [owners, others, quotas, volumes, everywhere, jobs, namespaces] = await Promise.all([
         ownerNames(reads, pods),
         reads.list("v1/nodes"),
         reads.list("v1/resourcequotas"),
         pods.some((pod) => lastingClaimsOf(pod).length > 0) ? reads.list("v1/persistentvolumes") : [],
         pods.some((pod) => replicaLimits(pod).length > 0) ? reads.list("v1/pods") : undefined,
         pods.some(isOfJob) ? reads.list("batch/v1/jobs") : [],
+        pods.some(isHeld) ? reads.list("v1/namespaces") : [],
     ]);
     const around = {
         nodes: others,
@@ -52,14 +62,25 @@ export async function podObstacles(reads: ClusterReads, nodes: readonly string[]
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
         replicas: everywhere && replicasOf(everywhere),
         jobs: new Map(jobs.map((job) => [job.metadata?.uid, job])),
+        namespaces,
     };
-    return pods.flatMap((pod, index) => {
-        const about = { pod: `${pod.metadata?.namespace}/${pod.metadata?.name}`, node: pod.spec?.nodeName ?? "" };
-        return obstaclesOf(pod, kindToAwait(owners[index] ?? "") !== undefined, around).map((found) => ({
-            ...about,
-            ...found,
-        }));
-    });
+    return pods.flatMap((pod, index) =>
+        obstaclesOf(pod, kindToAwait(owners[index] ?? "") !== undefined, around).map((found) => about(pod, found)),
+    );
+}
+
+function about({ metadata, spec }: Pod, found: Found): PodObstacle {
+    return { pod: `${metadata?.namespace}/${metadata?.name}`, node: spec?.nodeName ?? "", ...found };
+}
+
+/** No drain moves a DaemonSet's pod, so none waits for its volumes. */
+function keptVolumes(pod: Pod): PodObstacle[] {
+    const claims = claimsOf(pod);
+    if (claims.length === 0 || isMirror(pod) || isFinished(pod)) return [];
+    const { name, uid } = controllerOf(pod) ?? {};
+    const why = `is of DaemonSet ${name} and stays, so the host reboots with the volume of ${claims.join(" and ")} attached`;
+    const next = "see that it ends within `kubelet.shutdownGracePeriod`";
+    return [about(pod, { isLasting: false, why, next, kin: uid })];
 }
 
 function claimOf({ spec }: V1PersistentVolume): string {
@@ -71,60 +92,16 @@ function isInUse({ status }: V1PersistentVolume): boolean {
     return status?.phase !== "Released" && status?.phase !== "Failed";
 }
 
-type Found = Omit<PodObstacle, "pod" | "node">;
-
 /** @param isAwaited whether a drain waits for the pod's replacement */
 function obstaclesOf(pod: Pod, isAwaited: boolean, around: Surroundings): Found[] {
-    if (isFinished(pod)) return [{ isLasting: false, ...held(pod) }];
+    if (isFinished(pod)) return [held(pod, around.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
     if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
-    const finalizers = foreignFinalizers(pod);
     return [
-        ...(finalizers === ""
-            ? []
-            : [
-                  {
-                      isLasting: false,
-                      why: `leaves its node only when its finalizer ${finalizers} is taken off`,
-                      next: "see that what has set it still runs",
-                  },
-              ]),
+        ...mayBeHeld(pod),
         ...(isAwaited ? [...nowhereElse(pod, around), ...beyondQuota(pod, around)] : []),
         ...lastAttempt(pod, around),
     ];
-}
-
-/** It has ended and was deleted, which no drain waits for; but its namespace may. */
-function isHeld(pod: Pod): boolean {
-    return pod.metadata?.deletionTimestamp !== undefined && foreignFinalizers(pod) !== "";
-}
-
-function held(pod: Pod): Omit<Found, "isLasting"> {
-    return {
-        why: `has ended, and stays in the cluster behind the finalizer ${foreignFinalizers(pod)}`,
-        next: LET_GO,
-    };
-}
-
-const LET_GO = "let what has set it finish, or take it off (`kubectl edit pod`)";
-
-function overdue(pod: Pod, milliseconds: number): Found[] {
-    if (milliseconds < OVERDUE_MILLISECONDS) return [];
-    const finalizers = foreignFinalizers(pod);
-    const since = `has been ending for ${Math.floor(milliseconds / 60_000)} min longer than its grace`;
-    return [
-        finalizers === ""
-            ? { isLasting: true, why: since, next: "look why (`kubectl describe pod`), and at kubelet on its node" }
-            : {
-                  isLasting: true,
-                  why: `${since}, behind the finalizer ${finalizers}`,
-                  next: LET_GO,
-              },
-    ];
-}
-
-function foreignFinalizers({ metadata }: Pod): string {
-    return (metadata?.finalizers ?? []).filter((name) => name !== JOB_FINALIZER).join(" and ");
 }
 
 /** A pod that tolerates the cordon needs no other place: it comes back, and stays through the reboot. */

@@ -28,6 +28,10 @@ const ofJob = {
     finalizers: ["batch.kubernetes.io/job-tracking"],
     ownerReferences: [{ kind: "Job", name: "copy", uid: "job", controller: true, apiVersion: "batch/v1" }],
 };
+const ofDaemonSet = {
+    ownerReferences: [{ kind: "DaemonSet", name: "logs", uid: "set", controller: true, apiVersion: "apps/v1" }],
+};
+const held = { ...pod({ deletionTimestamp: ago(1), finalizers: ["a/b"] }), status: { phase: "Succeeded" } };
 const job = (spec: object, status: object = {}) => list({ metadata: { name: "copy", uid: "job" }, spec, status });
 const claimed = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-web-1" } }] };
 const volume = (hostname: string) =>
@@ -111,6 +115,22 @@ const CASES: readonly (readonly [title: string, around: Answers, expected: reado
         "a finalizer that may keep a pod",
         { pods: list(pod({ finalizers: ["example.org/guard"] })) },
         [/^leaves its node only when its finalizer example.org\/guard is taken off/],
+    ],
+    [
+        "a pod that has ended behind a finalizer",
+        { pods: list(held), namespaces: list({ metadata: { name: "shop" } }) },
+        [/^has ended, and stays in the cluster behind the finalizer a\/b: /],
+    ],
+    [
+        "a namespace that is being deleted, and waits for such a pod",
+        { pods: list(held), namespaces: list({ metadata: { name: "shop", deletionTimestamp: ago(1) } }) },
+        [/behind the finalizer a\/b, and so does its namespace, which is being deleted: /],
+    ],
+    ["nothing of a DaemonSet's pod without volumes", { pods: list(pod(ofDaemonSet)) }, []],
+    [
+        "that a DaemonSet's pod keeps its volumes",
+        { pods: list(pod(ofDaemonSet, claimed)), persistentvolumes: volume("w1") },
+        [/^is of DaemonSet logs and stays, so the host reboots with the volume of shop\/data-web-1 attached: /],
     ],
     [
         "a volume that only its node can reach",

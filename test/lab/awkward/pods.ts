@@ -8,9 +8,10 @@ import { blockingBudget, kubectlOk, startIdle } from "../cluster/pods";
 export const NAMED: Readonly<Record<string, RegExp>> = {
     "a webhook that denies its eviction": /guarded\/locked\b/,
     "a finalizer": /kept\/clinging\b/,
-    "a namespace that is being deleted": /leaving\/last\b/,
+    "a namespace that is being deleted": /leaving\/last\b.* namespace, which is being deleted/,
     "a budget at its limit": /default\/counted\b/,
     "a local volume": /default\/ledger-0\b/,
+    "a DaemonSet with volumes": /DaemonSet scribe\b.* volume of default\/scribe\b/,
     "a Job without retries": /default\/errand-\w+/,
 };
 

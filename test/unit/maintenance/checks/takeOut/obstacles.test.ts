@@ -61,6 +61,14 @@ describe("the plan where pods cannot be moved", () => {
         assert.deepEqual(planned.warnings, ["pod shop/copy-1 on w3 is the last attempt of Job copy: wait"]);
     });
 
+    it("warns once of all pods of a DaemonSet", () => {
+        const alike = { isLasting: false, why: "stays", next: "look", kin: "logs" };
+        const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...alike }));
+        const planned = plan({ obstacles }, "block");
+        assert.ok(planned.kind === "plan");
+        assert.deepEqual(planned.warnings, ["pod shop/logs-w1 on w1 stays (2 more alike): look"]);
+    });
+
     it("only warns of them when it is told to force", () => {
         const planned = plan(AWKWARD, "force");
         assert.ok(planned.kind === "plan");
