@@ -2,19 +2,16 @@ import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "../
 import { Duration } from "../../../model/duration";
 import type { BalancerControl, BalancerView, ServerAdminState, ServerView } from "../../cluster/balancers";
 import { errorLine } from "../../workflow/errorLine";
-import { parseServers } from "./haproxyOutput";
+import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { serverViews } from "./serverViews";
 import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
-import { shellQuote } from "../../../steps/shellQuote";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 
-const TIMEOUT = Duration.seconds(5);
 /** For API connections to have a moment without a request under way. */
 const QUIET_SECONDS = 15;
 /** Until they have ended, or are counted. */
-export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(TIMEOUT);
-const SHOW = ["show servers state", "show stat"];
+export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
 
 type Balancer = InventoryLoadBalancer & { readonly on: InventoryHost };
 
@@ -28,17 +25,8 @@ export function openBalancerControl(remote: Remote, inventory: ClusterInventory)
         on: inventoryHost(inventory, balancer.host),
     }));
     const servers = async (balancer: Balancer, commands: readonly string[] = []): Promise<ServerView[]> => {
-        const answer = await execOk(
-            remote,
-            balancer.on,
-            `socat -t 3 - ${shellQuote(`UNIX-CONNECT:${balancer.adminSocket}`)}`,
-            {
-                stdin: `${[...commands, ...SHOW].join("; ")}\n`,
-                timeout: TIMEOUT,
-                what: `HAProxy "${commands.join("; ") || SHOW[0]}"`,
-            },
-        );
-        return parseAnswer(answer, balancer);
+        const socket = { host: balancer.on, adminSocket: balancer.adminSocket };
+        return serverViews(await haproxyServers(remote, socket, commands), balancer);
     };
     const setState = async (wanted: Servers, state: ServerAdminState): Promise<void> => {
         await Promise.all(
@@ -85,20 +73,6 @@ async function endApiConnections(remote: Remote, balancer: Balancer, host: strin
     const timeout = END_API_CONNECTIONS_DEADLINE;
     const counts = await execOk(remote, balancer.on, script, { timeout, what });
     return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
-}
-
-/**
- * Splits what HAProxy answers to commands and the two tables, each answer ended by an empty line. Anything before the first
- * table is HAProxy refusing a command.
- * @throws RemoteError with HAProxy's words
- */
-export function parseAnswer(answer: string, balancer: InventoryLoadBalancer): ServerView[] {
-    const start = answer.search(/^1\n# /m);
-    const middle = answer.search(/^# pxname,/m);
-    const refusal = answer.slice(0, start === -1 ? undefined : start).trim();
-    if (refusal !== "" || start === -1 || middle < start)
-        throw new RemoteError(balancer.host, `HAProxy says: ${refusal || "nothing that it should"}`);
-    return serverViews(parseServers(answer.slice(start, middle), answer.slice(middle)), balancer);
 }
 
 async function view(balancer: string, servers: Promise<ServerView[]>): Promise<BalancerView> {

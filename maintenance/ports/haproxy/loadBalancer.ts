@@ -1,14 +1,12 @@
-import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { InventoryLoadBalancer, InventoryPound } from "../../../model/inventory";
-import { parseServers, type BalancerServer } from "./haproxyOutput";
-import { shellQuote } from "../../../steps/shellQuote";
+import type { BalancerServer } from "./haproxyOutput";
+import { haproxyServers, type RuntimeSocket } from "./runtimeSocket";
+import { parseAddresses } from "../keepalived/addressOutput";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
-/** One HAProxy and the socket on its host that answers questions about it. */
-export interface Balancer {
-    readonly host: RemoteHost;
-    readonly adminSocket: string;
+/** The programs of one load balancer. */
+export interface Balancer extends RuntimeSocket {
     /** Where Pound has servers on the same host. */
     readonly pound?: InventoryPound;
 }
@@ -27,46 +25,11 @@ export interface LoadBalancers {
 
 const TIMEOUT = Duration.seconds(5);
 
-const interfacesSchema = z.array(
-    z.object({
-        ifname: z.string().default(""),
-        addr_info: z.array(z.object({ family: z.string(), local: z.string().optional() })).default([]),
-    }),
-);
-
 /** HAProxy's runtime socket and `ip` on the hosts, over SSH. */
 export function openLoadBalancers(remote: Remote): LoadBalancers {
-    const runtime = ({ host, adminSocket }: Balancer, command: string) =>
-        execOk(remote, host, `socat -t 3 - ${shellQuote(`UNIX-CONNECT:${adminSocket}`)}`, {
-            stdin: `${command}\n`,
-            timeout: TIMEOUT,
-            what: `HAProxy "${command}"`,
-        });
     return {
-        async servers(balancer) {
-            const [state, stat] = await Promise.all([
-                runtime(balancer, "show servers state"),
-                runtime(balancer, "show stat"),
-            ]);
-            return parseServers(state, stat);
-        },
+        servers: (balancer) => haproxyServers(remote, balancer),
         addresses: async (host) =>
-            parseAddresses(await execOk(remote, host, "ip -j -4 addr show", { timeout: TIMEOUT })),
+            parseAddresses(await execOk(remote, host, "ip -j -4 addr show", { timeout: TIMEOUT })).reachable,
     };
-}
-
-/** Reads `ip -j -4 addr show`; on the loopback interface an address serves nobody new. @throws Error when it is not that */
-export function parseAddresses(text: string): string[] {
-    const reachable = readInterfaces(text).filter(({ ifname }) => ifname !== "lo");
-    return reachable.flatMap(({ addr_info }) =>
-        addr_info.flatMap(({ family, local }) => (family === "inet" && local !== undefined ? [local] : [])),
-    );
-}
-
-function readInterfaces(text: string): z.output<typeof interfacesSchema> {
-    try {
-        return interfacesSchema.parse(JSON.parse(text));
-    } catch {
-        throw new Error(`"ip -j addr" answered ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
-    }
 }

@@ -14,7 +14,7 @@ import {
     stopServingScript,
     type MovingAddress,
 } from "../../../steps/virtualAddress/addressScripts";
-import { interfacesWith } from "./addressOutput";
+import { parseAddresses, type HostAddresses } from "./addressOutput";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
@@ -70,8 +70,8 @@ export class AddressMover {
     async owners(): Promise<string[]> {
         const asked = await Promise.allSettled(
             this.balancers.map(async (host) => {
-                const text = await this.addresses(host.name);
-                return interfacesWith(this.moving.address, text).some((name) => name !== "lo") ? host.name : undefined;
+                const { reachable } = await this.addresses(host.name);
+                return reachable.includes(this.moving.address) ? host.name : undefined;
             }),
         );
         const answers = asked.filter((answer) => answer.status === "fulfilled");
@@ -160,11 +160,13 @@ export class AddressMover {
     }
 
     private async isStillServing(host: string): Promise<boolean> {
-        return interfacesWith(this.moving.address, await this.addresses(host)).includes("lo");
+        return (await this.addresses(host)).onLoopback.includes(this.moving.address);
     }
 
-    private addresses(host: string): Promise<string> {
-        return this.run(host, `ip -j -4 addr show to ${this.moving.address}`, "asking for addresses");
+    private async addresses(host: string): Promise<HostAddresses> {
+        return parseAddresses(
+            await this.run(host, `ip -j -4 addr show to ${this.moving.address}`, "asking for addresses"),
+        );
     }
 
     private async awaitOwner(whom: string, satisfied: (owner: string | undefined) => boolean): Promise<string> {

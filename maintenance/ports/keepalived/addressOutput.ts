@@ -7,13 +7,28 @@ const interfacesSchema = z.array(
     }),
 );
 
-/**
- * Interfaces that have the address, from `ip -j -4 addr show to ADDRESS`. On the loopback interface an address serves nobody
- * new. @throws when the text is not that
- */
-export function interfacesWith(address: string, text: string): string[] {
-    return interfacesSchema
-        .parse(JSON.parse(text))
-        .filter(({ addr_info }) => addr_info.some(({ local }) => local === address))
-        .map(({ ifname }) => ifname);
+/** Addresses of a host. */
+export interface HostAddresses {
+    /** Those that others can reach. */
+    readonly reachable: string[];
+    /** Those of the loopback interface, where an address serves nobody new. */
+    readonly onLoopback: string[];
+}
+
+/** Reads `ip -j -4 addr show`. @throws Error when the text is not that */
+export function parseAddresses(text: string): HostAddresses {
+    const interfaces = readInterfaces(text);
+    const on = (isLoopback: boolean) =>
+        interfaces
+            .filter(({ ifname }) => (ifname === "lo") === isLoopback)
+            .flatMap(({ addr_info }) => addr_info.flatMap(({ local }) => local ?? []));
+    return { reachable: on(false), onLoopback: on(true) };
+}
+
+function readInterfaces(text: string): z.output<typeof interfacesSchema> {
+    try {
+        return interfacesSchema.parse(JSON.parse(text));
+    } catch {
+        throw new Error(`"ip -j addr" answered ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
+    }
 }

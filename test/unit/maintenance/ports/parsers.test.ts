@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { parseCertificates } from "../../../../maintenance/ports/host/certificateFiles";
 import { nodeFacts } from "../../../../maintenance/ports/kubernetes/kubernetes";
-import { parseAddresses } from "../../../../maintenance/ports/haproxy/loadBalancer";
+import { parseAddresses } from "../../../../maintenance/ports/keepalived/addressOutput";
 import { testAuthority } from "../../../fakes/testCertificates";
 import { tail } from "../../../../maintenance/ports/ssh/remote";
 import { shellQuote } from "../../../../steps/shellQuote";
 
 describe("the output of ip -j addr", () => {
-    it("tells the addresses that others can reach, not those of the loopback interface", () => {
+    it("tells the addresses that others can reach from those of the loopback interface", () => {
         const text = `[{"ifindex":1,"ifname":"lo","addr_info":[{"family":"inet","local":"127.0.0.1","prefixlen":8}]},{"ifindex":2,"ifname":"host0","addr_info":[{"family":"inet","local":"10.89.0.11","prefixlen":24},{"family":"inet","local":"10.89.0.10","prefixlen":24}]},{"ifname":"down0"}]`;
-        assert.deepEqual(parseAddresses(text), ["10.89.0.11", "10.89.0.10"]);
+        assert.deepEqual(parseAddresses(text), { reachable: ["10.89.0.11", "10.89.0.10"], onLoopback: ["127.0.0.1"] });
     });
 
     it("is named when it is something else", () => {

@@ -99,10 +99,9 @@ describe("etcd over SSH", () => {
 });
 
 describe("HAProxy over SSH", () => {
-    it("sends one command a question to the admin socket's standard input", async () => {
+    it("sends both questions at once to the admin socket's standard input", async () => {
         const hosts = remote({
-            "show servers state": { stdout: "1\n# be_id be_name\n" },
-            "show stat": { stdout: "# pxname,svname,\n" },
+            "show servers state": { stdout: "1\n# be_id be_name\n\n# pxname,svname,\n" },
         });
         assert.deepEqual(
             await openLoadBalancers(hosts).servers({ host: lb1, adminSocket: "/run/haproxy/admin.sock" }),
@@ -110,10 +109,7 @@ describe("HAProxy over SSH", () => {
         );
         assert.deepEqual(
             hosts.asked.map(({ command, stdin }) => [command, stdin]),
-            [
-                ["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show servers state\n"],
-                ["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show stat\n"],
-            ],
+            [["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show servers state; show stat\n"]],
         );
     });
 });
