@@ -7,7 +7,7 @@ import type { Report } from "../../cluster/report";
 import type { Clock } from "../../workflow/clock";
 import { AddressMover } from "./addressMover";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, UnreachableError, type Remote } from "../ssh/remote";
+import { execOk, unlessUnreachable, type Remote } from "../ssh/remote";
 
 /** keepalived reads its configuration anew; another step may have its turn on the host before. */
 const FORGET = Duration.seconds(60);
@@ -33,10 +33,8 @@ export function openVirtualAddress(
             if (inventory.endpoint.kind === "external") return;
             const mover = moverFor(report);
             const owner = await mover.settledOwner();
-            if (owner === host || !now) await mover.finish(host, owner);
-            else await mover.move(owner, host);
-            await mover.prefer(host, 0);
-            if (now && owner !== host) await mover.prefer(owner, 0);
+            if (now && owner !== host) await mover.move(owner, host);
+            await mover.level(host, now ? host : owner);
         },
         async retire(leaving, report) {
             const mover = moverFor(report);
@@ -60,9 +58,6 @@ export function openVirtualAddress(
 /** A balancer that does not answer stays as it is: it will go on telling a host that is gone, which harms nobody. */
 async function forgetPeer(remote: Remote, inventory: ClusterInventory, host: string, peer: string): Promise<void> {
     const script = renderHostScript(renderForgetPeer(peer), { cluster: inventory.clusterName, host });
-    try {
-        await execOk(remote, inventoryHost(inventory, host), script, { timeout: FORGET, what: `forgetting ${peer}` });
-    } catch (error) {
-        if (!(error instanceof UnreachableError)) throw error;
-    }
+    const options = { timeout: FORGET, what: `forgetting ${peer}` };
+    await execOk(remote, inventoryHost(inventory, host), script, options).catch(unlessUnreachable);
 }

@@ -17,7 +17,7 @@ import {
 import { parseAddresses, type HostAddresses } from "./addressOutput";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, type Remote } from "../ssh/remote";
+import { execOk, unlessUnreachable, type Remote } from "../ssh/remote";
 import { findSuccessor } from "./successor";
 
 const SHORT = Duration.seconds(10);
@@ -131,6 +131,25 @@ export class AddressMover {
         }
         await this.endPreparation(host, owner);
         if (host !== owner) await this.prefer(owner, 0);
+    }
+
+    /**
+     * Ends what moves have left on any balancer, wherever they broke off, and leaves the address with its owner. Of a balancer
+     * that does not answer nothing is asked, unless it is `host`.
+     */
+    async level(host: string, owner: string): Promise<void> {
+        const others: string[] = [];
+        for (const { name } of this.balancers.filter(({ name }) => name !== host)) {
+            const isServing = await this.isStillServing(name).catch(unlessUnreachable);
+            if (isServing === undefined) continue;
+            if (isServing) await this.finish(name, owner);
+            others.push(name);
+        }
+        await this.finish(host, owner);
+        for (const name of [...others, host]) {
+            await this.run(name, STOP_PASSING_ON, "ending to pass connections on");
+            await this.prefer(name, 0);
+        }
     }
 
     /** keepalived reads the file at once. */

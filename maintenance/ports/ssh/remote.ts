@@ -105,3 +105,9 @@ export async function execOk(
     const what = `${options?.what ?? command.slice(0, 100)} ended with exit status ${result.code}`;
     throw new RemoteError(host.name, what, result.code, tail(result.stderr || result.stdout));
 }
+
+/** For `catch`: a host that does not answer has nothing to say. @throws every other error */
+export function unlessUnreachable(error: unknown): undefined {
+    if (error instanceof UnreachableError) return undefined;
+    throw error;
+}

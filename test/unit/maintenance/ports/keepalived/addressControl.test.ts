@@ -83,6 +83,39 @@ describe("the virtual address", () => {
         assert.equal(pair.done.length, 1);
     });
 
+    for (const [what, now] of [
+        ["hand-over", false],
+        ["hand-over", true],
+        ["way back", true],
+    ] as const) {
+        it(`leaves nothing behind when it is released${now ? " at once" : ""}, wherever its ${what} broke off`, async () => {
+            for (let commands = 0, isBroken = true; isBroken; commands++) {
+                const pair = new FakePair();
+                if (what === "way back") await open(pair).handOver("lb1");
+                const clock = fakeClock();
+                const remote = looking(new DetachedHost(pair, { clock }), []);
+                const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
+                let left = commands;
+                const look = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
+                const move = () => (what === "way back" ? address.release("lb1", { now }) : address.handOver("lb1"));
+                await fenced(look, move).catch(() => undefined);
+                isBroken = left < 0;
+                await open(pair).release("lb1", { now });
+                assertTidy(pair);
+                assert.deepEqual([...pair.preference.values()], [0, 0], `after ${commands} commands`);
+                if (now) assert.equal(pair.owner, "lb1");
+            }
+        });
+    }
+
+    it("is released beside a balancer that does not answer", async () => {
+        const pair = new FakePair();
+        pair.preference.set("lb1", -1);
+        pair.unreachable = "lb2";
+        await open(pair).release("lb1", { now: false });
+        assert.equal(pair.preference.get("lb1"), 0);
+    });
+
     it("is refused, with nothing changed, when no other balancer can take it", async () => {
         const pair = new FakePair();
         pair.unfit = "lb2";
