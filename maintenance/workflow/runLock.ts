@@ -146,7 +146,10 @@ export class RunLock {
         const { store, clock, holder } = this.options;
         const asked = readClock(clock);
         const renewed = await store.replace({ ...this.record, holder: this.holder, renewedAt: clock.now() });
-        if (renewed !== undefined) return this.accept(renewed, asked);
+        if (renewed !== undefined) {
+            [this.record, this.confirmed] = [renewed, asked];
+            return;
+        }
         // The answer to an earlier renewal of ours may have been lost on its way.
         const found = await store.read();
         if (found === undefined) throw this.lose("it was deleted");
@@ -155,12 +158,9 @@ export class RunLock {
         // A renewal keeps the time of the claim. Who was silent, and gets it back, knows nothing of what was done meanwhile.
         if (found.acquiredAt.getTime() !== this.record.acquiredAt.getTime())
             throw this.lose("another run has had it meanwhile");
-        this.accept(found, asked);
-    }
-
-    private accept(record: LeaseRecord, asked: ClockReading): void {
-        this.record = record;
-        this.confirmed = asked;
+        // Whoever watches the Lease has seen it silent since then: only a write is a renewal.
+        this.record = found;
+        return this.confirm();
     }
 
     private lose(what: string): LockLostError {

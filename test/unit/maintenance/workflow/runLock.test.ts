@@ -246,6 +246,17 @@ describe("the lock of a run", () => {
         await lock.renew();
     });
 
+    it("is renewed for others to see, after a renewal whose answer was lost", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        store.lostAnswers = 1;
+        await assert.rejects(lock.renew(), /connection reset/);
+        await clock.pause(57 * SECONDS);
+        const watched = store.record?.resourceVersion;
+        await lock.guard(() => Promise.resolve());
+        assert.notEqual(store.record?.resourceVersion, watched, "whoever watches takes it in 3 s");
+    });
+
     it("grows old by whichever clock goes further: the machine may have slept", async () => {
         for (const [passed, corrected] of [
             [0, 31],
