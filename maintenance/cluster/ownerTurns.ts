@@ -7,6 +7,8 @@ import type { EvictablePod } from "./pods";
  */
 export class OwnerTurns {
     private readonly queues = new Map<string, LimitFunction>();
+    /** By owner, the uids of pods that are on their way out, or were. */
+    private readonly leaving = new Map<string, Set<string>>();
 
     /** Does the work when no other pod of the same owner has its turn. */
     take<T>(pod: EvictablePod, work: () => Promise<T>): Promise<T> {
@@ -14,6 +16,17 @@ export class OwnerTurns {
         const queue = this.queues.get(owner) ?? pLimit(1);
         this.queues.set(owner, queue);
         return queue(work);
+    }
+
+    /** Notes that a pod was evicted, or is ending anyway. */
+    noteLeaving(pod: EvictablePod): void {
+        const owner = ownerKey(pod);
+        this.leaving.set(owner, (this.leaving.get(owner) ?? new Set<string>()).add(pod.uid));
+    }
+
+    /** Uids of the pods of the same owner that were noted so. */
+    leftBefore(pod: EvictablePod): ReadonlySet<string> {
+        return this.leaving.get(ownerKey(pod)) ?? new Set();
     }
 }
 

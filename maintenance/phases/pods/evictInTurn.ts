@@ -41,8 +41,6 @@ class Evictions {
     private readonly held: HeldPod[] = [];
     /** Owners that have been waited for in vain, and those whose pod something held. */
     private readonly inVain = { whole: new Set<string>(), granted: new Set<string>() };
-    /** Owners of which a pod is on its way out. */
-    private readonly leaving = new Set<string>();
 
     constructor(private readonly scope: HostScope) {}
 
@@ -54,7 +52,7 @@ class Evictions {
 
     async evict(pod: EvictablePod): Promise<void> {
         // One that is ending already has nothing to ask for.
-        if (pod.ending) return void this.leaving.add(ownerKey(pod));
+        if (pod.ending) return this.scope.owners.noteLeaving(pod);
         try {
             await (isMissed(pod) ? this.scope.owners.take(pod, () => this.takeTurn(pod)) : this.ask(pod));
         } catch (error) {
@@ -67,14 +65,14 @@ class Evictions {
         // Throws when a stop was asked for while others had their turns.
         await ports.clock.pause(0);
         if (this.isOver()) return;
-        const short = await this.waitFor(pod, () => ports.pods.lacking(pod));
+        // Nobody can say when an owner of another kind is whole: its pods at least do not end together.
+        const isKnown = kindToAwait(pod.owner) !== undefined;
+        const short = await this.waitFor(pod, () => (isKnown ? ports.pods.lacking(pod) : this.endingSiblings(pod)));
         const why = `${inWords(pod)} cannot be spared (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
         else if (short !== "") this.held.push({ pod, why });
         if (this.isOver()) return;
         await this.ask(pod);
-        // Nobody can say when such an owner is whole: its pods at least do not end together.
-        if (kindToAwait(pod.owner) === undefined) await this.waitFor(pod, () => this.ending(pod));
     }
 
     private async ask(pod: EvictablePod): Promise<void> {
@@ -86,10 +84,7 @@ class Evictions {
                 return tryEviction(this.scope, pod);
             }),
         );
-        if (why === undefined) {
-            this.leaving.add(ownerKey(pod));
-            return;
-        }
+        if (why === undefined) return this.scope.owners.noteLeaving(pod);
         this.inVain.granted.add(ownerKey(pod));
         if (settings.policy === "force") await this.delete(pod, why);
         else this.held.push({ pod, why });
@@ -120,16 +115,23 @@ class Evictions {
         }
     }
 
-    private async ending(pod: EvictablePod): Promise<string[]> {
-        const left = await this.scope.ports.pods.evictable([this.scope.host.name]);
-        return left.some(({ uid }) => uid === pod.uid) ? [`${inWords(pod)} is ending`] : [];
+    private async endingSiblings(pod: EvictablePod): Promise<string[]> {
+        const { ports, together, owners } = this.scope;
+        // Node by node: for several at once all pods of the cluster would be read.
+        const there = await Promise.all(together.map((node) => ports.pods.evictable([node])));
+        const left = owners.leftBefore(pod);
+        return there
+            .flat()
+            .filter((other) => other.uid !== pod.uid && ownerKey(other) === ownerKey(pod))
+            .filter(({ uid, ending }) => ending || left.has(uid))
+            .map((other) => `${inWords(other)} is ending`);
     }
 
     private patience(kind: "whole" | "granted", pod: EvictablePod): Duration {
         const owner = ownerKey(pod);
         if (this.inVain[kind].has(owner)) return Duration.seconds(0);
         // The one before it, with the same grace, may have to end first.
-        const isBehind = kind === "whole" && this.leaving.has(owner);
+        const isBehind = kind === "whole" && this.scope.owners.leftBefore(pod).size > 0;
         return isBehind ? timeToEnd(this.scope, [pod]) : this.scope.settings.deadlines.drain;
     }
 

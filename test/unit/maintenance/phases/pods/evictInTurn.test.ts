@@ -58,6 +58,16 @@ describe("pods of one owner on a host that is drained", () => {
         assert.deepEqual([mostAway, evictedAt.length], [{ "Deployment/web": 1 }, 4]);
     });
 
+    it("wait for the grace of one that ends on a host beside theirs", async () => {
+        const hosts = ["w1", "w2"].map((name) => new RebootingHost(name));
+        for (const host of hosts) host.pod(host.name, { ...web, graceSeconds: 120 });
+        const { evictedAt } = replacing(hosts);
+        for (const host of hosts)
+            host.lacking = () => (evictedAt.length > 0 && host.clock.monotonic() < 100_000 ? ["one"] : []);
+        await Promise.all(hosts.map((host) => evictRest.run(host.scope)));
+        assert.equal(evictedAt.length, 2);
+    });
+
     it("take as long as they need together: the time counts for each", async () => {
         const host = new RebootingHost("w1");
         for (let index = 0; index < 12; index++) host.pod(`web-${index}`, web);
@@ -113,6 +123,23 @@ describe("pods of one owner on a host that is drained", () => {
         assert.ok(gone[1]! - gone[0]! >= START_MILLISECONDS, gone.join());
         assert.ok(gone[1]! - gone[0]! < 2 * START_MILLISECONDS, "waits for the same budget twice");
     });
+
+    for (const [what, ending] of [
+        ["was evicted", false],
+        ["was ending already", true],
+    ] as const) {
+        it(`stay where the owner is of an unknown kind, and one that ${what} does not end`, async () => {
+            const host = new RebootingHost("w1");
+            const owner = "StrimziPodSet.core.strimzi.io/kafka";
+            host.endless.add(host.pod("k-0", { owner, ending }).uid);
+            for (const name of ["k-1", "k-2"]) host.pod(name, { owner });
+            await assert.rejects(evictRest.run(host.scope), {
+                name: "BlockedError",
+                message: /pod shop\/k-1 cannot be spared \(pod shop\/k-0 is ending\)/,
+            });
+            assert.deepEqual(evictions(host), ending ? [] : ["evict k-0"]);
+        });
+    }
 
     it("end one after the other where the owner is of a kind that does not say how many it wants", async () => {
         const host = new RebootingHost("w1");
