@@ -25,7 +25,8 @@ interface Readings {
 }
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
-const READINGS: Readings = {
+/** A new port does not compile until it has its line. */
+const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "survey">> = {
     balancers: { observe: true, ingressServers: true },
     virtualAddress: { owners: true },
     nodes: { list: true, node: true, volumesAttached: true, ownWork: true, unreadyWork: true, absentWork: true },
@@ -59,13 +60,19 @@ type Method = (...args: unknown[]) => Promise<unknown>;
 
 /** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */
 export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
-    const fenced = Object.entries(READINGS).map(([name, readings]: [string, Readonly<Record<string, true>>]) => {
-        const port = ports[name as keyof Readings] as unknown as Readonly<Record<string, Method>>;
+    const { survey } = ports;
+    return { ...guarded(ports, guard), ...(survey && { survey: () => guarded(survey(), guard) }) };
+}
+
+function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
+    const fenced = Object.entries(READINGS).flatMap(([name, readings]: [string, Readonly<Record<string, true>>]) => {
+        const port = ports[name as keyof Readings] as unknown as Readonly<Record<string, Method>> | undefined;
+        if (port === undefined) return [];
         const methods = Object.entries(port).map(([method, work]) => {
             const change: Method = (...args) => guard(() => work.apply(port, args));
             return [method, method in readings ? work : change] as const;
         });
-        return [name, Object.fromEntries(methods)] as const;
+        return [[name, Object.fromEntries(methods)] as const];
     });
-    return { ...ports, ...Object.fromEntries(fenced) } as ClusterPorts;
+    return { ...ports, ...Object.fromEntries(fenced) };
 }

@@ -243,6 +243,15 @@ describe("fenced ports", () => {
         assert.equal(asked, changes.length);
     });
 
+    it("keep changes from those that are made for a survey, too", async () => {
+        const ports = simPorts(smallWorld(), random(1), () => undefined);
+        const refuse = () => Promise.reject(new Error("the lock was lost"));
+        const surveyed = fencedPorts({ ...ports, survey: () => ports }, refuse).survey?.();
+        assert.ok(surveyed !== undefined);
+        await assert.rejects(surveyed.nodes.setAvoided(["w1"], true), /the lock was lost/);
+        assert.notEqual((await surveyed.nodes.list()).length, 0);
+    });
+
     it("take a method for a change that nobody has declared a reading", async () => {
         const ports = simPorts(smallWorld(), random(1), () => undefined);
         const balancers = { ...ports.balancers, restart: () => Promise.resolve("restarted") };
