@@ -16,11 +16,11 @@ export class EtcdViews {
         private readonly inventory: ClusterInventory,
     ) {}
 
-    /** The member list. @param avoid host that is asked only when no other one answers @throws when none does */
-    async list(avoid?: string): Promise<Asked & { readonly members: readonly EtcdMember[] }> {
+    /** The member list. @param askLast host that is asked only when no other one answers @throws when none does */
+    async list(askLast?: string): Promise<Asked & { readonly members: readonly EtcdMember[] }> {
         const controlPlanes = inventoryMembers(this.inventory);
         const failures: string[] = [];
-        for (const on of [...controlPlanes].sort((a, b) => Number(a.name === avoid) - Number(b.name === avoid))) {
+        for (const on of [...controlPlanes].sort((a, b) => Number(a.name === askLast) - Number(b.name === askLast))) {
             try {
                 return { on, members: await this.etcd.members(on, { consistent: true }) };
             } catch (error) {
@@ -31,8 +31,8 @@ export class EtcdViews {
     }
 
     /** The same, with what each member says when it is asked itself. */
-    async view(avoid?: string): Promise<Asked & EtcdView> {
-        const { on, members } = await this.list(avoid);
+    async view(askLast?: string): Promise<Asked & EtcdView> {
+        const { on, members } = await this.list(askLast);
         const [views, { leaderId }, alarms] = await Promise.all([
             this.memberViews(on, members),
             this.etcd.status(on),

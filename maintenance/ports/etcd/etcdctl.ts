@@ -10,6 +10,7 @@ import {
     type EtcdMember,
     type EtcdStatus,
 } from "./etcdOutput";
+import { COMMAND_SECONDS, etcdctl, LOCAL_ENDPOINT } from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { whileWritersPause } from "./pausedWriters";
@@ -43,10 +44,6 @@ export interface MoveLeaderOptions {
     readonly writers: readonly RemoteHost[];
 }
 
-/** Where a stacked member made by kubeadm always listens, with the certificates kubeadm makes for probes. */
-const LOCAL_ENDPOINT = "https://127.0.0.1:2379";
-const PKI = "/etc/kubernetes/pki/etcd";
-const COMMAND_SECONDS = 3;
 /** etcdctl bounds itself; this bounds a host that hangs. */
 const EXEC_TIMEOUT = Duration.seconds(COMMAND_SECONDS + 3);
 
@@ -74,23 +71,6 @@ export function openEtcd(remote: Remote): Etcd {
             await ask(on, `member promote ${shellQuote(id)}`);
         },
     };
-}
-
-/** The command line that asks members, the host's own when left out, and gives up after so many seconds. */
-export function etcdctl(
-    command: string,
-    endpoints: readonly string[] = [LOCAL_ENDPOINT],
-    seconds = COMMAND_SECONDS,
-): string {
-    const flags = [
-        `--endpoints=${shellQuote(endpoints.join(","))}`,
-        `--cacert=${PKI}/ca.crt`,
-        `--cert=${PKI}/healthcheck-client.crt`,
-        `--key=${PKI}/healthcheck-client.key`,
-        "--dial-timeout=2s",
-        `--command-timeout=${seconds}s`,
-    ];
-    return `etcdctl ${flags.join(" ")} ${command}`;
 }
 
 /** An unhealthy member makes etcdctl exit with 1 and still print its answer. */

@@ -1,11 +1,7 @@
 import { Duration } from "../../../model/duration";
+import { continueCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import type { Remote, RemoteHost } from "../ssh/remote";
 
-/**
- * A paused API server goes on by itself after so long, whatever has become of us and our connection. No longer than load balancers
- * wait for the answer to one check (`endpoint.apiCheck.timeout`).
- */
-const LONGEST_PAUSE_SECONDS = 1;
 /** For one short command on a host that has just answered. */
 const TIMEOUT = Duration.seconds(5);
 
@@ -32,23 +28,16 @@ export async function whileWritersPause<T>(
     const signalAll = (command: (pids: string) => string) =>
         Promise.allSettled(writers.map(({ host, pids }) => remote.exec(host, command(pids), { timeout: TIMEOUT })));
     try {
-        await signalAll(pause);
+        await signalAll(pauseCommand);
         return await change();
     } finally {
-        await signalAll((pids) => `kill -CONT ${pids}`);
+        await signalAll(continueCommand);
     }
-}
-
-/** By a unit that also ends it: that outlives our session on the host, and has begun when this returns. */
-function pause(pids: string): string {
-    const signals = [`ExecStartPre=/bin/kill -STOP ${pids}`, `ExecStopPost=/bin/kill -CONT ${pids}`];
-    const properties = signals.map((signal) => `--property='${signal}'`).join(" ");
-    return `systemd-run --quiet --collect ${properties} sleep ${LONGEST_PAUSE_SECONDS}`;
 }
 
 async function writerOn(remote: Remote, host: RemoteHost): Promise<Writer | undefined> {
     try {
-        const { stdout } = await remote.exec(host, "pgrep -x kube-apiserver", { timeout: TIMEOUT });
+        const { stdout } = await remote.exec(host, FIND_API_SERVERS, { timeout: TIMEOUT });
         const pids = stdout.trim().split(/\s+/).join(" ");
         return /^[\d ]+$/.test(pids) ? { host, pids } : undefined;
     } catch {

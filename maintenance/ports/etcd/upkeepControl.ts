@@ -6,7 +6,8 @@ import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
 import { parseFill, parseFirstValue, parseHash } from "./etcdUpkeepOutput";
-import { etcdctl, openEtcd } from "./etcdctl";
+import { etcdctl } from "../../../steps/etcd/etcdctlCommand";
+import { openEtcd } from "./etcdctl";
 import { leaseTime } from "./leaseTime";
 
 /** For what reads or writes a whole database: etcd advises against more than 8 GiB, which a slow disk reads in this time. */
