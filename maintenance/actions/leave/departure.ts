@@ -69,7 +69,7 @@ function away({ role, onHost, nodeReady, member, balances }: Remains): Steps {
     if (role === "load-balancer") return [[handOverAddress]];
     return [
         ...(member ? [[gateMembership("gate")]] : []),
-        ...(onHost && nodeReady && role === "worker" ? [[gatePods]] : []),
+        ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
         ...(onHost && nodeReady ? emptied : []),
         ...(member ? [[moveLeaderAway]] : []),

@@ -9,6 +9,7 @@ const DRAIN = ["cordon", "surge", "evict-storage", "evict-rest", "volumes-detach
 const WORKER = ["gate-pods", ...DRAIN, "stop-kubelet", "delete-node", "reset"];
 const CONTROL_PLANE = [
     "gate",
+    "gate-pods",
     ...DRAIN,
     "move-leader",
     "stop-api-server",
