@@ -53,10 +53,11 @@ export function twoLoadBalancers(config: ClusterConfig): ConfigProblem[] {
     }
     if (balancers >= 2) return [];
     if (balancers === 1 && endpoint.allowSingleLoadBalancer) return [];
-    const found = balancers === 0 ? "no host has role load-balancer" : "one load balancer is a single point of failure";
-    return [
-        problem("hosts", `${found}; add a second one, or write endpoint.allowSingleLoadBalancer: true if one is meant`),
-    ];
+    const found =
+        balancers === 0
+            ? "no host has role load-balancer; add two"
+            : "one load balancer is a single point of failure; add a second one";
+    return [problem("hosts", `${found}, or write endpoint.allowSingleLoadBalancer: true if one is meant`)];
 }
 
 /** Its sockets and certificates are for hosts that run nothing else. */

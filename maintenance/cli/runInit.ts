@@ -62,8 +62,8 @@ export async function runInit(
     const schema = relative(cwd, join(PACKAGE_FOLDER, "docs/reference/stack.schema.json"));
     const files = { ...projectFiles, [fileName]: file.withCluster(cluster, schema) };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+    if (endpoint.kind === "external") io.stdout.write(`${ownBalancerNotice(answers.endpoint, endpoint.port)}\n\n`);
     io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
-    if (endpoint.kind === "external") io.stdout.write(`\n${ownBalancerNotice(answers.endpoint, endpoint.port)}\n`);
 }
 
 /** Asks until nothing is wrong any more, or the same answers fail twice: a host may have been started in between. */

@@ -1,5 +1,7 @@
 const KEY = "~/.ssh/id_ed25519";
 const PASSPHRASE = "~/.quorate-passphrase";
+const INGRESS =
+    "Then give it an ingress proxy (docs/guide/workloads.md), or write `endpoint.ingress: []`: `quorate reboot` refuses while a frontend has none behind it.";
 
 /**
  * What was written, and the way from there to a cluster.
@@ -30,7 +32,7 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
         [`npx quorate status --stack ${stack}${hasAgent ? "" : ` --identity ${KEY}`}`, "says whether it is well"],
     ];
     const lines = steps.map(([command, purpose]) => `  # ${purpose}\n  ${command}`);
-    return `Written: ${files.join(", ")}\n\nWhat is next:\n${lines.join("\n")}\n`;
+    return `Written: ${files.join(", ")}\n\nWhat is next:\n${lines.join("\n")}\n\n${INGRESS}\n`;
 }
 
 /** What it means to have named no load balancers, and how to get some while that is still possible. */

@@ -106,7 +106,7 @@ describe("load balancers", () => {
             without("lb1", "lb2")(input);
             input.endpoint.allowSingleLoadBalancer = true;
         };
-        refuses(change, ["hosts"], /no host has role load-balancer/);
+        refuses(change, ["hosts"], /no host has role load-balancer; add two/);
     });
 
     it("are none of ours when the endpoint is external", () => {
