@@ -67,13 +67,18 @@ describe("a simulated renewal of certificates", () => {
     ] as const)
         it(`is resumed, or taken back, after every entry of its journal in turn${where}`, async function () {
             this.timeout(0);
-            for (const takenBack of [false, true]) {
+            for (const [takenBack, written] of [
+                [false, true],
+                [false, false],
+                [true, true],
+                [true, false],
+            ] as const) {
                 for (let entry = 0, reached = true; reached; entry++) {
                     const dice = random(7);
                     const world = makeWorld(dice);
                     const plan = await planAll(world, dice);
                     const entries: JournalEntry[] = [];
-                    const fate = { killedAt: { entry, written: true } };
+                    const fate = { killedAt: { entry, written } };
                     const killed = await openSession(world, dice, entries, { pid: 100, fate, action });
                     reached = await killed.run(plan).then(
                         () => false,

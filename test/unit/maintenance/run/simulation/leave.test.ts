@@ -81,14 +81,15 @@ describe("a simulated departure", () => {
             [9, "lb1"],
             [14, "cp1"],
         ] as const) {
-            for (let entry = 0, attempts = 2; attempts > 1; entry++) {
-                const dice = random(seed);
-                const world = randomWorld(dice);
-                attempts = await leave(world, dice, name, (attempt) =>
-                    attempt === 0 ? { killedAt: { entry, written: true } } : {},
-                );
-                assertGone(world, name);
-            }
+            for (const written of [true, false])
+                for (let entry = 0, attempts = 2; attempts > 1; entry++) {
+                    const dice = random(seed);
+                    const world = randomWorld(dice);
+                    attempts = await leave(world, dice, name, (attempt) =>
+                        attempt === 0 ? { killedAt: { entry, written } } : {},
+                    );
+                    assertGone(world, name);
+                }
         }
     });
 });
