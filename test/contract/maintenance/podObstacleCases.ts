@@ -1,0 +1,319 @@
+import { list, type Answer } from "./rebootApi";
+
+/** By the last part of the path. */
+export type Answers = Readonly<Record<string, Answer>>;
+
+const MINUTE = 60_000;
+const ago = (minutes: number) => new Date(Date.now() - minutes * MINUTE).toISOString();
+/** A node as the API tells it. */
+export const node = (name: string, change: { labels?: object; taints?: object[] } = {}) => ({
+    metadata: { name, labels: { "kubernetes.io/hostname": name, ...change.labels } },
+    spec: { taints: change.taints ?? [] },
+});
+const onlyOn = (hostname: string) => ({
+    nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [hostname] }] }],
+});
+const pod = (metadata: object = {}, spec: object = {}) => ({
+    metadata: {
+        name: "web-1",
+        namespace: "shop",
+        ownerReferences: [{ kind: "StatefulSet", name: "web", uid: "u", controller: true, apiVersion: "apps/v1" }],
+        ...metadata,
+    },
+    spec: { nodeName: "w1", containers: [], ...spec },
+    status: { phase: "Running" },
+});
+const ofJob = {
+    finalizers: ["batch.kubernetes.io/job-tracking"],
+    ownerReferences: [{ kind: "Job", name: "copy", uid: "job", controller: true, apiVersion: "batch/v1" }],
+};
+const ofDaemonSet = {
+    ownerReferences: [{ kind: "DaemonSet", name: "logs", uid: "set", controller: true, apiVersion: "apps/v1" }],
+};
+const held = { ...pod({ deletionTimestamp: ago(1), finalizers: ["a/b"] }), status: { phase: "Succeeded" } };
+const job = (spec: object, status: object = {}) => list({ metadata: { name: "copy", uid: "job" }, spec, status });
+const claimed = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-web-1" } }] };
+const volume = (hostname: string) =>
+    list({
+        metadata: { name: "pv-1" },
+        spec: { claimRef: { namespace: "shop", name: "data-web-1" }, nodeAffinity: { required: onlyOn(hostname) } },
+    });
+/** A volume of an earlier claim of the same name, which was kept. */
+const released = {
+    metadata: { name: "pv-0" },
+    spec: { claimRef: { namespace: "shop", name: "data-web-1" }, nodeAffinity: { required: onlyOn("w1") } },
+    status: { phase: "Released" },
+};
+const itemsOf = ({ body }: Answer) => (body as { readonly items: readonly object[] }).items;
+const quota = (used: string, hard: string) =>
+    list({
+        metadata: { name: "q", namespace: "shop" },
+        status: { used: { cpu: used, pods: "1" }, hard: { cpu: hard } },
+    });
+
+const HOSTNAME = "kubernetes.io/hostname";
+const web = { matchLabels: { app: "web" } };
+/** What is asked of one node alone: the pod that is judged stands first. */
+export const onlyFirst = (answer: Answer) => list(...itemsOf(answer).slice(0, 1));
+/** The pod and others of its owner, all with the same rule, on these nodes. */
+const replicas = (spec: object, ...others: readonly string[]) =>
+    list(
+        pod({ labels: { app: "web" } }, spec),
+        ...others.map((nodeName, index) =>
+            pod({ name: `other-${index}`, labels: { app: "web" } }, { ...spec, nodeName }),
+        ),
+    );
+const apart = (change: object = {}) => ({
+    affinity: {
+        podAntiAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: web, topologyKey: HOSTNAME, ...change }],
+        },
+    },
+});
+const spread = (change: object = {}) => ({
+    topologySpreadConstraints: [
+        { maxSkew: 1, topologyKey: HOSTNAME, whenUnsatisfiable: "DoNotSchedule", labelSelector: web, ...change },
+    ],
+});
+const hostPort = { containers: [{ ports: [{ containerPort: 8080, hostPort: 80 }] }] };
+const tainted = node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] });
+
+/**
+ * What is in the cluster beside two plain workers, and what it says against moving the pod; `!` where a drain would
+ * wait in vain.
+ */
+export const CASES: readonly (readonly [title: string, around: Answers, expected: readonly RegExp[]])[] = [
+    ["nothing of a plain pod", { pods: list(pod()) }, []],
+    [
+        "nothing of a pod for its node alone that tolerates the cordon, and so comes back",
+        {
+            pods: list(
+                pod({}, { nodeSelector: { "kubernetes.io/hostname": "w1" }, tolerations: [{ operator: "Exists" }] }),
+            ),
+        },
+        [],
+    ],
+    [
+        "nothing of a pod that is ending in its time",
+        { pods: list(pod({ deletionTimestamp: ago(-60), finalizers: ["a/b"] })) },
+        [],
+    ],
+    [
+        "a finalizer that has kept a pod for an hour",
+        { pods: list(pod({ deletionTimestamp: ago(60), finalizers: ["example.org/guard"] })) },
+        [
+            /^! has been ending for \d+ min longer than its grace, behind the finalizer example.org\/guard: let what has set it finish/,
+        ],
+    ],
+    [
+        "a pod that does not end",
+        { pods: list(pod({ deletionTimestamp: ago(5) })) },
+        [/^! has been ending for \d+ min longer than its grace: look why/],
+    ],
+    [
+        "a finalizer that may keep a pod",
+        { pods: list(pod({ finalizers: ["example.org/guard"] })) },
+        [/^leaves its node only when its finalizer example.org\/guard is taken off/],
+    ],
+    [
+        "a pod that has ended behind a finalizer",
+        { pods: list(held), namespaces: list({ metadata: { name: "shop" } }) },
+        [/^has ended, and stays in the cluster behind the finalizer a\/b: /],
+    ],
+    [
+        "a namespace that is being deleted, and waits for such a pod",
+        { pods: list(held), namespaces: list({ metadata: { name: "shop", deletionTimestamp: ago(1) } }) },
+        [/behind the finalizer a\/b, and so does its namespace, which is being deleted: /],
+    ],
+    ["nothing of a DaemonSet's pod without volumes", { pods: list(pod(ofDaemonSet)) }, []],
+    [
+        "that a DaemonSet's pod keeps its volumes",
+        { pods: list(pod(ofDaemonSet, claimed)), persistentvolumes: volume("w1") },
+        [/^is of DaemonSet logs and stays, so the host reboots with the volume of shop\/data-web-1 attached: /],
+    ],
+    [
+        "a volume that only its node can reach",
+        { pods: list(pod({}, claimed)), persistentvolumes: volume("w1") },
+        [/^! has the volume pv-1, which no other node can reach: move its data/],
+    ],
+    [
+        "nothing of a volume that another node can reach",
+        { pods: list(pod({}, claimed)), persistentvolumes: volume("w2") },
+        [],
+    ],
+    [
+        "nothing of a volume that an earlier claim of the same name has left on the node",
+        { pods: list(pod({}, claimed)), persistentvolumes: list(...itemsOf(volume("w2")), released) },
+        [],
+    ],
+    [
+        "a node selector that fits no other node",
+        {
+            pods: list(pod({}, { nodeSelector: { gpu: "yes" } })),
+            nodes: list(node("w1", { labels: { gpu: "yes" } }), node("w2")),
+        },
+        [/^! may run on no other node by its node selector or affinity/],
+    ],
+    [
+        "an affinity that fits no other node",
+        {
+            pods: list(
+                pod(
+                    {},
+                    { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: onlyOn("w1") } } },
+                ),
+            ),
+        },
+        [/^! may run on no other node by its node selector or affinity/],
+    ],
+    [
+        "taints of all other nodes, apart from those that pass and those that it tolerates",
+        {
+            pods: list(pod({}, { tolerations: [{ key: "mine", operator: "Exists" }] })),
+            nodes: list(
+                node("w1"),
+                node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] }),
+                node("cp2", {
+                    taints: [
+                        { key: "mine", value: "x", effect: "NoExecute" },
+                        { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" },
+                        { key: "gpu", value: "only", effect: "NoSchedule" },
+                    ],
+                }),
+            ),
+        },
+        [
+            /^! does not tolerate the taints of the other nodes \(node-role.kubernetes.io\/control-plane:NoSchedule, gpu:NoSchedule\): add/,
+        ],
+    ],
+    [
+        "an anti-affinity where every node has a replica, or does not take the pod",
+        { pods: replicas(apart(), "w2"), nodes: list(node("w1"), node("w2"), tainted) },
+        [
+            /^! may not join others of its owner \(required podAntiAffinity\), and they are on every other node that would take it: add a worker/,
+        ],
+    ],
+    [
+        "nothing of an anti-affinity where a node is free",
+        { pods: replicas(apart(), "w2"), nodes: list(node("w1"), node("w2"), node("w3")) },
+        [],
+    ],
+    [
+        "nothing of an anti-affinity to other pods",
+        { pods: replicas(apart({ labelSelector: { matchLabels: { app: "batch" } } }), "w2") },
+        [],
+    ],
+    ["nothing of an anti-affinity in other namespaces", { pods: replicas(apart({ namespaces: ["test"] }), "w2") }, []],
+    [
+        "nothing of an anti-affinity to a replica that is ending",
+        {
+            pods: list(
+                pod({ labels: { app: "web" } }, apart()),
+                pod({ name: "old", labels: { app: "web" }, deletionTimestamp: ago(-1) }, { nodeName: "w2" }),
+            ),
+        },
+        [],
+    ],
+    ["a host port that a replica has on every other node", { pods: replicas(hostPort, "w2") }, [/\(host port 80\)/]],
+    [
+        "a spread for which the drained node stays the emptiest",
+        { pods: replicas(spread(), "w2") },
+        [/\(topologySpreadConstraints without `nodeTaintsPolicy: Honor`\)/],
+    ],
+    ["nothing of a spread with room to spare", { pods: replicas(spread({ maxSkew: 2 }), "w2") }, []],
+    [
+        "nothing of a spread that is a wish",
+        { pods: replicas(spread({ whenUnsatisfiable: "ScheduleAnyway" }), "w2") },
+        [],
+    ],
+    [
+        "nothing of a spread that leaves cordoned nodes out",
+        { pods: replicas(spread({ nodeTaintsPolicy: "Honor" }), "w2") },
+        [],
+    ],
+    [
+        "a quota that is exceeded",
+        { pods: list(pod()), resourcequotas: quota("2500m", "2") },
+        [/^! would not be replaced: ResourceQuota q is exceeded \(2500m of 2 cpu\): raise the quota/],
+    ],
+    [
+        "nothing of a quota for what no pod takes",
+        {
+            pods: list(pod()),
+            resourcequotas: list({
+                metadata: { name: "q", namespace: "shop" },
+                status: { used: { services: "2" }, hard: { services: "1" } },
+            }),
+        },
+        [],
+    ],
+    ["nothing of a quota at its limit", { pods: list(pod()), resourcequotas: quota("2", "2") }, []],
+    [
+        "a Job without retries",
+        { pods: list(pod(ofJob, { nodeSelector: { gpu: "yes" } })), jobs: job({ backoffLimit: 0 }) },
+        [/^is the last attempt of Job copy \(backoffLimit 0\), which fails with it: wait until it is done/],
+    ],
+    [
+        "a Job that has used its retries up",
+        { pods: list(pod(ofJob)), jobs: job({ backoffLimit: 2 }, { failed: 2 }) },
+        [/^is the last attempt of Job copy \(backoffLimit 2\)/],
+    ],
+    [
+        "a Job that never tries an index again",
+        { pods: list(pod(ofJob)), jobs: job({ backoffLimit: 2 ** 31 - 1, backoffLimitPerIndex: 0 }) },
+        [/^is the last attempt of its index of Job copy \(backoffLimitPerIndex 0\), which fails with it: wait/],
+    ],
+    [
+        "a Job that has used up the retries of the pod's index",
+        {
+            pods: list(pod({ ...ofJob, annotations: { "batch.kubernetes.io/job-index-failure-count": "1" } })),
+            jobs: job({ backoffLimit: 2 ** 31 - 1, backoffLimitPerIndex: 1 }, { failed: 1 }),
+        },
+        [/\(backoffLimitPerIndex 1\)/],
+    ],
+    [
+        "nothing of a Job that tries the pod's index again, though others have failed",
+        {
+            pods: list(pod(ofJob)),
+            jobs: job({ backoffLimit: 2 ** 31 - 1, backoffLimitPerIndex: 1 }, { failed: 3 }),
+        },
+        [],
+    ],
+    [
+        "nothing of a Job that disregards disruptions, or may try again",
+        {
+            pods: list(pod(ofJob)),
+            jobs: job({
+                backoffLimit: 0,
+                podFailurePolicy: {
+                    rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
+                },
+            }),
+        },
+        [],
+    ],
+    [
+        "a Job with retries that gives up at the first disruption",
+        {
+            pods: list(pod(ofJob)),
+            jobs: job({
+                podFailurePolicy: {
+                    rules: [{ action: "FailJob", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
+                },
+            }),
+        },
+        [/^is of Job copy, which fails at the first disruption \(podFailurePolicy\): wait until it is done/],
+    ],
+    [
+        "a Job of which an index gives up at the first disruption",
+        {
+            pods: list(pod(ofJob)),
+            jobs: job({
+                backoffLimitPerIndex: 3,
+                podFailurePolicy: { rules: [{ action: "FailIndex", onPodConditions: [{ type: "DisruptionTarget" }] }] },
+            }),
+        },
+        [/^is of an index of Job copy, which fails at the first disruption/],
+    ],
+    ["nothing of a Job with retries", { pods: list(pod(ofJob)), jobs: job({}) }, []],
+];
