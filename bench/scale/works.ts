@@ -72,7 +72,7 @@ function drainedHost(ports: ClusterPorts, inventory: ClusterInventory): HostScop
         ports,
         notes: { read: (key) => EVICTED[key], write: () => Promise.resolve() },
         progress: { report: unexpected, warn: unexpected },
-        isOut: () => true,
+        confirmOut: () => Promise.resolve(true),
         action: REBOOT,
     };
 }

@@ -52,8 +52,8 @@ export interface HostChanges {
     stopApiServer(host: string, options: StopOptions): Promise<void>;
     /** Undoes `stopApiServer` where there was no boot in between. */
     startApiServer(host: string, report?: Report): Promise<void>;
-    /** Orders a detached reboot and returns; the host may be gone before the answer. */
-    reboot(host: string): Promise<void>;
+    /** Orders a detached reboot and returns; the host may be gone before the answer. @returns whether it has answered */
+    reboot(host: string): Promise<boolean>;
     /** Ends kubelet for good, so that a node that was removed does not register itself again. */
     stopKubelet(host: string): Promise<void>;
     /**

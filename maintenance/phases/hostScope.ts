@@ -1,7 +1,10 @@
-import type { Duration } from "../../model/duration";
+import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import type { OwnerTurns } from "../cluster/ownerTurns";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+
+/** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
+export const STILL_TRUE = Duration.seconds(30);
 
 /** What happens to a host whose pods cannot be evicted in time: the run ends, goes on without it, or deletes the pods. */
 export type DrainPolicy = "block" | "skip" | "force";
@@ -62,6 +65,9 @@ export interface HostScope {
     readonly ports: ClusterPorts;
     readonly notes: HostNotes;
     readonly progress: HostProgress;
-    /** Whether this very driver has seen all phases before the change through: what an earlier one saw may be hours old. */
-    isOut(): boolean;
+    /**
+     * Whether this very driver has seen all phases before the change through: what an earlier one saw may be hours old. Where
+     * it did so longer ago than {@link STILL_TRUE}, they are gone through again first.
+     */
+    confirmOut(): Promise<boolean>;
 }

@@ -1,4 +1,5 @@
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { ageOf, readClock, type ClockReading } from "../workflow/clockReading";
 import { errorLine } from "../workflow/errorLine";
 import { InterruptedError } from "../workflow/interruptedError";
 import type { Journal } from "../workflow/journal";
@@ -12,7 +13,7 @@ import { sequenceFor, type Sequence, type Sequences } from "./sequence";
 import { openNotes } from "./hostNotes";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { ClusterPorts } from "../cluster/clusterPorts";
-import type { HostScope, TakeOutSettings } from "../phases/hostScope";
+import { STILL_TRUE, type HostScope, type TakeOutSettings } from "../phases/hostScope";
 
 /** What the turns of all hosts share. */
 export interface TurnContext {
@@ -59,7 +60,8 @@ interface Telling {
 /** One host's way through its phases, from wherever the journal says that it stands. */
 export class HostTurn {
     private isReturnPossible = false;
-    private isOut = false;
+    /** When this driver has come through all phases before the change. */
+    private out: ClockReading | undefined;
     private readonly scope: HostScope;
     private readonly sequence: Sequence;
 
@@ -86,7 +88,7 @@ export class HostTurn {
                 report: (line) => reporter.observed(host.name, line),
                 warn: (line) => reporter.warn(`${host.name}: ${line}`),
             },
-            isOut: () => this.isOut,
+            confirmOut: () => this.confirmOut(),
         };
     }
 
@@ -147,7 +149,7 @@ export class HostTurn {
         } finally {
             this.isReturnPossible = false;
         }
-        this.isOut = true;
+        this.out = readClock(this.context.ports.clock);
     }
 
     /**
@@ -155,6 +157,7 @@ export class HostTurn {
      * turning back. The change may also be under way and take its time, so it is asked for again before each step.
      */
     private async takeOutAgain(): Promise<void> {
+        this.out = undefined;
         for (const together of this.sequence.away) {
             if (!(await this.isPending())) return;
             try {
@@ -164,7 +167,13 @@ export class HostTurn {
                 return;
             }
         }
-        this.isOut = true;
+        this.out = readClock(this.context.ports.clock);
+    }
+
+    private async confirmOut(): Promise<boolean> {
+        const age = this.out === undefined ? 0 : ageOf(this.out, this.context.ports.clock);
+        if (age > STILL_TRUE.milliseconds) await this.takeOutAgain();
+        return this.out !== undefined;
     }
 
     private async isPending(): Promise<boolean> {
@@ -225,7 +234,8 @@ export class HostTurn {
             await work();
         } catch (error) {
             event("failed", errorLine(error));
-            throw new TurnFailed(host, phase, error, because);
+            // The change may have gone through earlier phases again.
+            throw error instanceof TurnFailed ? error : new TurnFailed(host, phase, error, because);
         }
         event("finished", "");
     }

@@ -41,8 +41,8 @@ export type RunOutcome =
 export async function runPlan(run: PlanRun): Promise<RunOutcome> {
     const pending = () => leftOf(run);
     await skipAbsentHosts(run);
-    await markStillToGo(run, hostsIn(run.journal.entries, ["done"]), false);
-    await markStillToGo(run, pending(), true);
+    await wishStillToGo(run, hostsIn(run.journal.entries, ["done"]), false);
+    await wishStillToGo(run, pending(), true);
     for (const step of run.plan.steps) {
         const ended = await runStep(run, step);
         if (ended !== undefined) {
@@ -88,11 +88,7 @@ async function runStep(run: PlanRun, step: PlanStep): Promise<Ended> {
         const ended =
             (isBegun(run, group) ? undefined : reasonNotToBegin(run)) ?? (await judge(run, await runGroup(run, group)));
         if (ended !== undefined) return ended;
-        // Only a wish of the scheduler's, which the end of the run takes off as well.
-        await markStillToGo(run, group, false).catch((error: unknown) => {
-            if (error instanceof LockLostError) throw error;
-            run.reporter.warn(`${group.join(", ")}: pods still avoid it: ${errorLine(error)}`);
-        });
+        await wishStillToGo(run, group, false);
     }
     return undefined;
 }
@@ -203,6 +199,19 @@ function hostsNamed({ inventory }: PlanRun, names: readonly string[]): Inventory
 function leftOf({ plan, journal }: PlanRun): string[] {
     const over = hostsIn(journal.entries, ["done", "skipped"]);
     return plannedHosts(plan).filter((name) => !over.includes(name));
+}
+
+/** The taint is only a wish to the scheduler, and the end of the run takes it off in any case: it is no reason to stop. */
+async function wishStillToGo(run: PlanRun, names: readonly string[], avoided: boolean): Promise<void> {
+    try {
+        await markStillToGo(run, names, avoided);
+    } catch (error) {
+        if (error instanceof LockLostError) throw error;
+        const result = avoided
+            ? "pods may move to hosts that are still to go"
+            : `${names.join(", ")}: pods still avoid it`;
+        run.reporter.warn(`${result}: ${errorLine(error)}`);
+    }
 }
 
 /** Only nodes have taints. The plan knows also those that have left the configuration. */

@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
 import { noteOwnWork, ownWorkToNote } from "../node/ownWorkNote";
 import { BlockedError } from "../../workflow/blockedError";
+import { ageOf, readClock } from "../../workflow/clockReading";
 import { errorLine } from "../../workflow/errorLine";
 import type { Phase } from "../../workflow/phase";
 import { RefusedError } from "../../workflow/refusedError";
@@ -13,7 +14,7 @@ import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { OwnWork } from "../../cluster/nodes";
-import type { HostScope } from "../hostScope";
+import { STILL_TRUE, type HostScope } from "../hostScope";
 
 /** What has just come back needs a moment to settle; what stays wrong longer is a reason not to go on. */
 export const SETTLE = Duration.seconds(60);
@@ -58,7 +59,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
                     deadline: SETTLE,
                     interval: LOOK_INTERVAL,
                     clock: scope.ports.clock,
-                    observe: async () => (last = await look(scope, options)),
+                    observe: async () => (last = await freshLook(scope, options)),
                     satisfied: ({ objections, pods }) => objections.length === 0 && (isForced || pods.length === 0),
                     describe: ({ objections, pods }) => [...objections, ...pods].join("; "),
                     report: (line) => scope.progress.report(line),
@@ -80,6 +81,14 @@ function refusal({ host, action }: HostScope, { objections, pods }: Found): Refu
         [...objections, ...pods],
         `the host was put back as it was; run \`${action.command}\` again when this is mended`,
     );
+}
+
+/** One that has lasted long may be of before a standstill. Once more only: asking may just be slow. */
+async function freshLook(scope: HostScope, options: GateOptions): Promise<Found> {
+    const { clock } = scope.ports;
+    const begun = readClock(clock);
+    const seen = await look(scope, options);
+    return ageOf(begun, clock) > STILL_TRUE.milliseconds ? look(scope, options) : seen;
 }
 
 async function look(scope: HostScope, options: GateOptions): Promise<Found> {

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { HostScope } from "../hostScope";
-import { HostKeyError } from "../../ports/ssh/remote";
+import { HostKeyError, RemoteError } from "../../ports/ssh/remote";
 import { errorLine } from "../../workflow/errorLine";
 import type { Phase } from "../../workflow/phase";
 import { DeadlineError, until } from "../../workflow/until";
@@ -25,16 +25,24 @@ export const rebootHost: Phase<HostScope> = {
     pending: isStillToReboot,
 
     async run(scope) {
-        const { host, ports, notes } = scope;
-        const noted = notes.read(BOOT_ID_NOTE);
+        const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
-        if (scope.isOut() && (noted === undefined || (await isStillToReboot(scope)))) {
-            await stayAway(scope);
-            await ports.hosts.reboot(host.name);
-        }
+        if ((await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)))) await order(scope);
         await awaitNewBoot(scope, before);
     },
 };
+
+/** An order without an answer may have met a connection that was dead already: a host that is still there gets it once more. */
+async function order(scope: HostScope): Promise<void> {
+    const { host, ports } = scope;
+    await stayAway(scope);
+    if (!(await scope.confirmOut()) || (await ports.hosts.reboot(host.name))) return;
+    if (!(await isStillToReboot(scope)) || !(await scope.confirmOut())) return;
+    await ports.hosts.reboot(host.name).catch((error: unknown) => {
+        // It may be going down by now.
+        if (!(error instanceof RemoteError)) throw error;
+    });
+}
 
 /** Whether the host is still in the boot of before its reboot, so that it may have to be told; false when nobody can say. */
 async function isStillToReboot(scope: HostScope): Promise<boolean> {

@@ -1,10 +1,16 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../workflow/phase";
+import { untilTaken } from "../untilTaken";
 
 /** Opens the node to new pods, if it was this run that has closed it (TRAPS 36). */
 export const uncordon: Phase<HostScope> = {
     name: "uncordon",
     purpose: "pods",
     title: ({ host }) => `uncordon ${host.name}`,
-    run: ({ host, ports, runId }) => ports.nodes.uncordon(host.name, runId),
+
+    run(scope) {
+        const { host, ports, runId, settings } = scope;
+        const wait = { what: `${host.name} to be uncordoned`, deadline: settings.deadlines.ready };
+        return untilTaken(scope, wait, () => ports.nodes.uncordon(host.name, runId));
+    },
 };

@@ -6,10 +6,12 @@ import type { SinglePod } from "../../cluster/rollouts";
 import type { Phase } from "../../workflow/phase";
 import { DeadlineError } from "../../workflow/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { untilTaken } from "../untilTaken";
 import { orBlocked, podsThere } from "./evictPods";
 import { timeToEnd } from "./timeToEnd";
 
-const NOTE = "surged";
+/** Restarts that are about to be ordered, in the notes. */
+export const SURGED_NOTE = "surged";
 /** As long as a host may wait before it is cordoned; one that is open after that has been put back, or is done. */
 const OTHERS_CORDONED = Duration.seconds(60);
 
@@ -50,7 +52,7 @@ async function surgingPods(scope: HostScope): Promise<SinglePod[]> {
 }
 
 function surgedBefore({ notes }: HostScope): readonly Surged[] {
-    return JSON.parse(notes.read(NOTE) ?? "[]") as Surged[];
+    return JSON.parse(notes.read(SURGED_NOTE) ?? "[]") as Surged[];
 }
 
 /** Notes restarts that are about to be ordered. @returns them; those that an earlier driver has noted are the same */
@@ -60,20 +62,16 @@ async function remember(scope: HostScope, pods: readonly SinglePod[]): Promise<r
     const added = pods
         .filter(({ uid }) => !known.some((pod) => pod.uid === uid))
         .map(({ namespace, name, uid, owner, node }) => ({ namespace, name, uid, owner, node, at }));
-    if (added.length > 0) await scope.notes.write(NOTE, JSON.stringify([...known, ...added]));
+    if (added.length > 0) await scope.notes.write(SURGED_NOTE, JSON.stringify([...known, ...added]));
     return [...known, ...added].filter(({ uid }) => pods.some((pod) => pod.uid === uid));
 }
 
-/** Ordered until it is taken, as an eviction is: servers come and go, and admission may be against it for a while. */
 function order(scope: HostScope, pod: Surged): Promise<void> {
-    return awaitNothingLeft(scope, {
+    const wait = {
         what: `${ownerLabel(pod)} to be told to make its pod anew`,
         deadline: scope.settings.deadlines.drain,
-        missing: async () => {
-            await scope.ports.rollouts.restart(pod, pod.at);
-            return [];
-        },
-    });
+    };
+    return untilTaken(scope, wait, () => scope.ports.rollouts.restart(pod, pod.at));
 }
 
 /** A new pod that comes to a host of the same batch would have to move again. */

@@ -75,8 +75,10 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         async reboot(host) {
             try {
                 await run(host, REBOOT, "ordering a reboot");
+                return true;
             } catch (error) {
                 if (!mayHaveRebooted(error)) throw error;
+                return false;
             }
         },
         stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),

@@ -99,7 +99,10 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
                     : undefined,
             ),
         async setAvoided(names, avoided) {
-            await Promise.all(names.map((name) => patchIfThere(name, (node) => taintPatch(node, avoided))));
+            const patches = names.map((name) => patchIfThere(name, (node) => taintPatch(node, avoided)));
+            // None may still be on its way when a failure is told: it could come after the one that takes it back.
+            await Promise.allSettled(patches);
+            await Promise.all(patches);
         },
         async removeEnded(name) {
             const ended = (await podsOnNodes(reads, [name])).filter(

@@ -75,7 +75,7 @@ export class HandHosts implements HandPorts {
         reboot: (host) => {
             this.done.push(`reboot ${host}`);
             this.ordered.set(host, this.clock.now().getTime());
-            return Promise.resolve();
+            return Promise.resolve(true);
         },
     };
 

@@ -104,10 +104,7 @@ describe("a loop by hand", () => {
             nodes: hosts.nodes,
             hosts: {
                 bootId: hosts.hosts.bootId,
-                async reboot(host) {
-                    await hosts.hosts.reboot(host);
-                    stop.abort();
-                },
+                reboot: (host) => hosts.hosts.reboot(host).finally(() => stop.abort()),
             },
             clock: abortableClock(stop.signal),
             patientClock: hosts.clock,

@@ -52,8 +52,9 @@ describe("a run with everything around it", () => {
         const { hosts } = execution.ports;
         const order = hosts.reboot.bind(hosts);
         hosts.reboot = async (name) => {
-            await order(name);
+            const isTaken = await order(name);
             if (name === plannedHosts(PLAN).at(-1)) world.hosts.get("w2")!.readyAt = Infinity;
+            return isTaken;
         };
         assert.equal(await carryOut(execution), 4);
         assert.match(

@@ -25,6 +25,8 @@ export class RebootingHost {
     ownerTurns = new OwnerTurns();
     takeAddressBack = false;
     isOut = true;
+    /** Whether it says that it has taken the next orders to reboot; the last stays. An error stands for an order that fails. */
+    orders: (boolean | Error)[] = [true];
     /** Answers to the next questions for the boot id; the last stays. Undefined: no answer. */
     bootIds: (string | undefined)[] = ["b-1"];
     /** Sessions seen by the next questions; the last stays. */
@@ -93,7 +95,7 @@ export class RebootingHost {
                 },
             },
             progress: { report: (line) => this.reports.push(line), warn: (line) => this.warnings.push(line) },
-            isOut: () => this.isOut,
+            confirmOut: () => Promise.resolve(this.isOut),
             action: REBOOT,
         };
     }
@@ -217,7 +219,11 @@ export class RebootingHost {
                     if (bootId === undefined) return Promise.reject(new UnreachableError(this.name, "no SSH"));
                     return Promise.resolve(bootId);
                 },
-                reboot: (host: string) => this.act(`reboot ${host}`),
+                reboot: (host: string) => {
+                    this.done.push(`reboot ${host}`);
+                    const answer = next(this.orders);
+                    return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
+                },
                 stopApiServer: (host: string, { report }: StopOptions) => this.tell(report, `stop API server ${host}`),
                 startApiServer: (host: string, report?: Report) => this.tell(report, `start API server ${host}`),
                 unservedByBalancer: () => Promise.resolve(next(this.unserved)),

@@ -186,15 +186,49 @@ describe("a host that cannot be put back", () => {
         const turn = new Turn("cp1");
         const fate: Fate = {
             onEntry(entry, _count, stop) {
-                if (!isFinished(entry, "cordon")) return;
-                stop.ask("Ctrl-C");
-                turn.world.apiErrors = 1;
+                if (isFinished(entry, "cordon")) stop.ask("Ctrl-C");
             },
         };
         const session = await turn.session(fate);
+        session.ports.nodes.uncordon = () => Promise.reject(new Error("denied"));
         await assert.rejects(
             session.run(turn.plan),
-            /^TurnFailed: cp1 failed in phase undo-cordon: connection refused; it was to be put back, because .*Ctrl-C/,
+            /^TurnFailed: cp1 failed in phase undo-cordon: waited 60s for cp1 to be uncordoned; last seen: denied; it was to be put back, because .*Ctrl-C/,
         );
+    });
+});
+
+describe("a host whose driver stands still for minutes between the last gate and the order to reboot", () => {
+    /** @param meanwhile happens in that time */
+    function pausing(turn: Turn, meanwhile: () => void) {
+        const onEntry = (entry: JournalEntry) => {
+            if (!isNoted(entry)) return;
+            turn.world.now += 300_000;
+            meanwhile();
+        };
+        return turn.session({ onEntry });
+    }
+
+    for (const [name, other] of Object.entries({ cp1: "cp2", lb1: "lb2" })) {
+        it(`is not rebooted when ${other} has failed meanwhile, and is when the run is resumed`, async () => {
+            const turn = new Turn(name);
+            const session = await pausing(turn, () => (turn.world.hosts.get(other)!.upAt = Infinity));
+            const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*${name} stays out`);
+            await assert.rejects(session.run(turn.plan), stuck);
+            assert.equal(turn.host.boots, 0);
+            mend(turn.world);
+            await (await turn.session()).run(turn.plan);
+            assertNothingBroken(turn.world);
+            assertAllBooted(turn.world, turn.plan);
+            assertNothingLeft(turn.world);
+        });
+    }
+
+    it("gives the address away again that it has got back, and is rebooted", async () => {
+        const turn = new Turn("lb1");
+        const session = await pausing(turn, () => (turn.world.addressOwner = "lb1"));
+        assert.equal((await session.run(turn.plan)).kind, "finished");
+        assertNothingBroken(turn.world);
+        assertAllBooted(turn.world, turn.plan);
     });
 });

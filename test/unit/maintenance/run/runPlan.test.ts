@@ -5,6 +5,7 @@ import { REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/sequenc
 import { withHooks } from "../../../../maintenance/run/hooks";
 import type { RunPlan } from "../../../../maintenance/run/plan";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
+import { ApiError } from "../../../../maintenance/ports/kubernetes/apiCaller";
 import { runPlan, type PlanRun } from "../../../../maintenance/run/runPlan";
 import { TurnFailed } from "../../../../maintenance/run/hostTurn";
 import { InterruptedError } from "../../../../maintenance/workflow/interruptedError";
@@ -65,6 +66,8 @@ function block(world: World, node: string): World {
     return { ...world, budgets: [{ owner: "app", minAvailable: 1 }] };
 }
 
+const denied = () => Promise.reject(new ApiError(403, 'admission webhook "nodes.example" denied the request', []));
+
 describe("a run of a reboot plan", () => {
     it("puts a host back whose drain is blocked, and ends with the budget's name (F54)", async () => {
         const world = block(smallWorld(), "w1");
@@ -98,6 +101,40 @@ describe("a run of a reboot plan", () => {
         assert.equal((await runPlan(run)).kind, "finished");
         assert.equal(world.hosts.get("w1")!.boots, 1);
         assert.equal(world.hosts.get("w1")!.cordonedBy, "human");
+    });
+
+    for (const change of ["cordon", "uncordon"] as const) {
+        it(`asks again when the API refuses to ${change} a node for a while`, async () => {
+            const world = smallWorld();
+            const { run } = runOf(world, { plan: plan("w1") });
+            const taken = run.ports.nodes[change];
+            let asked = 0;
+            run.ports.nodes[change] = (...args) => (++asked < 4 ? denied() : taken(...args));
+            assert.equal((await runPlan(run)).kind, "finished");
+            assertNothingLeft(world);
+        });
+    }
+
+    for (const policy of ["block", "force"] as const) {
+        it(`puts a host back whose cordon admission denies, with policy ${policy}`, async () => {
+            const world = smallWorld();
+            const { run } = runOf(world, { plan: plan("w1"), settings: { ...SETTINGS, policy } });
+            run.ports.nodes.cordon = denied;
+            const outcome = await runPlan(run);
+            assert.ok(outcome.kind === "refused");
+            assert.match(outcome.why, /for w1 to be cordoned; last seen: .*webhook "nodes.example" denied/);
+            assert.equal(world.hosts.get("w1")!.boots, 0);
+            assertNothingLeft(world);
+        });
+    }
+
+    it("goes on where nodes may not be tainted", async () => {
+        const world = smallWorld();
+        const { run } = runOf(world, { plan: plan("w1", "w2") });
+        const { setAvoided } = run.ports.nodes;
+        run.ports.nodes.setAvoided = (names, avoided) => (avoided ? denied() : setAvoided(names, avoided));
+        assert.equal((await runPlan(run)).kind, "finished");
+        assertNothingLeft(world);
     });
 
     it("says what stands half done when the lock is lost in the middle, and puts nothing back", async () => {
@@ -198,9 +235,9 @@ describe("a run of a reboot plan", () => {
             ...run.ports,
             hosts: {
                 ...run.ports.hosts,
-                reboot: async (name: string) => {
+                reboot: (name: string) => {
                     seen ||= world.mirror ?? "";
-                    await run.ports.hosts.reboot(name);
+                    return run.ports.hosts.reboot(name);
                 },
             },
         };

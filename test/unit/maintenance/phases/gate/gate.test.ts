@@ -29,7 +29,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
             write: (key, value) => Promise.resolve(void notes.set(key, value)),
         },
         progress: { report: () => undefined, warn: (line) => void warnings.push(line) },
-        isOut: () => false,
+        confirmOut: () => Promise.resolve(false),
         action: REBOOT,
     };
     return { world, ports, notes, warnings, scope };
@@ -48,6 +48,19 @@ describe("the gate before a host is touched", () => {
             );
         await gate("gate").run(scope);
         assert.ok(world.now >= reported, "went on before kubelet of w2 had reported");
+    });
+
+    it("does not go by what it was told before its driver stood still", async () => {
+        const { world, ports, scope } = setUp("cp1");
+        const { view } = ports.etcd;
+        ports.etcd.view = async () => {
+            const seen = await view();
+            ports.etcd.view = view;
+            world.now += 300_000;
+            world.hosts.get("cp2")!.upAt = Infinity;
+            return seen;
+        };
+        await assert.rejects(gate("gate").run(scope), { name: "RefusedError", message: /cp2/ });
     });
 
     for (const [where, busy] of Object.entries({ "the host itself": "w1", "a host that serves": "cp2" })) {

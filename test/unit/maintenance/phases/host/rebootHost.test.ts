@@ -13,6 +13,7 @@ import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
 import { stopApiServer } from "../../../../../maintenance/phases/apiServer/stopApiServer";
 import { takeAddressBack } from "../../../../../maintenance/phases/address/takeAddressBack";
 import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
+import { RemoteError } from "../../../../../maintenance/ports/ssh/remote";
 import { LockLostError } from "../../../../../maintenance/workflow/lockErrors";
 import { RebootingHost } from "../rebootingHost";
 
@@ -68,6 +69,25 @@ describe("rebooting a host", () => {
         host.bootIds = [undefined, "b-1", "b-1", "b-2"];
         await rebootHost.run(host.scope);
         assert.deepEqual(host.done, []);
+    });
+
+    it("is ordered once more when the order may have been lost, and the host is still there", async () => {
+        const refused = new RemoteError("w1", "ordering a reboot: Transaction is destructive", 1);
+        for (const second of [true, refused]) {
+            const host = new RebootingHost("w1");
+            host.orders = [false, second];
+            host.bootIds = ["b-1", "b-1", undefined, "b-2"];
+            await rebootHost.run(host.scope);
+            assert.deepEqual(host.done, ["note boot-id", "reboot w1", "reboot w1"]);
+        }
+    });
+
+    it("is not ordered once more when the host has gone before its answer", async () => {
+        const host = new RebootingHost("w1");
+        host.orders = [false];
+        host.bootIds = ["b-1", undefined, "b-2"];
+        await rebootHost.run(host.scope);
+        assert.deepEqual(host.done, ["note boot-id", "reboot w1"]);
     });
 
     it("does not fail because of one question that went wrong", async () => {

@@ -49,13 +49,13 @@ describe("hosts over SSH", () => {
 
     it("orders a reboot that does not need the connection", async () => {
         const remote = new FakeRemote({ "systemctl reboot": {} });
-        await open(remote).reboot("w1");
+        assert.equal(await open(remote).reboot("w1"), true);
         assert.match(remote.asked[0]?.command ?? "", /^systemd-run .*--no-block .* systemctl reboot$/m);
     });
 
-    it("takes a connection that breaks under the order for the reboot, and nothing else", async () => {
+    it("takes a connection that breaks under the order for what may be the reboot, and nothing else", async () => {
         const failing = (error: Error): Remote => ({ exec: () => Promise.reject(error), close: () => undefined });
-        await open(failing(new RemoteError("w1", "the connection broke during: x"))).reboot("w1");
+        assert.equal(await open(failing(new RemoteError("w1", "the connection broke during: x"))).reboot("w1"), false);
         await assert.rejects(open(failing(new UnreachableError("w1", "no SSH"))).reboot("w1"), /no SSH/);
         await assert.rejects(open(failing(new HostKeyError("w1", "another key"))).reboot("w1"), /another key/);
         await assert.rejects(scripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);

@@ -237,12 +237,13 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         reboot: request((name: string) => {
             const going = host(name);
             world.violations.push(...brokenByReboot(world, going));
-            if (going.trouble === "same-boot-id") return;
+            if (going.trouble === "same-boot-id") return true;
             going.boots++;
             going.apiStoppedAt = undefined;
             going.upAt = going.trouble === "never-back" ? Infinity : world.now + BOOT_MILLISECONDS;
             going.readyAt = going.trouble === "none" ? world.now + BOOT_MILLISECONDS + READY_MILLISECONDS : Infinity;
             going.ingressReadyAt = going.readyAt + INGRESS_MILLISECONDS;
+            return true;
         }),
         stopKubelet: request((name: string) => void (host(name).readyAt = Infinity)),
         reset: request((name: string) => {
