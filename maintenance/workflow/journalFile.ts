@@ -1,9 +1,13 @@
-import { closeSync, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Clock } from "./clock";
 import { parseJournal, type Journal, type JournalEntry } from "./journal";
+import { LockLostError } from "./lockErrors";
 
-/** A journal in a file, which is made or continued. Every entry is flushed to the disk before the next step. */
+/**
+ * A journal in a file, which is made or continued. Every entry is flushed to the disk before the next step. Once another process
+ * has written to it, `append` throws LockLostError: a driver that has stood still must not write over what was done meanwhile.
+ */
 export interface JournalFile extends Journal {
     close(): void;
 }
@@ -13,13 +17,17 @@ export function openJournalFile(path: string, clock: Clock): JournalFile {
     const file = openSync(path, "a+", 0o600);
     const text = readFileSync(path, "utf8");
     const entries: JournalEntry[] = parseJournal(text);
-    ftruncateSync(file, Buffer.byteLength(text.slice(0, text.lastIndexOf("\n") + 1)));
+    let bytes = Buffer.byteLength(text.slice(0, text.lastIndexOf("\n") + 1));
+    ftruncateSync(file, bytes);
     flushFolder(dirname(path));
     return {
         entries,
         append(entry) {
+            if (fstatSync(file).size !== bytes) {
+                return Promise.reject(new LockLostError("another process has gone on with this run meanwhile"));
+            }
             const stamped = { time: clock.now().toISOString(), ...entry } as JournalEntry;
-            writeSync(file, `${JSON.stringify(stamped)}\n`);
+            bytes += writeSync(file, `${JSON.stringify(stamped)}\n`);
             fsyncSync(file);
             entries.push(stamped);
             return Promise.resolve();

@@ -33,7 +33,7 @@ export class DeadlineError extends Error {
  * Who was stopped, or slept, until the time was over looks on for so long: the first looks may meet connections that have ended
  * meanwhile.
  */
-const AFTER_SLEEP = Duration.seconds(10);
+export const AFTER_SLEEP = Duration.seconds(10);
 
 /**
  * Observes until the condition holds and returns that observation. An observation that throws ends the wait. The deadline is

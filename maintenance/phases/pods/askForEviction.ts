@@ -4,6 +4,7 @@ import { ApiError } from "../../ports/kubernetes/apiCaller";
 import { errorLine } from "../../workflow/errorLine";
 import { LockLostError } from "../../workflow/lockErrors";
 import { RefusedError } from "../../workflow/refusedError";
+import { AFTER_SLEEP } from "../../workflow/until";
 
 /** A budget frees itself when a replacement is ready; asking often costs little, waiting costs the host's time. */
 const FIRST_PAUSE_MILLISECONDS = 250;
@@ -13,7 +14,7 @@ type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
 
 /**
  * Asks for one eviction until it is granted or the time is over, and tells each new reason why it is not.
- * @param end by the monotonic clock
+ * @param deadline by the monotonic clock; who has stood still until long after it asks on for a moment
  * @param evict makes one attempt; what it throws ends it
  * @returns why it was not granted, in words that name the pod; undefined when it was, or when the pod is gone
  * @throws RefusedError when these credentials may evict nothing: asking again would not help, nor would another host
@@ -21,10 +22,11 @@ type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
 export async function askForEviction(
     { host, action, ports, progress }: HostScope,
     pod: EvictablePod,
-    end: number,
+    deadline: number,
     evict: (pod: EvictablePod) => Promise<EvictionResult>,
 ): Promise<string | undefined> {
     let told = "";
+    let end = deadline;
     for (let pause = FIRST_PAUSE_MILLISECONDS; ; pause = Math.min(pause * 1.5, LONGEST_PAUSE_MILLISECONDS)) {
         const result = await evict(pod);
         if (result.kind === "forbidden") {
@@ -34,7 +36,9 @@ export async function askForEviction(
         }
         if (result.kind !== "blocked") return undefined;
         const why = describe(pod, result);
-        if (ports.clock.monotonic() + pause > end) return why;
+        const now = ports.clock.monotonic();
+        if (end === deadline && now > deadline + AFTER_SLEEP.milliseconds) end = now + AFTER_SLEEP.milliseconds;
+        if (now + pause > end) return why;
         if (why !== told) progress.report(why);
         told = why;
         await ports.clock.pause(pause);

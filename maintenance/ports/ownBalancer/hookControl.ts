@@ -4,6 +4,7 @@ import type { InventoryBalancerHook } from "../../../model/inventory";
 import { OWN_BALANCER, type BalancerControl, type ServerView } from "../../cluster/balancers";
 import { systemClock, type Clock } from "../../workflow/clock";
 import { errorLine } from "../../workflow/errorLine";
+import { lookFirst } from "../../workflow/fence";
 import { DeadlineError, until } from "../../workflow/until";
 import { serverViews } from "../haproxy/serverViews";
 import { label, parseStates, serversOf, type Server } from "./hookOutput";
@@ -38,7 +39,10 @@ export function openHookControl(
     };
     const set = async (servers: readonly Server[], state: "ready" | "drain"): Promise<void> => {
         if (servers.length === 0) return;
-        await limit(() => call(state, servers));
+        await limit(async () => {
+            await lookFirst();
+            await call(state, servers);
+        });
         const others = (await states(servers)).filter(({ administrative }) => administrative !== state);
         if (others.length > 0) throw new Error(notTaken(hook, others, state));
     };

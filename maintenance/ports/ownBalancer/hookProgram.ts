@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import { Duration } from "../../../model/duration";
 import type { InventoryBalancerHook } from "../../../model/inventory";
+import { patientTimeout } from "../../workflow/patientTimeout";
 import type { Server } from "./hookOutput";
 
 /** Of the contract in docs/guide/own-balancer.md; raised when what it says changes its meaning. */
@@ -37,7 +38,7 @@ export function callHook({ program }: Pick<InventoryBalancerHook, "program">, li
                 });
             }
             const end = () => endGroup(child.pid);
-            const timer = setTimeout(() => {
+            const endTimeout = patientTimeout(() => {
                 end();
                 fail(`did not end within ${limits[verb]}; expected an answer by then`);
             }, limits[verb].milliseconds);
@@ -48,11 +49,11 @@ export function callHook({ program }: Pick<InventoryBalancerHook, "program">, li
             });
             child.on("error", ({ message }) => {
                 process.off("exit", end);
-                clearTimeout(timer);
+                endTimeout();
                 fail(`cannot be run: ${message}`);
             });
             child.on("close", (code, signal) => {
-                clearTimeout(timer);
+                endTimeout();
                 if (code === 0) return resolve(said.stdout);
                 fail(`ended with ${signal ?? `exit status ${code}`}${lastWords(said.stderr)}; expected 0`);
             });

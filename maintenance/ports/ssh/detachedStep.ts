@@ -43,6 +43,8 @@ const BEGIN_WITHIN = Duration.seconds(10);
 const REDIAL_PAUSE_MILLISECONDS = 250;
 /** For beginning it, on a busy host, and for the answer. */
 const MARGIN = Duration.seconds(15);
+/** The host is asked once past the deadline: the driver may have stood still until then. */
+const LAST_WAIT = Duration.seconds(1);
 const SHORT = Duration.seconds(5);
 /** From here on, a shell's exit status says that a signal ended it. */
 const SIGNALLED = 128;
@@ -60,10 +62,9 @@ export async function runDetached(
     step: DetachedStep,
     { clock = systemClock, report = () => undefined }: StepWatch = {},
 ): Promise<string> {
-    const ordered = readClock(clock);
     const { unit, script } = step;
     const run: DetachedRun = { unit, attempt: randomUUID(), bootId: await bootId(remote, host), script };
-    const result = await follow(remote, host, step, run, { ordered, clock, report });
+    const result = await follow(remote, host, step, run, { ordered: readClock(clock), clock, report });
     const stdout = conclude(host, step, result);
     await remote.exec(host, forgetCommand(run), { timeout: SHORT }).catch(() => undefined);
     return stdout;
@@ -97,8 +98,7 @@ async function follow(
     let broken = "";
     for (;;) {
         const left = step.deadline.milliseconds - (clock.monotonic() - ordered.monotonic);
-        if (left <= 0) throw unfinished(host, step, `no end within ${step.deadline}; last seen: ${broken}`);
-        const wait = Duration.milliseconds(left);
+        const wait = Duration.milliseconds(Math.max(left, LAST_WAIT.milliseconds));
         const mayBegin = ageOf(ordered, clock) < BEGIN_WITHIN.milliseconds;
         const before = broken;
         try {
@@ -112,6 +112,7 @@ async function follow(
                 throw unfinished(host, step, error.what);
             broken = error.what;
         }
+        if (left <= 0) throw unfinished(host, step, `no end within ${step.deadline}; last seen: ${broken}`);
         if (broken !== before) report(`${step.what}: ${broken}; asking again`);
         await clock.pause(REDIAL_PAUSE_MILLISECONDS);
     }

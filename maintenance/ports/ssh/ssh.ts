@@ -1,10 +1,11 @@
+import { AsyncResource } from "node:async_hooks";
 import type { Duplex } from "node:stream";
 import pLimit from "p-limit";
 import type { Client, ClientChannel } from "ssh2";
 import { Duration } from "../../../model/duration";
 import { errorsOf, MARK_ERRORS, readAnswer, remoteCommand, remoteInput } from "../../../steps/remoteCommand";
 import { lookFirst } from "../../workflow/fence";
-import { patientTimeout } from "./patientTimeout";
+import { patientTimeout } from "../../workflow/patientTimeout";
 import {
     BrokenConnectionError,
     RemoteError,
@@ -147,9 +148,13 @@ function keyOf({ address, ssh }: RemoteHost): string {
 
 function execute(client: Client, host: RemoteHost, command: string, options: ExecOptions): Promise<ExecResult> {
     const timeout = options.timeout ?? DEFAULT_TIMEOUT;
+    // Opening a channel takes two round trips, within which the driver may stand still; ssh2 calls back outside of the fence.
+    const lookAgain = AsyncResource.bind(lookFirst);
     return new Promise((resolve, reject) => {
         let channel: ClientChannel | undefined;
-        const fail = (error: RemoteError) => {
+        let hasFailed = false;
+        const fail = (error: Error) => {
+            hasFailed = true;
             endTimeout();
             client.off("close", lost);
             channel?.close();
@@ -174,7 +179,8 @@ function execute(client: Client, host: RemoteHost, command: string, options: Exe
                     reject(error as RemoteError);
                 }
             });
-            opened.end(remoteInput(`${MARK_ERRORS}\n${command}`, options.stdin));
+            const input = remoteInput(`${MARK_ERRORS}\n${command}`, options.stdin);
+            lookAgain().then(() => void (hasFailed ? opened.close() : opened.end(input)), fail);
         };
         try {
             client.exec(remoteCommand(host.ssh.user), started);

@@ -118,6 +118,15 @@ describe("the hook of a balancer of one's own", function () {
     });
 
     describe("as the contract says", () => {
+        it("is heard when it has answered while its caller stood still", async () => {
+            const limit = Duration.milliseconds(100);
+            const hook = { program: program("quick", "#!/bin/bash\necho done") };
+            const answer = callHook(hook, { state: limit, drain: limit, ready: limit })("drain", []);
+            // Nothing of this process goes on meanwhile, as after SIGSTOP.
+            Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+            assert.equal(await answer, "done\n");
+        });
+
         it("gets the version and the verb as arguments and a line for each server, and no shell reads its path", async () => {
             const name = "a program; touch $(echo made)";
             const call = callHook({ program: program(name, '#!/bin/bash\necho "$#,$1,$2"; cat') });

@@ -43,6 +43,20 @@ describe("a journal", () => {
         assert.equal(statSync(path).mode & 0o777, 0o600);
     });
 
+    it("takes nothing more from a driver whose run another one has gone on with", async () => {
+        const path = join(folder, "journal.ndjson");
+        const stopped = openJournalFile(path, fakeClock());
+        await stopped.append({ kind: "host", host: "wörker", state: "away" });
+        const resumed = openJournalFile(path, fakeClock());
+        await resumed.append({ kind: "host", host: "wörker", state: "back" });
+        await assert.rejects(stopped.append({ kind: "host", host: "wörker", state: "put-back" }), {
+            name: "LockLostError",
+        });
+        await resumed.append({ kind: "host", host: "wörker", state: "done" });
+        for (const journal of [stopped, resumed]) journal.close();
+        assert.deepEqual(parseJournal(readFileSync(path, "utf8")), resumed.entries);
+    });
+
     it("drops a line that its writer did not finish, and goes on cleanly after it", async () => {
         const path = join(folder, "journal.ndjson");
         const first = openJournalFile(path, fakeClock());

@@ -153,6 +153,18 @@ describe("draining a host", () => {
         assert.match(host.warnings[0] ?? "", /deleted, although pod shop\/shop-1 is held/);
     });
 
+    it("deletes nothing because its time has passed while the driver stood still", async () => {
+        const host = new RebootingHost("w1");
+        host.policy = "force";
+        host.pod("shop-1");
+        host.evictions = (_, attempt) => {
+            if (attempt === 1) void host.clock.pause(300_000);
+            return attempt < 3 ? blocked : { kind: "evicted" };
+        };
+        await evictRest.run(host.scope);
+        assert.ok(host.done.includes("evict shop-1"), host.done.join());
+    });
+
     it("still waits for replacements of what it evicted before it died", async () => {
         const host = new RebootingHost("w1");
         host.notes.set(

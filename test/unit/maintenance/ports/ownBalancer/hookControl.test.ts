@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { openHookControl } from "../../../../../maintenance/ports/ownBalancer/hookControl";
+import { fenced } from "../../../../../maintenance/workflow/fence";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { FakeHook } from "./fakeHook";
@@ -33,6 +34,14 @@ describe("control of the user's own balancer", () => {
         await open(fake).setApi("cp2", "drain");
         await open(fake).setApi("w1", "drain");
         assert.deepEqual(fake.told, ["drain k8s-api/cp2"]);
+    });
+
+    it("tells nothing that has waited for its turn while the lock was lost", async () => {
+        const fake = new FakeHook();
+        const control = open(fake);
+        const look = () => (fake.told.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        await Promise.allSettled(["cp1", "cp2"].map((host) => fenced(look, () => control.setIngress(host, "maint"))));
+        assert.deepEqual(fake.told, ["drain ingress-http/cp1"]);
     });
 
     it("fails when the state is another than it was told", async () => {

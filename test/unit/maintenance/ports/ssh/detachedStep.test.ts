@@ -111,6 +111,20 @@ describe("a detached step (F50)", () => {
         }
     });
 
+    for (const [when, command, faults] of [
+        ["before it is ordered", 1, []],
+        ["past its deadline, and the connection has broken meanwhile", 2, ["answer"]],
+    ] as const) {
+        it(`comes to its end when the driver stands still ${when}`, async () => {
+            const { remote, clock } = host({ faults });
+            let sent = 0;
+            const exec: Remote["exec"] = (...args) =>
+                remote.exec(...args).finally(() => (++sent === command ? clock.pause(300_000) : undefined));
+            assert.equal(await runDetached({ exec, close: () => undefined }, cp1, step, { clock }), "done\n");
+            assert.equal(remote.ran.length, 1);
+        });
+    }
+
     it("tells while it lasts that the host does not answer, once for each reason", async () => {
         const { reports, run } = host({ faults: ["during", ...Array<Fault>(5).fill("unreachable")] });
         assert.equal(await run(), "done\n");

@@ -22,8 +22,11 @@ import { framed } from "../../../../fakes/remoteHost";
 import { clientKey, closingRemotes, LONG, SHORT } from "./closingRemotes";
 
 let dropConnections = () => undefined as void;
+/** Commands that the server has got. */
+let heard: string[] = [];
 
 const answer: CommandHandler = async (command, channel, stdin) => {
+    heard.push(command);
     if (command === "hang") return;
     if (command === "break") return dropConnections();
     if (command === "fail") return finish(channel, { stdout: "half", stderr: "one\ntwo\n", code: 3 });
@@ -57,6 +60,7 @@ describe("the SSH port", () => {
     beforeEach(async () => {
         server = await startSshServer({ clientKey, onCommand: answer });
         dropConnections = server.dropConnections;
+        heard = [];
     });
 
     afterEach(() => server.close());
@@ -93,14 +97,30 @@ describe("the SSH port", () => {
     it("looks at the lock before each command of a fenced change, and sends none once it is lost", async () => {
         const remote = open();
         const host = server.asHost("cp1");
-        let looks = 0;
-        const look = () => (++looks > 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        const look = () => (heard.length >= 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
         const change = async () => {
             for (const command of ["one", "two", "fail"]) await remote.exec(host, command);
         };
         await assert.rejects(fenced(look, change), /^Error: the lock was lost$/);
         await remote.exec(host, "a question");
-        assert.equal(looks, 3);
+        assert.deepEqual(heard, ["one", "two", "a question"]);
+    });
+
+    it("sends no command when the lock is lost while its channel is opened", async () => {
+        const remote = open();
+        const host = server.asHost("cp1");
+        let looks = 0;
+        const look = () => (++looks > 1 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        await remote.exec(host, "a question");
+        await assert.rejects(
+            fenced(look, () => remote.exec(host, "one")),
+            /^Error: the lock was lost$/,
+        );
+        await remote.exec(host, "another");
+        assert.deepEqual(
+            heard.filter((command) => command !== ""),
+            ["a question", "another"],
+        );
     });
 
     it("dials again after the connection broke", async () => {
