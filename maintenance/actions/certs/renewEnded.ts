@@ -12,6 +12,7 @@ import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { askToBegin, mustAsk } from "../../command/agreement";
 import { dataFormat } from "../../command/commonOptions";
 import { EXIT } from "../../command/exitCodes";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import type { Io } from "../../command/io";
 import type { MaintenanceCluster } from "../../command/maintenanceCluster";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
@@ -66,6 +67,7 @@ export async function renewEnded(
         return EXIT.outsideWindow;
     }
     if (mustAsk(options) && io.ask) await askToBegin(text, io.ask);
+    finishAtSignal(io, "the renewal", "hosts with certificates that have ended");
     await renewTogether(ended, ports, say);
     sayWhatIsNext(cluster, ports.clock.now(), say);
     return EXIT.ok;

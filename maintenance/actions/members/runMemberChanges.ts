@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { inventoryMembers } from "../../../model/inventory";
 import { EXIT } from "../../command/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import type { Io } from "../../command/io";
 import { openRestoreControl } from "../../ports/host/restoreControl";
 import { systemClock } from "../../workflow/clock";
@@ -120,6 +121,7 @@ async function changeMembers(
     if (typeof planned === "string") say(planned);
     else if (await mayBegin(planned.would, options, io)) {
         await besideNoRun({ ...cluster, runId: `etcd-${what}`, borrows: true }, io, async () => {
+            finishAtSignal(io, "the change of members", "open whether it is made");
             await refuse();
             await planned.carryOut();
         });

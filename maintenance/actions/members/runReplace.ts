@@ -2,6 +2,7 @@ import { hasApiServer, inventoryHosts, inventoryMembers } from "../../../model/i
 import type { RestoreClaim } from "../../cluster/restore";
 import { EXIT } from "../../command/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import type { Io } from "../../command/io";
 import { isDeadHere } from "../../command/runLockOf";
 import { openRecovery } from "../../ports/host/recoveryControl";
@@ -87,6 +88,7 @@ async function replaceOn(
     const claim = newClaim(commandFor(host), isVoid ? undefined : standing?.id);
     const others = inventoryMembers(cluster.inventory).flatMap(({ name }) => (name === host ? [] : [name]));
     await besideNoRun({ ...cluster, runId: runOf(claim), borrows: true }, io, async () => {
+        finishAtSignal(io, "the replacement", `${host} without a member`);
         await claimOne({ host, others, claim, instead: standing, check }, restore);
         await replaceMemberOn(cluster, { host, id: claim.id, servers: restore }, io);
         await restore.release(host, claim);

@@ -6,6 +6,7 @@ import type { RestoreClaim } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
 import { EXIT } from "../../command/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import type { Io } from "../../command/io";
 import { openRecovery } from "../../ports/host/recoveryControl";
 import { openRestoreControl } from "../../ports/host/restoreControl";
@@ -42,6 +43,7 @@ export function runRecover(options: RecoverOptions, io: Io): Promise<number> {
         const claim = claimFor(wanted);
         const report = (line: string) => io.stderr.write(`quorate: ${line}\n`);
         await besideNoRun({ ...cluster, runId: runOf(claim) }, io, async () => {
+            finishAtSignal(io, "the recovery", "etcd half recovered");
             if (wanted.kind === "recover") return carryOut(cluster, { ...wanted, claim, restore, report }, io);
             await takeRecoveryBack({
                 ...wanted,

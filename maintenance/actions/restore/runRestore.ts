@@ -5,6 +5,7 @@ import { restoreId } from "../../cluster/restoreRevision";
 import { askToBegin } from "../../command/agreement";
 import { dataFormat } from "../../command/commonOptions";
 import { EXIT } from "../../command/exitCodes";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import type { Io } from "../../command/io";
 import { withProgress } from "../../command/progressLine";
 import { isDeadHere } from "../../command/runLockOf";
@@ -16,6 +17,7 @@ import { restorePlanText } from "../../report/restoreText";
 import { systemClock } from "../../workflow/clock";
 import { errorLine } from "../../workflow/errorLine";
 import { RefusedError } from "../../workflow/refusedError";
+import { StopRequest } from "../../workflow/stopRequest";
 import { withSnapshots } from "../snapshot/snapshotCluster";
 import { claimAll, refuseBeside, refuseAfterOther, standingClaim } from "./claims";
 import { exchange, PutBackError } from "./exchange";
@@ -105,10 +107,27 @@ async function restore(restoring: Restoring, name: string): Promise<number> {
     const earlier = { ids: traces.flatMap(({ made, kept }) => [...made, ...kept]), revision: looked.revision };
     const claim = newClaim(name, standing?.id ?? restoreId(systemClock.now(), earlier));
     return besideNoRun({ remote, inventory: cluster.inventory, runId: runOf(claim) }, io, async () => {
+        const stop = stopAtSignal(restoring);
         await claimAll(everywhere(restoring), claim, standing, ports);
         await makeDataOfAll(restoring, claim, looked, subject);
+        if (stop.reason !== undefined) await forget(restoring, claim);
+        stop.check();
+        finishAtSignal(io, "the exchange of the data on all members", "the cluster without an API");
         return putToUse(restoring, claim, looked);
     });
+}
+
+/** Until the data is exchanged, there is a way back. */
+function stopAtSignal({ io, say }: Restoring): StopRequest {
+    const stop = new StopRequest();
+    io.onInterrupt?.(
+        () => {
+            say("stopping when the hosts have made their data; none of it is put to use");
+            stop.ask("a signal before the data was exchanged; run the same command again to restore");
+        },
+        () => say("ending now leaves the hosts claimed; run the same command again to go on"),
+    );
+    return stop;
 }
 
 /** The broken-off restore that this one goes on with. @throws LockHeldError, RefusedError when it cannot */
@@ -169,10 +188,6 @@ async function putToUse(restoring: Restoring, claim: RestoreClaim, looked: Looke
     } catch (error) {
         say(`labels and taints will be as the snapshot has them: ${errorLine(error)}`);
     }
-    io.onInterrupt?.(
-        () => say("the data is being exchanged on all members at the same time; that goes on to its end"),
-        () => say(`ending now leaves the cluster without an API; run the same command again to go on`),
-    );
     const begun = systemClock.monotonic();
     const { revision } = looked.snapshot.database;
     const adoption = looked.other && { hosts, id: claim.id, revision, changes: ports, report: say };

@@ -1,6 +1,7 @@
 import type { RestoreClaim, RestoreTraces } from "../../cluster/restore";
 import { askToBegin } from "../../command/agreement";
 import { EXIT } from "../../command/exitCodes";
+import { finishAtSignal } from "../../command/finishAtSignal";
 import { isDeadHere } from "../../command/runLockOf";
 import { RefusedError } from "../../workflow/refusedError";
 import { claimAll, commandOf, refuseAfterOther, refuseBeside } from "./claims";
@@ -31,6 +32,7 @@ export async function undoRestore(
     if (!options.yes && io.ask) await askToBegin(text, io.ask);
     const claim = newClaim(UNDO, id);
     await besideNoRun({ remote, inventory: cluster.inventory, runId: runOf(claim) }, io, async () => {
+        finishAtSignal(io, "the undoing", "the cluster without an API");
         await claimAll([...hosts, ...servers], claim, standing, ports);
         await giveBack({ hosts, servers, id, changes: ports, report: say });
         await together([...hosts, ...servers], (host) => ports.release(host, claim));

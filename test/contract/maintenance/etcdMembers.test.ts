@@ -49,7 +49,7 @@ describe("etcd's members", function () {
         assert.equal((await etcd.view()).leader, leader);
     });
 
-    it("are taken out beside a run that has stopped because of them, and it has its lock again", async () => {
+    it("are taken out beside a run that has stopped because of them, in spite of a signal, and it has its lock again", async () => {
         const stopped = `ann@${machineName()} pid 999999999 run 20261121-220000-9f3a`;
         const api = await leaseServer(stopped);
         try {
@@ -62,10 +62,11 @@ describe("etcd's members", function () {
             }
             const tunnelled = { ...remote, connect: () => Promise.resolve(connect(api.port, "127.0.0.1")) };
             const folder = mkdtempSync(path.join(tmpdir(), "quorate-test-"));
-            const { io } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+            const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder }, onInterrupt: (stop) => stop() });
             const options = { dryRun: false, yes: true, json: false, timeout: Duration.seconds(60) };
             assert.equal(await removeMember({ inventory, remote: tunnelled }, "cp3", options, io), 0);
             rmSync(folder, { recursive: true });
+            assert.match(printed().err, /the change of members goes on to its end/);
             assert.match(api.holders.join(), /run etcd-remove/);
             assert.equal(api.holders.at(-1), stopped);
         } finally {

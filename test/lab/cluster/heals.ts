@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Beside } from "./beside";
 import type { ClusterLab } from "../clusterLab";
 
 /** What an operator does, in one command that ends well, and how long it took. */
@@ -7,4 +8,12 @@ export async function heals(lab: ClusterLab, ...words: readonly string[]): Promi
     const { status, stdout, stderr } = await lab.quorate(...words, "--yes");
     assert.equal(status, 0, stderr + stdout);
     console.log(`      quorate ${words.join(" ")} took ${((Date.now() - begun) / 1000).toFixed(0)} s`);
+}
+
+/** The same for an operator whose terminal is gone once the command has said something. @returns its exit status, and all it said */
+export async function hungUp(lab: ClusterLab, at: RegExp, ...words: readonly string[]) {
+    const command = new Beside(lab.startQuorate(...words, "--yes"));
+    await command.untilSaid(at);
+    command.signal("SIGHUP");
+    return { status: await command.ended, said: command.said };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { memberNames } from "../cluster/changed";
-import { heals } from "../cluster/heals";
+import { heals, hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
 import { ClusterLab, untilPrinted } from "../clusterLab";
@@ -38,6 +38,12 @@ describe("etcd members that are ill", function () {
             async () => ({ ...(await lab.quorate("status")), status: 0 }),
             finding,
         );
+    }
+
+    async function healsUnwatched(from: RegExp, ...words: readonly string[]): Promise<void> {
+        const { status, said } = await hungUp(lab, from, ...words);
+        assert.equal(status, 0, said);
+        assert.match(said, /goes on to its end/);
     }
 
     it("leads where it is told to, and no request of the API fails", async () => {
@@ -104,7 +110,7 @@ describe("etcd members that are ill", function () {
             await lab.on(host, `systemctl stop kubelet; pkill -KILL -x etcd; ${loss}; systemctl start kubelet`);
             const { status, stdout } = await lab.quorate("etcd", "members");
             assert.equal(status, 4, stdout);
-            await heals(lab, "etcd", "replace", host);
+            await healsUnwatched(/its etcd member ends/, "etcd", "replace", host);
             await healthy(lab);
             assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
         });
@@ -134,7 +140,7 @@ describe("etcd members that are ill", function () {
     it("goes on alone when the two others are gone for ever, and gets new ones", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap before-loss`);
         for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
-        await heals(lab, "recover");
+        await healsUnwatched(/API servers and etcd end/, "recover");
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap before-loss -o name`), "configmap/before-loss");
         replaceHost(lab, "cp2", "cp4");
         replaceHost(lab, "cp3", "cp5");

@@ -3,7 +3,9 @@ import type { ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { ageKeys } from "../../contract/steps/snapshotHost";
+import { hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
+import { lockHolder } from "../cluster/traces";
 import { ClusterLab, madeCluster, orSkip, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { APPLICATION, PATIENT, probeBeside } from "../probing";
@@ -53,6 +55,20 @@ describe("a cluster that goes back to a snapshot", function () {
         assert.equal(report.verdict, "within budget", said);
         assert.equal(await uids(), before);
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap later --ignore-not-found`), "");
+        await worksOn();
+    });
+
+    it("stays as it is at a signal before the data is exchanged, and is restored at one after that", async () => {
+        const words = ["restore", snapshot, "--key", keyFile()];
+        const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
+        await lab.on("cp1", `${KUBECTL} create configmap kept`);
+        const early = await hungUp(lab, /^quorate: cp\d$/m, ...words);
+        assert.equal(early.status, 130, early.said);
+        assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
+        await healthy(lab);
+        const late = await hungUp(lab, /API servers and etcd end/, ...words);
+        assert.equal(late.status, 0, late.said);
+        assert.equal(await kept(), "");
         await worksOn();
     });
 

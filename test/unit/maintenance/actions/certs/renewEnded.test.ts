@@ -50,6 +50,14 @@ describe("quorate certs renew, once the certificates of control planes have ende
             );
         });
 
+    it("goes on to its end at a signal, and says at the second one what a third would leave", async () => {
+        const { cluster, names } = setUp();
+        const { io, printed } = fakeIo({ onInterrupt: (stop, warn) => [stop, warn].forEach((signal) => signal?.()) });
+        assert.equal(await renewEnded(cluster, OPTIONS, io), EXIT.ok);
+        assert.deepEqual(names(), []);
+        assert.match(printed().err, /the renewal goes on to its end\n.*ending now leaves .*run the same command again/);
+    });
+
     it("says when the operator's kubeconfig has ended with them", async () => {
         const { cluster, world } = setUp();
         const ownCertificates = () => [{ path: "client certificate", notAfter: new Date(world.now), serial: "01" }];
