@@ -10,12 +10,20 @@ export function leadsToPods(resource: Typed): boolean {
     return resource.type === INGRESS || isService(resource);
 }
 
-/** The Ingress that surely leads to the pods of a workload, through a Service of the stack; undefined when none does. */
-export function ingressOf(workload: Workload, resources: readonly GraphResource[]): GraphResource | undefined {
+/** A way to pods from outside. */
+export interface Front {
+    readonly ingress: GraphResource;
+    readonly service: GraphResource;
+}
+
+/** Ingresses that surely lead to the pods of a workload, each through a Service of the stack. */
+export function frontsOf(workload: Workload, resources: readonly GraphResource[]): readonly Front[] {
     const services = resources.filter((resource) => isService(resource) && selects(resource, workload) === "yes");
     return resources
         .filter(({ type }) => type === INGRESS)
-        .find((ingress) => services.some((service) => leadsTo(ingress, service)));
+        .flatMap((ingress) =>
+            services.filter((service) => leadsTo(ingress, service)).map((service) => ({ ingress, service })),
+        );
 }
 
 function leadsTo(ingress: GraphResource, service: GraphResource): boolean {

@@ -1,7 +1,7 @@
 import type { GraphResource, Typed } from "./resource";
-import { type Match, hidesPods, refersTo } from "./selectors";
+import { type Match, hidesPods, refersTo, selects } from "./selectors";
 import { type Value, at, count, isAbsent } from "./value";
-import { type Workload, namespaceOf } from "./workloads";
+import { type Workload, isReplicated, namespaceOf, workloadsOf } from "./workloads";
 
 const AUTOSCALER = /^kubernetes:autoscaling\/v\d\w*:HorizontalPodAutoscaler$/;
 const KEDA = /^kubernetes:keda\.sh\/\w+:ScaledObject$/;
@@ -40,6 +40,28 @@ export function replicasOf(workload: Workload, resources: readonly GraphResource
     const undecided = scalers.some(({ match }) => match === "maybe");
     const own = count(at(workload.resource.properties, "spec", "replicas"), 1);
     return { least: undecided ? undefined : own, scaler: undefined };
+}
+
+/** The pods of several workloads that one Service or budget takes, such as a stable one and its canary. */
+export interface Selected {
+    /** Those with replicas. */
+    readonly workloads: readonly Workload[];
+    /** Of all together; undefined while unknown. */
+    readonly least: number | undefined;
+}
+
+/** What a Service or budget takes, or may take. */
+export function selectedBy(selector: GraphResource, resources: readonly GraphResource[]): Selected {
+    const counted = workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
+        const match = selects(selector, workload);
+        if (match === "no") return [];
+        return [{ workload, least: match === "yes" ? replicasOf(workload, resources).least : undefined }];
+    });
+    const counts = counted.flatMap(({ least }) => least ?? []);
+    return {
+        workloads: counted.filter(({ least }) => least !== 0).map(({ workload }) => workload),
+        least: counts.length < counted.length ? undefined : counts.reduce((sum, one) => sum + one, 0),
+    };
 }
 
 function decidesOn(scaler: GraphResource, workload: Workload): Match {

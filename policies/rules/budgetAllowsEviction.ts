@@ -1,8 +1,8 @@
 import { allowanceOf, evictable, grantsNothing } from "../graph/budgets";
 import { type GraphResource, nameOf } from "../graph/resource";
-import { mayScale, replicasOf } from "../graph/replicas";
-import { isBudget, selects } from "../graph/selectors";
-import { isReplicated, workloadsOf } from "../graph/workloads";
+import { mayScale, selectedBy } from "../graph/replicas";
+import { isBudget } from "../graph/selectors";
+import { isReplicated } from "../graph/workloads";
 import { type Finding, stackRule } from "./rule";
 
 /** TRAPS 31. */
@@ -28,18 +28,14 @@ function blocked(budget: GraphResource, resources: readonly GraphResource[]): re
     if (grantsNothing(allowance)) {
         return [{ resource: budget, message: `${said} forbids every eviction; write maxUnavailable: 1` }];
     }
-    return workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
-        const { least } = replicasOf(workload, resources);
-        if (least === undefined || least === 0 || selects(budget, workload) !== "yes") return [];
-        const spare = evictable(allowance, least);
-        if (spare === undefined || spare > 0) return [];
-        const remedy =
-            least > 1 ? `write maxUnavailable: 1` : `give it more replicas, or leave the budget out: one pod has to go`;
-        return [
-            {
-                resource: budget,
-                message: `${said} forbids every eviction of ${nameOf(workload.resource)}, which has ${least} replica${least === 1 ? "" : "s"} at least; ${remedy}`,
-            },
-        ];
-    });
+    const { workloads, least } = selectedBy(budget, resources);
+    if (least === undefined || least === 0) return [];
+    const spare = evictable(allowance, least);
+    if (spare === undefined || spare > 0) return [];
+    const names = workloads.map(({ resource }) => nameOf(resource)).join(" and ");
+    const replicas = `${workloads.length > 1 ? "have" : "has"} ${least} replica${least === 1 ? "" : "s"}`;
+    const remedy =
+        least > 1 ? `write maxUnavailable: 1` : `give it more replicas, or leave the budget out: one pod has to go`;
+    const message = `${said} forbids every eviction of ${names}, which ${replicas} at least; ${remedy}`;
+    return [{ resource: budget, message }];
 }

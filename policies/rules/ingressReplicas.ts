@@ -1,10 +1,10 @@
-import { ingressOf, leadsToPods } from "../graph/ingress";
-import { mayScale, replicasOf } from "../graph/replicas";
+import { frontsOf, leadsToPods } from "../graph/ingress";
+import { mayScale, replicasOf, selectedBy } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
 import { isReplicated, mustBeAlone, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. */
+/** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. All pods of a Service count. */
 export const ingressReplicas = stackRule({
     name: "ingress-replicas",
     wants: "What stands behind an Ingress has at least two replicas.",
@@ -17,10 +17,12 @@ export const ingressReplicas = stackRule({
     concerns: (resource) => isReplicated(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) =>
         workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
-            const ingress = ingressOf(workload, resources);
             const { least } = replicasOf(workload, resources);
-            if (ingress === undefined) return [];
             if (least === undefined || least === 0 || least >= minimum || mustBeAlone(workload)) return [];
+            const ingress = frontsOf(workload, resources).find(
+                ({ service }) => (selectedBy(service, resources).least ?? minimum) < minimum,
+            )?.ingress;
+            if (ingress === undefined) return [];
             const { resource } = workload;
             return [
                 {

@@ -54,6 +54,12 @@ export function deployment(name: string, spec: Fields = {}, pod: Value = podSpec
     return replicated("apps/v1:Deployment", name, spec, pod);
 }
 
+/** A Deployment whose pods have the label `app` of another one. */
+export function canary(app: string, replicas: Value = 1): GraphResource {
+    const template = { metadata: { labels: { app, track: "canary" } }, spec: podSpec() };
+    return deployment(`${app}-canary`, { replicas, template });
+}
+
 export function statefulSet(name: string, spec: Fields = {}, pod: Value = podSpec()): GraphResource {
     return replicated("apps/v1:StatefulSet", name, spec, pod);
 }

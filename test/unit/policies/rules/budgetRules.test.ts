@@ -5,7 +5,7 @@ import { budgetOverlap } from "../../../../policies/rules/budgetOverlap";
 import { budgetPresent } from "../../../../policies/rules/budgetPresent";
 import { budgetUnhealthyPods } from "../../../../policies/rules/budgetUnhealthyPods";
 import { selectorMatches } from "../../../../policies/rules/selectorMatches";
-import { assertFindings, autoscaler, budget, deployment, object, podSpec, resource, service } from "../sample";
+import { assertFindings, autoscaler, budget, canary, deployment, object, podSpec, resource, service } from "../sample";
 
 const web = deployment("web");
 const chart = resource("kubernetes:helm.sh/v3:Release", "chart", {});
@@ -52,6 +52,16 @@ describe("budget-allows-eviction", () => {
         );
         const scaled = [web, autoscaler("web", { minReplicas: 2 }), budget("web", { minAvailable: 2 })];
         assertFindings(budgetAllowsEviction, scaled, [/has 2 replicas at least/]);
+    });
+
+    it("counts the pods of all workloads that a budget selects", () => {
+        assertFindings(budgetAllowsEviction, [web, canary("web"), budget("web", { minAvailable: 3 })], []);
+        assertFindings(budgetAllowsEviction, [web, canary("web", UNKNOWN), budget("web", { minAvailable: 3 })], []);
+        assertFindings(
+            budgetAllowsEviction,
+            [web, canary("web"), budget("web", { minAvailable: 4 })],
+            [/of Deployment shop\/web and Deployment shop\/web-canary, which have 4 replicas at least/],
+        );
     });
 
     it("accepts budgets below the replicas, and what is not known yet", () => {

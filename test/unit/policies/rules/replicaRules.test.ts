@@ -8,6 +8,7 @@ import {
     assertFindings,
     autoscaler,
     budget,
+    canary,
     deployment,
     ingress,
     object,
@@ -50,6 +51,13 @@ describe("ingress-replicas", () => {
         );
         const scaled = [deployment("web"), autoscaler("web", { minReplicas: 1 }), service("web"), ingress("web")];
         assertFindings(ingressReplicas, scaled, [/it may have 1 replica/]);
+    });
+
+    it("counts all pods behind the Service: a canary may be one", () => {
+        const front = [service("web"), ingress("web")];
+        assertFindings(ingressReplicas, [deployment("web"), canary("web"), ...front], []);
+        assertFindings(ingressReplicas, [deployment("web", { replicas: UNKNOWN }), canary("web"), ...front], []);
+        assertFindings(ingressReplicas, [deployment("web", { replicas: 0 }), canary("web"), ...front], [/web-canary/]);
     });
 
     it("follows the default backend", () => {
