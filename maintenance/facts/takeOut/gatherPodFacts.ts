@@ -9,7 +9,7 @@ import type { PodFacts } from "./takeOutFacts";
 export async function gatherPodFacts(ports: ClusterPorts, host: string): Promise<PodFacts> {
     const [nodes, podFacts] = await Promise.all([
         ports.nodes.list({ withRequests: true }),
-        askPods([host], ports, true),
+        ports.pods.evictable([host]).then((pods) => askPods(pods, [host], ports, true)),
     ]);
     const singles = await ports.rollouts.singles(podFacts.pods);
     return { nodes, ...podFacts, singles };

@@ -7,6 +7,7 @@ import { errorLine } from "../../workflow/errorLine";
 import { DeadlineError, until } from "../../workflow/until";
 import type { TakeOutFacts } from "./takeOutFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod } from "../../cluster/pods";
 import { tryEvictions } from "./tryEvictions";
 
@@ -52,10 +53,9 @@ export async function gatherTakeOutFacts(
     ]);
     // What is short where a node is down is its consequence, and the node is told.
     const settling = nodes.every(({ ready }) => ready) ? beforePlan : undefined;
-    const unwell =
-        settling === undefined ? {} : await lasting(() => unwellHosts(drained, ports), ports.clock, settling.report);
-    const podFacts = await askPods(drained, ports, beforePlan !== undefined);
-    const singles = beforePlan ? await ports.rollouts.singles(podFacts.pods) : [];
+    const { pods, unwell } = await settledPods(drained, ports, settling);
+    const podFacts = await askPods(pods, drained, ports, beforePlan !== undefined);
+    const singles = beforePlan ? await ports.rollouts.singles(pods) : [];
     const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
     const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
     const unreachable = { ...sentinels.failed, ...boots.failed };
@@ -79,11 +79,29 @@ export async function gatherTakeOutFacts(
     };
 }
 
-/** Asked after the wait for pods that are not ready: a budget blocks as long as it is short of one. */
-export async function askPods(drained: readonly string[], ports: ClusterPorts, isBeforePlan: boolean) {
+/** The pods that would be evicted, as the last look found them, and what was not ready then. @param wait left out: one look */
+async function settledPods(drained: readonly string[], ports: ClusterPorts, wait: FactsWanted["beforePlan"]) {
+    let pods: readonly EvictablePod[] = [];
+    if (drained.length === 0) return { pods, unwell: {} };
+    if (wait === undefined) return { pods: await ports.pods.evictable(drained), unwell: {} };
+    const look = async () => unwellHosts((pods = await ports.pods.evictable(drained)), drained, ports);
+    const unwell = await lasting(look, ports.clock, wait.report);
+    return { pods, unwell };
+}
+
+/**
+ * Asked after the wait for pods that are not ready: a budget blocks as long as it is short of one.
+ * @param pods those that would be evicted from the drained nodes
+ */
+export async function askPods(
+    pods: readonly EvictablePod[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    isBeforePlan: boolean,
+) {
     const unasked = { blocked: [], forbidden: "", obstacles: [] };
-    if (drained.length === 0) return { pods: [], budgets: [], ...unasked };
-    const [pods, budgets] = await Promise.all([ports.pods.evictable(drained), ports.pods.budgets()]);
+    if (drained.length === 0) return { pods, budgets: [], ...unasked };
+    const budgets = await ports.pods.budgets();
     if (!isBeforePlan) return { pods, budgets, ...unasked };
     const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
     return { pods, budgets, ...tried, obstacles };
@@ -113,20 +131,23 @@ async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promi
 }
 
 /** Own pods of a node that are not ready, and owners of its other pods that are short of some already. */
-async function unwellHosts(drained: readonly string[], ports: ClusterPorts): Promise<Unwell> {
-    const pods = await ports.pods.evictable(drained);
+async function unwellHosts(
+    pods: readonly EvictablePod[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+): Promise<Unwell> {
+    const owners = [...new Map(pods.map((pod) => [ownerKey(pod), pod])).values()];
+    // Without a uid its endpoints, which it still has, are no matter.
+    const lacks = (asked: readonly EvictablePod[]) =>
+        ports.pods.unsettled(asked.map(({ namespace, name, owner }) => ({ namespace, name, owner })));
+    const [unready, ofAll] = await Promise.all([unreadyNodes(drained, ports), lacks(owners)]);
+    if (ofAll.length === 0) return unready;
     const limit = pLimit(PARALLEL);
-    const key = ({ namespace, owner }: EvictablePod) => `${namespace}/${owner}`;
-    const owners = [...new Map(pods.map((pod) => [key(pod), pod]))];
-    const shortages = owners.map(([name, { namespace, name: pod, owner }]) =>
-        // Without a uid its endpoints, which it still has, are no matter.
-        limit(async () => [name, await ports.pods.unsettled([{ namespace, name: pod, owner }])] as const),
-    );
+    const shortages = owners.map((pod) => limit(async () => [ownerKey(pod), await lacks([pod])] as const));
     const short = new Map(await Promise.all(shortages));
     const podsOf = groupBy(pods, ({ node }) => node);
-    const unready = await unreadyNodes(drained, ports);
     const hosts = drained.map((host) => {
-        const here = new Set((podsOf.get(host) ?? []).map(key));
+        const here = new Set((podsOf.get(host) ?? []).map(ownerKey));
         return [host, [...(unready[host] ?? []), ...[...here].flatMap((owner) => short.get(owner) ?? [])]] as const;
     });
     return Object.fromEntries(hosts.filter(([, found]) => found.length > 0));

@@ -1,6 +1,5 @@
 import type {
     V1DaemonSet,
-    V1Deployment,
     V1EndpointSlice,
     V1Job,
     V1Namespace,
@@ -16,6 +15,7 @@ import type {
 import pLimit from "p-limit";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
+import type { Deployment } from "./deployment";
 import { parseLean } from "./leanJson";
 import { listPages, type Page } from "./listPages";
 import type { Node } from "./node";
@@ -34,7 +34,7 @@ export interface Resources {
     "v1/replicationcontrollers": V1ReplicationController;
     "v1/resourcequotas": V1ResourceQuota;
     "apps/v1/daemonsets": V1DaemonSet;
-    "apps/v1/deployments": V1Deployment;
+    "apps/v1/deployments": Deployment;
     "apps/v1/replicasets": V1ReplicaSet;
     "apps/v1/statefulsets": V1StatefulSet;
     "batch/v1/jobs": V1Job;

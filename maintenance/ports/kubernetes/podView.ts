@@ -91,10 +91,10 @@ export function requestsOf({ spec }: Pod): Resources {
         starting = most(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
     }
     const ofContainers = most(sum(running, sidecars), starting);
-    const said = spec?.resources?.requests ?? {};
+    const said = spec?.resources?.requests;
     const whole = readResources(said);
-    const cpu = said["cpu"] === undefined ? ofContainers.cpu : whole.cpu;
-    const memory = said["memory"] === undefined ? ofContainers.memory : whole.memory;
+    const cpu = said?.["cpu"] === undefined ? ofContainers.cpu : whole.cpu;
+    const memory = said?.["memory"] === undefined ? ofContainers.memory : whole.memory;
     return sum({ cpu, memory }, overhead);
 }
 
@@ -115,8 +115,15 @@ export function readResources(list: Readonly<Record<string, string>> | undefined
 /** No resources at all. */
 export const NOTHING: Resources = { cpu: 0, memory: 0 };
 
-function containerRequests({ resources }: Container): Resources {
-    return readResources(resources?.requests);
+/** Replicas that were read in one list share their containers. */
+const requestsByContainer = new WeakMap<Container, Resources>();
+
+function containerRequests(container: Container): Resources {
+    const known = requestsByContainer.get(container);
+    if (known !== undefined) return known;
+    const requests = readResources(container.resources?.requests);
+    requestsByContainer.set(container, requests);
+    return requests;
 }
 
 function most(one: Resources, other: Resources): Resources {

@@ -1,7 +1,8 @@
-import type { V1Container, V1PodSpec, V1ResourceQuota } from "@kubernetes/client-node";
+import type { V1ResourceQuota } from "@kubernetes/client-node";
 import { parseQuantity } from "../../../model/quantity";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
+import type { LimitedContainer, TemplateSpec } from "./deployment";
 import { requestsOf } from "./podView";
 
 /** What a pod may count for. A quota that is exceeded by other things keeps no pod from coming. */
@@ -35,7 +36,7 @@ export function exceededBy(
  * Why the pod's namespace has no room for another one like it; empty when it has.
  * @param template what the other one is made from
  */
-export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: V1PodSpec): Promise<string> {
+export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: TemplateSpec): Promise<string> {
     const amounts = amountsOf(pod, template);
     for (const quota of await reads.list("v1/resourcequotas", { namespace: pod.namespace })) {
         const lacks = exceededBy(quota, amounts);
@@ -46,7 +47,7 @@ export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, temp
 }
 
 /** What one pod takes, by the names that quotas have for it (kubernetes.io/docs/concepts/policy/resource-quotas). */
-function amountsOf({ requests }: EvictablePod, template: V1PodSpec): Readonly<Record<string, number>> {
+function amountsOf({ requests }: EvictablePod, template: TemplateSpec): Readonly<Record<string, number>> {
     const [cpu, limits] = [requests.cpu / 1000, limitsOf(template)];
     return {
         pods: 1,
@@ -61,8 +62,13 @@ function amountsOf({ requests }: EvictablePod, template: V1PodSpec): Readonly<Re
 }
 
 /** They add up as requests do. */
-function limitsOf({ containers, initContainers = [], overhead = {}, resources }: V1PodSpec): EvictablePod["requests"] {
-    const asRequests = ({ resources, restartPolicy = "" }: V1Container) => ({
+function limitsOf({
+    containers = [],
+    initContainers = [],
+    overhead = {},
+    resources,
+}: TemplateSpec): EvictablePod["requests"] {
+    const asRequests = ({ resources, restartPolicy = "" }: LimitedContainer) => ({
         restartPolicy,
         resources: { requests: resources?.limits ?? {} },
     });

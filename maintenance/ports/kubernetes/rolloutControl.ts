@@ -1,4 +1,4 @@
-import { AppsV1Api, type ConfigurationOptions, type V1Deployment } from "@kubernetes/client-node";
+import { AppsV1Api, type ConfigurationOptions } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
@@ -7,12 +7,11 @@ import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
 import { changeInTurn } from "./changeInTurn";
 import { freshReads, type ClusterReads } from "./clusterReads";
+import { RESTARTED_AT, type Deployment } from "./deployment";
 import { MERGE_PATCH } from "./nodeControl";
 import { wantedPods } from "./podOwners";
 import { surgeObstacle } from "./surgeObstacle";
 
-/** What `kubectl rollout restart` sets on the pod template. */
-const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 /** Questions under way at once. */
 const PARALLEL = 20;
 const DEPLOYMENT = "Deployment/";
@@ -49,14 +48,14 @@ async function single(reads: ClusterReads, pod: EvictablePod): Promise<SinglePod
 }
 
 /** Undefined for one that is gone, and for an owner of another kind. */
-async function deploymentOf(reads: ClusterReads, { namespace, owner }: EvictedPod): Promise<V1Deployment | undefined> {
+async function deploymentOf(reads: ClusterReads, { namespace, owner }: EvictedPod): Promise<Deployment | undefined> {
     if (!owner.startsWith(DEPLOYMENT)) return undefined;
     const name = owner.slice(DEPLOYMENT.length);
     return reads.read("apps/v1/deployments", name, namespace);
 }
 
 /** What `kubectl rollout status` waits for, and what keeps the controller from making pods, such as a quota. */
-function lacking({ metadata, spec, status }: V1Deployment): string[] {
+function lacking({ metadata, spec, status }: Deployment): string[] {
     const name = `Deployment ${metadata?.namespace}/${metadata?.name}`;
     if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being changed`];
     const wanted = spec?.replicas ?? 1;
@@ -74,7 +73,7 @@ function restart(api: ApiCaller, pod: EvictedPod, at: string): Promise<void> {
     return changeInTurn(async () => {
         const deployment = await deploymentOf(freshReads(api), pod);
         if (deployment === undefined || lacking(deployment).length > 0) return;
-        if (deployment.spec?.template.metadata?.annotations?.[RESTARTED_AT] === at) return;
+        if (deployment.spec?.template?.metadata?.annotations?.[RESTARTED_AT] === at) return;
         const { namespace = "", name = "", resourceVersion } = deployment.metadata ?? {};
         const template = { metadata: { annotations: { [RESTARTED_AT]: at } } };
         const body = { metadata: { resourceVersion }, spec: { template } };

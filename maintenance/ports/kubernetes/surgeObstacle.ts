@@ -1,10 +1,10 @@
-import type { V1Deployment, V1DeploymentSpec, V1PodSpec } from "@kubernetes/client-node";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
+import type { Deployment, DeploymentSpec, TemplateSpec } from "./deployment";
 import { toleratesCordon } from "./podView";
 import { quotaObstacle } from "./quotas";
 
-type Obstacle = readonly [why: string, applies: (deployment: V1DeploymentSpec, pod: V1PodSpec) => boolean];
+type Obstacle = readonly [why: string, applies: (deployment: DeploymentSpec, pod: TemplateSpec) => boolean];
 
 /**
  * Of a Deployment that wants one pod. A share is rounded up for maxSurge and down for maxUnavailable, and both are 25 % when left
@@ -19,17 +19,20 @@ const OBSTACLES: readonly Obstacle[] = [
         "allows the old pod to end first (maxUnavailable)",
         ({ strategy }) => ofOne(strategy?.rollingUpdate?.maxUnavailable ?? "25%", Math.floor) > 0,
     ],
-    ["has pods that tolerate the cordon, so that the new one may come back", (_, spec) => toleratesCordon({ spec })],
+    [
+        "has pods that tolerate the cordon, so that the new one may come back",
+        (_, { tolerations = [] }) => toleratesCordon({ spec: { tolerations } }),
+    ],
     ["names the node of its pods", (_, { nodeName }) => nodeName !== undefined],
 ];
 
 /** Why a Deployment cannot make a new pod elsewhere before this one, its only one, ends; empty when it can. */
 export async function surgeObstacle(
     reads: ClusterReads,
-    { spec, status }: V1Deployment,
+    { spec, status }: Deployment,
     pod: EvictablePod,
 ): Promise<string> {
-    const template = spec?.template.spec;
+    const template = spec?.template?.spec;
     if (spec === undefined || template === undefined) return "has no template";
     const found = OBSTACLES.find(([, applies]) => applies(spec, template));
     if (found !== undefined) return found[0];

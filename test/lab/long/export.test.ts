@@ -4,6 +4,7 @@ import path from "node:path";
 import { ensureArtifact } from "../../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../../lab/artifacts/catalogue";
 import { Progress } from "../../../lab/progress";
+import { readsDeploymentsInProtobuf } from "../../contract/maintenance/deploymentsInProtobuf";
 import { KubeApiServer } from "../../contract/maintenance/kubeApiServer";
 import { readsPodsInProtobuf } from "../../contract/maintenance/podsInProtobuf";
 import { bringsTheSame, exportsWhatPeopleDeclare, type RoundTrip } from "../../contract/maintenance/roundTrip";
@@ -27,7 +28,10 @@ describe("objects of a real cluster", function () {
 
     it("are exported without what the cluster makes by itself", () => exportsWhatPeopleDeclare(trip));
     it("are the same in an empty cluster, where a second import changes nothing", () => bringsTheSame(trip));
-    it("are read as they are where they come in protobuf", () => readsPodsInProtobuf(trip.to));
+    it("are read as they are where they come in protobuf", async () => {
+        await readsPodsInProtobuf(trip.to);
+        await readsDeploymentsInProtobuf(trip.to);
+    });
 });
 
 async function program(artifact: string, name: string): Promise<string> {

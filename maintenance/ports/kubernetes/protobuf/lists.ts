@@ -1,5 +1,6 @@
 import type { MetadataOnly, Resources } from "../clusterReads";
 import type { Page } from "../listPages";
+import { DEPLOYMENT } from "./deploymentMessage";
 import { many, message, one, text, type Message } from "./message";
 import { IDENTITY } from "./metadataMessage";
 import { NODE } from "./nodeMessage";
@@ -9,6 +10,7 @@ import { POD } from "./podMessage";
 export const LISTS: { readonly [R in keyof Resources]?: Message<Page<Resources[R]>> } = {
     "v1/nodes": listOf(NODE),
     "v1/pods": listOf(POD),
+    "apps/v1/deployments": listOf(DEPLOYMENT),
 };
 
 /** Any objects, of which only that is read. */

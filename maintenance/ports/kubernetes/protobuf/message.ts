@@ -51,6 +51,11 @@ export function count(number: number): Field<number> {
     return { number, take: (reader) => reader.integer() || undefined };
 }
 
+/** The same where 0 is something else than none: a pointer in Go, which is only written when it is set. */
+export function countOrZero(number: number): Field<number> {
+    return { number, take: (reader) => reader.integer() };
+}
+
 export function flag(number: number): Field<boolean> {
     return { number, take: (reader) => reader.integer() === 1 || undefined };
 }

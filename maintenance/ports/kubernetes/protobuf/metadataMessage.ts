@@ -18,6 +18,11 @@ import type { WireReader } from "./wireReader";
 
 const TIME = message<{ readonly seconds?: number }>({ seconds: count(1) });
 const QUANTITY = message<{ readonly string?: string }>({ string: text(1) });
+const NUMBER_OR_TEXT = message<{ readonly isText?: boolean; readonly intVal?: number; readonly strVal?: string }>({
+    isText: flag(1),
+    intVal: count(2),
+    strVal: text(3),
+});
 
 /** A time as in JSON. */
 export function time(number: number): Field<string> {
@@ -30,6 +35,17 @@ export function time(number: number): Field<string> {
 /** Reads an amount of a resource. */
 export function quantity(reader: WireReader): string {
     return inner(reader, QUANTITY).string ?? "0";
+}
+
+/** A number or a text, whichever it is in JSON (`IntOrString` in pkg/util/intstr/generated.proto). */
+export function numberOrText(number: number): Field<number | string> {
+    return {
+        number,
+        take(reader) {
+            const { isText, intVal = 0, strVal = "" } = inner(reader, NUMBER_OR_TEXT);
+            return isText === true ? strVal : intVal;
+        },
+    };
 }
 
 const OWNER = message<Owner>({ kind: text(1), name: text(3), uid: text(4), apiVersion: text(5), controller: flag(6) });

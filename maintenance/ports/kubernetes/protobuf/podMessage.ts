@@ -9,7 +9,20 @@ import type {
     SpreadConstraint,
     Volume,
 } from "../pod";
-import { count, dictionary, flag, many, manyAlike, message, one, text, texts, type Message } from "./message";
+import {
+    count,
+    countOrZero,
+    dictionary,
+    flag,
+    many,
+    manyAlike,
+    message,
+    one,
+    text,
+    texts,
+    type Fields,
+    type Message,
+} from "./message";
 import { METADATA, quantity } from "./metadataMessage";
 
 /* Numbers as in k8s.io/api's core/v1/generated.proto. */
@@ -44,7 +57,10 @@ const NODE_SELECTOR = message<V1NodeSelector>({
 const NODE_AFFINITY = message({ requiredDuringSchedulingIgnoredDuringExecution: one(1, NODE_SELECTOR) });
 
 /** In k8s.io/apimachinery's pkg/apis/meta/v1/generated.proto; its requirements have the fields of a node's. */
-const LABEL_SELECTOR = message<V1LabelSelector>({ matchLabels: dictionary(1), matchExpressions: many(2, REQUIREMENT) });
+export const LABEL_SELECTOR = message<V1LabelSelector>({
+    matchLabels: dictionary(1),
+    matchExpressions: many(2, REQUIREMENT),
+});
 const POD_AFFINITY_TERM = message<PodAffinityTerm>({
     labelSelector: one(1, LABEL_SELECTOR),
     namespaces: texts(2),
@@ -60,10 +76,11 @@ const SPREAD_CONSTRAINT = message<SpreadConstraint>({
     nodeTaintsPolicy: text(7),
 });
 
-const SPEC = message<PodSpec>({
+/** What is read of what a pod is to be. */
+export const POD_FIELDS: Fields<PodSpec> = {
     volumes: many(1, VOLUME, isOfClaim),
     containers: manyAlike(2, CONTAINER),
-    terminationGracePeriodSeconds: count(4),
+    terminationGracePeriodSeconds: countOrZero(4),
     nodeSelector: dictionary(7),
     nodeName: text(10),
     hostNetwork: flag(11),
@@ -73,7 +90,7 @@ const SPEC = message<PodSpec>({
     overhead: dictionary(32, quantity),
     topologySpreadConstraints: manyAlike(33, SPREAD_CONSTRAINT),
     resources: one(40, REQUESTS),
-});
+};
 
 const CONDITION = message<PodCondition>({ type: text(1), status: text(2) });
 
@@ -86,4 +103,8 @@ const STATUS = message<PodStatus>({
 });
 
 /** What is read of a pod. */
-export const POD = message<Pod>({ metadata: one(1, METADATA), spec: one(2, SPEC), status: one(3, STATUS) });
+export const POD = message<Pod>({
+    metadata: one(1, METADATA),
+    spec: one(2, message(POD_FIELDS)),
+    status: one(3, STATUS),
+});
