@@ -3,12 +3,13 @@ import { Command } from "commander";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { startApiChild, type ApiChild } from "./apiChild";
+import { firstPlanCost } from "./firstPlan";
 import { drainCost, labKubectl } from "./kubectlDrain";
 import { costOf, type Cost } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { renderReport, type Measured } from "./report";
 import { SIZE } from "./size";
-import { works } from "./works";
+import { PLAN_TARGET, works } from "./works";
 
 interface Options {
     readonly rounds: number;
@@ -37,12 +38,14 @@ async function bench({ rounds, json, kubectl }: Options): Promise<void> {
 
 async function measure(api: ApiChild, rounds: number, kubectl: string | undefined): Promise<Measured[]> {
     const ports = recordedPorts(recordedCaller(api.kubeconfig));
+    const inventory = recordedInventory();
     const rows = [
-        ...works(ports, recordedInventory()).map(({ title, target, run }) => ({
+        ...works(ports, inventory).map(({ title, target, run }) => ({
             title,
             target,
             measure: () => costOf(api, run),
         })),
+        { title: `plan of ${inventory.hosts.length} hosts`, target: PLAN_TARGET, measure: () => firstPlanCost(api) },
         ...(kubectl === undefined
             ? []
             : [{ title: KUBECTL, target: undefined, measure: () => drainCost(api, kubectl) }]),

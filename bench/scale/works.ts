@@ -3,7 +3,6 @@ import { gatherTakeOutFacts } from "../../maintenance/facts/takeOut/gatherTakeOu
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
 import { OwnerTurns } from "../../maintenance/cluster/ownerTurns";
-import type { TakeOutFacts } from "../../maintenance/facts/takeOut/takeOutFacts";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import type { HostScope } from "../../maintenance/phases/hostScope";
 import { nodeBack } from "../../maintenance/phases/node/nodeBack";
@@ -17,7 +16,7 @@ import { DRAINED, RUN_ID, WORKERS } from "./size";
 export interface Work {
     readonly title: string;
     /** Milliseconds of processor time that it may take. */
-    readonly target?: number;
+    readonly target: number;
     run(): Promise<unknown>;
 }
 
@@ -29,9 +28,10 @@ const EVICTED: Readonly<Record<string, string>> = {
 };
 
 const LOOK_TARGET = 150;
-const PLAN_TARGET = 1000;
+/** Milliseconds of processor time for a plan of all hosts. */
+export const PLAN_TARGET = 1000;
 
-/** What `quorate reboot` asks twice a second while a host goes and comes, each once, and one plan of all hosts. */
+/** What `quorate reboot` asks twice a second while a host goes and comes, each once. */
 export function works(ports: ClusterPorts, inventory: ClusterInventory): readonly Work[] {
     const scope = drainedHost(ports, inventory);
     const full = WORKERS[0] ?? "";
@@ -44,11 +44,6 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
         look("wait for volumes to leave", () => volumesDetached.run(scope)),
         look("gate after the drain", () => gate("gate-again", { afterDrain: true }).run(scope)),
         look("wait for the node's own pods", () => nodeBack.run(scope)),
-        {
-            title: `plan of ${inventory.hosts.length} hosts`,
-            target: PLAN_TARGET,
-            run: async () => plan(await planFacts(ports, inventory)),
-        },
     ];
 }
 
@@ -81,13 +76,11 @@ function unexpected(line: string): void {
     throw new LabError(`the recorded cluster is not as it should be, so more than one look was measured: ${line}`);
 }
 
-function planFacts(ports: ClusterPorts, inventory: ClusterInventory): Promise<TakeOutFacts> {
+/** What `quorate reboot` does before it touches any host. */
+export async function planAll(ports: ClusterPorts, inventory: ClusterInventory): Promise<void> {
     const drained = inventory.hosts.map(({ name }) => name);
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: unexpected } };
-    return gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
-}
-
-function plan(facts: TakeOutFacts): void {
+    const facts = await gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const selection = { hosts: [], roles: [], onlyRequired: false };
     const planned = planReboot(facts, {
         selection,

@@ -1,0 +1,12 @@
+import { timeOf } from "./measure";
+import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
+import { planAll } from "./works";
+
+/** Plans once, and tells the process that has started this one what it took. */
+async function plan(kubeconfig: string): Promise<void> {
+    const [ports, inventory] = [recordedPorts(recordedCaller(kubeconfig)), recordedInventory()];
+    process.send?.(await timeOf(() => planAll(ports, inventory)));
+}
+
+process.once("message", (kubeconfig: string) => void plan(kubeconfig));
+process.on("disconnect", () => process.exit());
