@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/sequences";
+import { surge, SURGED_NOTE } from "../../maintenance/phases/pods/surge";
 import { allPhases } from "../../maintenance/run/sequence";
 import type { JournalEntry } from "../../maintenance/workflow/journal";
 import type { ClusterLab } from "./clusterLab";
@@ -54,19 +55,28 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
 /** What the lab's own hosts are, by what their names begin with. */
 const ROLES = { lb: "load-balancer", cp: "control-plane", w: "worker" } as const;
 
-/** Phases of the lab's own hosts, as the disturbance names them: all, or those that a host has whatever it serves. */
-export function phases({ phaseKey }: Pick<Disturbance, "phaseKey">, all: boolean): string[] {
+/** What they do not have: ingress proxies are on the control planes, balancers on hosts of their own. */
+const ABSENT: Readonly<Record<string, readonly string[]>> = {
+    worker: ["withdraw-ingress", "ingress-proof", "restore-ingress"],
+    "control-plane": ["hand-over-address", "balancer-back", "take-address-back"],
+};
+
+/** Phases of the lab's own hosts, as the disturbance names them. */
+export function phases({ phaseKey }: Pick<Disturbance, "phaseKey">): string[] {
     const keys = Object.values(ROLES).flatMap((role) =>
         allPhases(REBOOT_SEQUENCES[role])
-            .filter(({ shouldRun }) => all || shouldRun === undefined)
+            .filter(({ name }) => !ABSENT[role]?.includes(name))
             .map(({ name }) => phaseKey(role, name)),
     );
     return [...new Set(keys)];
 }
 
+/** Most workers have nothing to surge: that phase counts where it has. */
 function phaseBegun(entry: JournalEntry, { phaseKey }: Disturbance): string[] {
+    if (entry.kind === "note" && entry.key === SURGED_NOTE) return [phaseKey(roleOf(entry.host), surge.name)];
     if (entry.kind !== "phase" || entry.state !== "started") return [];
-    return [phaseKey(roleOf(entry.host), entry.phase)];
+    const role = roleOf(entry.host);
+    return role === "worker" && entry.phase === surge.name ? [] : [phaseKey(role, entry.phase)];
 }
 
 function roleOf(host: string): string {

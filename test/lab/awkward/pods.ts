@@ -3,16 +3,19 @@ import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { untilPrinted, type ClusterLab } from "../clusterLab";
 import { blockingBudget, kubectlOk, startIdle } from "../cluster/pods";
+import { DENIAL } from "./guard";
 
-/** What awkward pods are held by, or lose, and how a plan may name each of them. */
+/** What awkward pods are held by, or lose, and how a plan names each of them with its reason. */
 export const NAMED: Readonly<Record<string, RegExp>> = {
-    "a webhook that denies its eviction": /guarded\/locked\b/,
-    "a finalizer": /kept\/clinging\b/,
+    "a webhook that denies its eviction": new RegExp(
+        `guarded/locked on w1 cannot be evicted .*denied the request: ${DENIAL}`,
+    ),
+    "a finalizer": /kept\/clinging on w3 leaves its node only when its finalizer quorate.test\/kept is taken off/,
     "a namespace that is being deleted": /leaving\/last\b.* namespace, which is being deleted/,
-    "a budget at its limit": /default\/counted\b/,
-    "a local volume": /default\/ledger-0\b/,
+    "a budget at its limit": /budget default\/idle blocks pod default\/counted on w1/,
+    "a local volume": /default\/ledger-0 on w2 has the volume ledger, which no other node can reach/,
     "a DaemonSet with volumes": /DaemonSet scribe\b.* volume of default\/scribe\b/,
-    "a Job without retries": /default\/errand-\w+/,
+    "a Job without retries": /default\/errand-\w+ on w3 is the last attempt of Job errand \(backoffLimit 0\)/,
 };
 
 const FINALIZER = "quorate.test/kept";
@@ -36,7 +39,7 @@ export async function startAwkwardPods(lab: ClusterLab): Promise<void> {
     ]);
     await lab.on("w2", "mkdir -p /var/lib/ledger");
     const file = path.join(lab.state, "awkward.json");
-    const items = [deniedEvictions(), ...ledger("w2"), errand("w3"), ...scribe(["w1", "w2", "w3"])];
+    const items = [...ledger("w2"), errand("w3"), ...scribe(["w1", "w2", "w3"])];
     writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
     await kubectlOk(lab, "apply", "-f", file);
     for (const owner of ["statefulset/ledger", "daemonset/scribe"]) {
@@ -49,28 +52,6 @@ export async function startAwkwardPods(lab: ClusterLab): Promise<void> {
     await kubectlOk(lab, "apply", "-f", blockingBudget(lab, 1));
     const counted = ["get", "pdb", "idle", "-o", "jsonpath={.status.currentHealthy}"];
     await untilPrinted("the budget to count its pod", 20_000, () => lab.kubectl(...counted), /^1$/);
-}
-
-/** Nobody listens there, and without an answer nothing is evicted. */
-function deniedEvictions(): object {
-    const rule = { apiGroups: [""], apiVersions: ["v1"], resources: ["pods/eviction"], operations: ["CREATE"] };
-    return {
-        apiVersion: "admissionregistration.k8s.io/v1",
-        kind: "ValidatingWebhookConfiguration",
-        metadata: { name: "guard" },
-        webhooks: [
-            {
-                name: "guard.quorate.test",
-                clientConfig: { url: "https://127.0.0.1:1/" },
-                rules: [{ ...rule, scope: "Namespaced" }],
-                namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "guarded" } },
-                failurePolicy: "Fail",
-                sideEffects: "None",
-                timeoutSeconds: 1,
-                admissionReviewVersions: ["v1"],
-            },
-        ],
-    };
 }
 
 /** A database on the disk of one node. */

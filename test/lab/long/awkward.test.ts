@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { labNetwork } from "../../../lab/topology";
 import { APPLICATIONS, loadOn, nodesOf, startApplications } from "../awkward/applications";
+import { startGuard } from "../awkward/guard";
 import { NAMED, startAwkwardPods } from "../awkward/pods";
 import { suiteCluster } from "../clusterLab";
+import type { Beside } from "../cluster/beside";
 import { kubectlOk } from "../cluster/pods";
 import { bootIds, lockHolder, nothingLeft, traces } from "../cluster/traces";
 import { PATIENT_RUN, whileProbing } from "../probing";
@@ -20,11 +22,14 @@ const DRAIN = ["--drain-timeout", "90s"];
 describe("a reboot of all workers among awkward pods, under load", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
+    let guard: Beside | undefined;
 
     before(async () => {
+        guard = await startGuard(lab, "guarded");
         await startApplications(lab);
         await startAwkwardPods(lab);
     });
+    after(() => guard?.signal("SIGTERM"));
 
     it("has a plan that names each of them, and the Deployment whose new pod comes first", async () => {
         const before = await traces(lab);
@@ -50,9 +55,7 @@ describe("a reboot of all workers among awkward pods, under load", function () {
         await whileProbing(lab, "alone", besidePair, loadOn("alone"));
         const after = await bootIds(lab, WORKERS);
         const rebooted = WORKERS.filter((name) => after.get(name) !== boots.get(name));
-        console.log(`      rebooted: ${rebooted.join(", ")}`);
-        assert.ok(rebooted.includes("w3"), "w3 can be rebooted");
-        assert.ok(!rebooted.includes("w1"), "w1 has pods that cannot be evicted");
+        assert.deepEqual(rebooted, ["w3"]);
         const { nodes, servers } = await traces(lab);
         assert.deepEqual({ nodes, servers }, { nodes: before.nodes, servers: before.servers });
         assert.equal(await lockHolder(lab), "");

@@ -4,9 +4,11 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { PREFERENCE_FILE } from "../../../model/preferenceFile";
+import { startApplications } from "../awkward/applications";
 import { bootIds, HOSTS, lockHolder, nothingLeft, traces } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { disturbed, phases, type Disturbance } from "../disturbedRun";
+import { PATIENT_RUN } from "../probing";
 
 const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 /** Twice as long as the lock lives without renewal. */
@@ -21,9 +23,11 @@ describe("the driver of a reboot", function () {
     this.timeout(3 * 60 * 60_000);
     const lab = suiteCluster();
 
+    before(() => startApplications(lab));
+
     it("finishes when nobody reads its output after three lines, as before `| head -3`", async () => {
         const before = await bootIds(lab, ["w1"]);
-        const driver = lab.startQuorate("reboot", "--host", "w1", "--no-probe");
+        const driver = lab.startQuorate("reboot", "--host", "w1", ...PATIENT_RUN);
         const ended = once(driver, "exit");
         const outputs = [driver.stdout!, driver.stderr!];
         let lines = 0;
@@ -72,11 +76,11 @@ describe("the driver of a reboot", function () {
     /** Reboots all hosts, and again, until each phase was met. */
     async function throughAllPhases(way: Way): Promise<void> {
         const isChosen = (key: string) => CHOSEN?.some((phase) => key.split(" ")[0] === phase) ?? true;
-        const pending = new Set(phases(way, true).filter(isChosen));
+        const pending = new Set(phases(way).filter(isChosen));
         const before = await settings();
         for (let isWhole = false; !isWhole;) {
             const left = pending.size;
-            let words = ["reboot", ...ROUTE];
+            let words = ["reboot", "--surge", "--take-address-back", ...ROUTE];
             for (let code: number | null = null; code !== 0; words = ["resume"]) {
                 const driven = await disturbed(lab, words, { ...way, pending });
                 ({ code } = driven);
@@ -84,14 +88,10 @@ describe("the driver of a reboot", function () {
                 await way.afterwards(driven);
                 if (code === 0 || code === INTERRUPTED) assert.deepEqual(await settings(), before);
             }
-            // What a whole run of all hosts does not meet is not done on this cluster.
+            // What a whole run of all hosts does not meet, no further one will.
             isWhole = pending.size === 0 || pending.size === left;
         }
-        const always = phases(way, false);
-        assert.deepEqual(
-            [...pending].filter((key) => always.includes(key)),
-            [],
-        );
+        assert.deepEqual([...pending], []);
         await nothingOfUs();
     }
 

@@ -56,13 +56,24 @@ describe("quorate probe and a load generator that shares nothing with it", funct
         return CONNECTIONS.map((connection) => ({ connection, report, ...compared(report, connection, seen) }));
     }
 
+    /** In the middle of the minute. */
+    async function outage(): Promise<void> {
+        await pause(((SECONDS - OUTAGE_SECONDS) / 2) * 1000);
+        await Promise.all(BALANCERS.map((host) => lab.on(host, BREAK)));
+        await pause(OUTAGE_SECONDS * 1000);
+        await Promise.all(BALANCERS.map((host) => lab.on(host, MEND)));
+    }
+
+    /** In the middle of the minute, too, and for longer. */
+    async function starve({ pid }: ChildProcess): Promise<void> {
+        await pause(((SECONDS - BUSY_SECONDS) / 2) * 1000);
+        const pinned = await lab.program("taskset", "--all-tasks", "--cpu-list", "--pid", "0", String(pid));
+        assert.equal(pinned.status, 0, pinned.stderr);
+        await Promise.all(Array.from({ length: LOOPS }, () => lab.program(...busyLoop())));
+    }
+
     it("count the same failures of an outage, on new and on kept connections", async () => {
-        const results = await sideBySide("outage", PATIENT, async () => {
-            await pause(((SECONDS - OUTAGE_SECONDS) / 2) * 1000);
-            await Promise.all(BALANCERS.map((host) => lab.on(host, BREAK)));
-            await pause(OUTAGE_SECONDS * 1000);
-            await Promise.all(BALANCERS.map((host) => lab.on(host, MEND)));
-        });
+        const results = await sideBySide("outage", PATIENT, outage);
         for (const { connection, ours, theirs, tolerance } of results) {
             console.log(`      ${connection}: ${ours} failed here, ${theirs} there; they may differ by ${tolerance}`);
             assert.ok(theirs > 0.9 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
@@ -71,17 +82,25 @@ describe("quorate probe and a load generator that shares nothing with it", funct
     });
 
     it("agree that the cluster serves while the prober alone is starved, and it says so", async () => {
-        const results = await sideBySide("starved", [], async ({ pid }) => {
-            await pause(10_000);
-            const pinned = await lab.program("taskset", "--all-tasks", "--cpu-list", "--pid", "0", String(pid));
-            assert.equal(pinned.status, 0, pinned.stderr);
-            await Promise.all(Array.from({ length: LOOPS }, () => lab.program(...busyLoop())));
-        });
+        const results = await sideBySide("starved", [], starve);
         for (const { connection, ours, theirs, tolerance, report } of results) {
             console.log(`      ${connection}: ${ours} failed here, ${theirs} there; ${told(report)}`);
             // What failed for nobody else did not fail.
             assert.ok(ours <= (theirs === 0 ? 0 : theirs + tolerance), `${ours} and ${theirs} failed`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
+        }
+    });
+
+    it("both see an outage that lies wholly within the prober's starvation", async () => {
+        const results = await sideBySide("starved-outage", [], async (prober) => {
+            await Promise.all([starve(prober), outage()]);
+        });
+        for (const { connection, ours, theirs, tolerance, report } of results) {
+            console.log(`      ${connection}: ${ours} failed here, ${theirs} there, ± ${tolerance}; ${told(report)}`);
+            assert.ok(report.stalls.length > 0, "the prober was not starved");
+            assert.ok(theirs > 0.5 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
+            assert.ok(ours > 0, "the prober has put all failures down to itself");
+            assert.ok(Math.abs(ours - theirs) <= tolerance, `${ours} and ${theirs} failed, tolerance ${tolerance}`);
         }
     });
 });

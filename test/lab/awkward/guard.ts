@@ -1,0 +1,43 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { labNetwork } from "../../../lab/topology";
+import { testAuthority } from "../../fakes/testCertificates";
+import { Beside } from "../cluster/beside";
+import { kubectlOk } from "../cluster/pods";
+import type { ClusterLab } from "../clusterLab";
+
+/** Why it denies. */
+export const DENIAL = "not before the month's accounts are closed";
+
+const SERVER = `
+const identity = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"));
+const server = require("node:https").createServer(identity, async (request, answer) => {
+    const { apiVersion, kind, request: { uid } } = await require("node:stream/consumers").json(request);
+    const response = { uid, allowed: false, status: { code: 403, message: ${JSON.stringify(DENIAL)} } };
+    answer.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ apiVersion, kind, response }));
+});
+server.listen(0, "${labNetwork.gateway}", () => console.log("listening on " + server.address().port));
+`;
+
+/** Starts an admission webhook beside the cluster that denies every eviction in a namespace. @returns it, to be ended */
+export async function startGuard(lab: ClusterLab, namespace: string): Promise<Beside> {
+    const authority = testAuthority();
+    const identity = path.join(lab.state, "guard-identity.json");
+    writeFileSync(identity, JSON.stringify(authority.issue(labNetwork.gateway, new Date(Date.now() + 86_400_000))));
+    const server = new Beside(lab.startProgram("node", "-e", SERVER, identity));
+    const [, port] = await server.untilSaid(/listening on (\d+)\n/);
+    const rule = { apiGroups: [""], apiVersions: ["v1"], resources: ["pods/eviction"], operations: ["CREATE"] };
+    const webhook = {
+        name: "guard.quorate.test",
+        clientConfig: { url: `https://${labNetwork.gateway}:${port}/`, caBundle: btoa(authority.pem) },
+        rules: [{ ...rule, scope: "Namespaced" }],
+        namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
+        sideEffects: "None",
+        admissionReviewVersions: ["v1"],
+    };
+    const type = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration" };
+    const file = path.join(lab.state, "guard.json");
+    writeFileSync(file, JSON.stringify({ ...type, metadata: { name: "guard" }, webhooks: [webhook] }));
+    await kubectlOk(lab, "apply", "-f", file);
+    return server;
+}
