@@ -37,6 +37,7 @@ const BY_HAND =
     "nothing was changed; what can be saved as objects comes over with `quorate export` and `quorate import`";
 const KEPT =
     "nothing was changed; etcd's data of before lies as /var/lib/etcd/before-ID on its hosts; restore a snapshot of then";
+const STANDS = `the restore that broke off still stands: mend this and run again, or run \`quorate restore ${UNDO}\``;
 
 /**
  * Restores a snapshot, or undoes the last restore; returns the exit status.
@@ -107,19 +108,26 @@ async function restore(restoring: Restoring, name: string): Promise<number> {
     const earlier = { ids: traces.flatMap(({ made, kept }) => [...made, ...kept]), revision: looked.revision };
     const claim = newClaim(name, standing?.id ?? restoreId(systemClock.now(), earlier));
     return besideNoRun({ remote, inventory: cluster.inventory, runId: runOf(claim) }, io, async () => {
-        const stop = stopAtSignal(restoring);
+        const finish = () => finishAtSignal(io, "the restore", "the cluster without an API");
+        // One that broke off may have ended etcd and the API servers: its claims stay until it is finished or undone.
+        const back = standing === undefined ? () => forget(restoring, claim) : undefined;
+        const stop = new StopRequest();
+        if (back === undefined) finish();
+        else stopAtSignal(restoring, stop);
         await claimAll(everywhere(restoring), claim, standing, ports);
-        await makeDataOfAll(restoring, claim, looked, subject);
-        if (stop.reason !== undefined) await forget(restoring, claim);
+        await makeDataOfAll(restoring, claim, looked).catch(async (error: unknown) => {
+            await back?.().catch(() => undefined);
+            throw new RefusedError(subject, [errorLine(error)], back === undefined ? STANDS : "no member was touched");
+        });
+        if (stop.reason !== undefined) await back?.();
         stop.check();
-        finishAtSignal(io, "the exchange of the data on all members", "the cluster without an API");
+        finish();
         return putToUse(restoring, claim, looked);
     });
 }
 
 /** Until the data is exchanged, there is a way back. */
-function stopAtSignal({ io, say }: Restoring): StopRequest {
-    const stop = new StopRequest();
+function stopAtSignal({ io, say }: Restoring, stop: StopRequest): void {
     io.onInterrupt?.(
         () => {
             say("stopping when the hosts have made their data; none of it is put to use");
@@ -127,7 +135,6 @@ function stopAtSignal({ io, say }: Restoring): StopRequest {
         },
         () => say("ending now leaves the hosts claimed; run the same command again to go on"),
     );
-    return stop;
 }
 
 /** The broken-off restore that this one goes on with. @throws LockHeldError, RefusedError when it cannot */
@@ -148,25 +155,18 @@ function brokenOff(
     throw new RefusedError(`restore of ${name}`, [`\`quorate restore ${found.snapshot}\` broke off`], next);
 }
 
-/** @throws RefusedError; nothing is left on any host then */
 async function makeDataOfAll(
     restoring: Restoring,
     claim: RestoreClaim,
     { snapshot, place, identities, other }: Looked,
-    subject: string,
 ): Promise<void> {
     const { ports, hosts, io } = restoring;
     const fromOther = other !== undefined;
     const source = { id: claim.id, snapshot, place, identities, token: `restored-${claim.id}`, fromOther };
-    try {
-        if (fromOther) await together(hosts, (host) => ports.keepOwn(host, claim.id));
-        await withProgress(io, (tell) =>
-            together(hosts, (host) => ports.makeData(host, source, (line) => tell(`${host}: ${line}`))),
-        );
-    } catch (error) {
-        await forget(restoring, claim).catch(() => undefined);
-        throw new RefusedError(subject, [errorLine(error)], "no member was touched");
-    }
+    if (fromOther) await together(hosts, (host) => ports.keepOwn(host, claim.id));
+    await withProgress(io, (tell) =>
+        together(hosts, (host) => ports.makeData(host, source, (line) => tell(`${host}: ${line}`))),
+    );
 }
 
 /** Of a restore that has exchanged nothing. One that broke off later keeps its claim. */
