@@ -1,4 +1,4 @@
-import type { GraphResource, Typed } from "./resource";
+import { type GraphResource, type Typed, nameOf } from "./resource";
 import { type Match, hidesPods, refersTo, selects } from "./selectors";
 import { type Value, at, count, isAbsent } from "./value";
 import { type Workload, isReplicated, namespaceOf, workloadsOf } from "./workloads";
@@ -52,7 +52,9 @@ export interface Selected {
 
 /** What a Service or budget takes, or may take. */
 export function selectedBy(selector: GraphResource, resources: readonly GraphResource[]): Selected {
-    const counted = workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
+    // Those of one name are in different clusters.
+    const named = new Map(workloadsOf(resources.filter(isReplicated)).map((one) => [nameOf(one.resource), one]));
+    const counted = [...named.values()].flatMap((workload) => {
         const match = selects(selector, workload);
         if (match === "no") return [];
         return [{ workload, least: match === "yes" ? replicasOf(workload, resources).least : undefined }];

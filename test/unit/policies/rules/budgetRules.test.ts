@@ -64,6 +64,10 @@ describe("budget-allows-eviction", () => {
         );
     });
 
+    it("does not add up the same workload in two clusters", () => {
+        assertFindings(budgetAllowsEviction, [web, web, budget("web", { minAvailable: 3 })], [/has 3 replicas/]);
+    });
+
     it("accepts budgets below the replicas, and what is not known yet", () => {
         for (const allowance of [{ minAvailable: 2 }, { minAvailable: "50%" }, { maxUnavailable: "1%" }]) {
             assertFindings(budgetAllowsEviction, [web, budget("web", allowance)], []);
