@@ -51,7 +51,7 @@ function choose(rows: readonly HostRow[], room: number): HostRow[] {
 }
 
 function bar({ finished, phases, state }: HostRow): string {
-    const share = state === "done" ? 1 : Math.min(1, Math.max(0, finished / Math.max(1, phases)));
+    const share = state === "done" ? 1 : Math.min(1, finished.length / Math.max(1, phases));
     const full = Math.round(share * BAR);
     return "#".repeat(full) + ".".repeat(BAR - full);
 }

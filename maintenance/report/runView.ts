@@ -6,8 +6,10 @@ export interface HostRow {
     readonly role: string;
     readonly state: "waiting" | "working" | "done" | "put-back" | "skipped" | "failed";
     readonly phase: string;
-    /** Phases that it has come through. */
-    readonly finished: number;
+    /** Phases that it has come through, each once. */
+    readonly finished: readonly string[];
+    /** Beginnings of those that are under way, side by side or one within the other; the last is shown. */
+    readonly open: readonly RunEvent[];
     readonly phases: number;
     /** Milliseconds since 1970; of the host's first phase and of the present one. */
     readonly since: number | undefined;
@@ -24,29 +26,38 @@ export type RunView = ReadonlyMap<string, HostRow>;
 export function emptyView(
     hosts: readonly { readonly host: string; readonly role: string; readonly phases: number }[],
 ): RunView {
-    const nothing = { finished: 0, since: undefined, phaseSince: undefined, until: undefined, deadlineMs: undefined };
+    const nothing = {
+        finished: [],
+        open: [],
+        since: undefined,
+        phaseSince: undefined,
+        until: undefined,
+        deadlineMs: undefined,
+    };
     return new Map(hosts.map((host) => [host.host, { ...host, ...nothing, state: "waiting", phase: "", note: "" }]));
 }
 
 /** The view after an event. Pure. */
 export function withEvent(view: RunView, event: RunEvent): RunView {
-    const time = Date.parse(event.time);
-    return change(view, event.host, (row) => {
-        if (event.state === "started") {
-            return {
-                ...row,
-                state: "working",
-                phase: event.phase,
-                since: row.since ?? time,
-                phaseSince: time,
-                deadlineMs: event.deadlineMs,
-                note: "",
-            };
+    const { host, phase, state } = event;
+    return change(view, host, (row) => {
+        const others = row.open.filter((begun) => begun.phase !== phase);
+        if (state === "started") {
+            const since = row.since ?? Date.parse(event.time);
+            return { ...row, ...showing([...others, event]), state: "working", since, note: "" };
         }
-        if (event.state === "failed") return { ...row, note: event.detail };
-        const isUndo = event.phase.startsWith("undo-");
-        return { ...row, finished: isUndo ? row.finished - 1 : row.finished + 1, note: "" };
+        if (state === "failed") return { ...row, open: others, note: event.detail };
+        const before = row.finished.filter((name) => name !== phase && `undo-${name}` !== phase);
+        const finished = phase.startsWith("undo-") ? before : [...before, phase];
+        return { ...row, ...showing(others), finished, note: "" };
     });
+}
+
+/** Between two phases the one before stays. */
+function showing(open: readonly RunEvent[]): Partial<HostRow> {
+    const last = open.at(-1);
+    if (last === undefined) return { open };
+    return { open, phase: last.phase, phaseSince: Date.parse(last.time), deadlineMs: last.deadlineMs };
 }
 
 /** The view after an observation. Pure. */

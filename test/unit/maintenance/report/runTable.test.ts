@@ -50,7 +50,18 @@ describe("the table of a run", () => {
         view = withEvent(view, event("w1", "cordon", "finished", 1));
         view = withEvent(view, event("w1", "undo-cordon", "started", 2));
         view = withEvent(view, event("w1", "undo-cordon", "finished", 3));
-        assert.equal(view.get("w1")?.finished, 0);
+        assert.deepEqual(view.get("w1")?.finished, []);
+    });
+
+    it("shows the reboot again when a gate within it has been repeated, and counts that gate once", () => {
+        const view = [
+            event("w1", "gate", "started", 0),
+            event("w1", "gate", "finished", 1),
+            event("w1", "reboot", "started", 1, { deadlineMs: 600_000 }),
+            event("w1", "gate", "started", 121, { deadlineMs: 60_000 }),
+            event("w1", "gate", "finished", 122),
+        ].reduce(withEvent, emptyView(HOSTS));
+        assert.match(table(view, 130)[1] ?? "", /^ {2}w1 +###\.{9} +reboot +129 s of 600 s/);
     });
 
     it("fits the terminal: the hosts in work stay, no line is wider", () => {
