@@ -2,6 +2,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import type { OwnerTurns } from "../cluster/ownerTurns";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { ClockReading } from "../workflow/clockReading";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);
@@ -67,7 +68,9 @@ export interface HostScope {
     readonly progress: HostProgress;
     /**
      * Whether this very driver has seen all phases before the change through: what an earlier one saw may be hours old. Where
-     * it did so longer ago than {@link STILL_TRUE}, they are gone through again first.
+     * the last gate has looked longer ago than {@link STILL_TRUE}, they are gone through again first.
      */
     confirmOut(): Promise<boolean>;
+    /** A gate has let the host pass. @param asked when it began the look that it goes by */
+    passedGate(asked: ClockReading): void;
 }

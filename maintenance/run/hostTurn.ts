@@ -1,5 +1,5 @@
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
-import { ageOf, readClock, type ClockReading } from "../workflow/clockReading";
+import { ageOf, type ClockReading } from "../workflow/clockReading";
 import { errorLine } from "../workflow/errorLine";
 import { InterruptedError } from "../workflow/interruptedError";
 import type { Journal } from "../workflow/journal";
@@ -60,8 +60,9 @@ interface Telling {
 /** One host's way through its phases, from wherever the journal says that it stands. */
 export class HostTurn {
     private isReturnPossible = false;
-    /** When this driver has come through all phases before the change. */
-    private out: ClockReading | undefined;
+    private isOut = false;
+    /** When the last gate has looked. */
+    private gated: ClockReading | undefined;
     private readonly scope: HostScope;
     private readonly sequence: Sequence;
 
@@ -89,6 +90,7 @@ export class HostTurn {
                 warn: (line) => reporter.warn(`${host.name}: ${line}`),
             },
             confirmOut: () => this.confirmOut(),
+            passedGate: (asked) => void (this.gated = asked),
         };
     }
 
@@ -149,7 +151,7 @@ export class HostTurn {
         } finally {
             this.isReturnPossible = false;
         }
-        this.out = readClock(this.context.ports.clock);
+        this.isOut = true;
     }
 
     /**
@@ -157,7 +159,7 @@ export class HostTurn {
      * turning back. The change may also be under way and take its time, so it is asked for again before each step.
      */
     private async takeOutAgain(): Promise<void> {
-        this.out = undefined;
+        this.isOut = false;
         for (const together of this.sequence.away) {
             if (!(await this.isPending())) return;
             try {
@@ -167,13 +169,13 @@ export class HostTurn {
                 return;
             }
         }
-        this.out = readClock(this.context.ports.clock);
+        this.isOut = await this.isPending();
     }
 
     private async confirmOut(): Promise<boolean> {
-        const age = this.out === undefined ? 0 : ageOf(this.out, this.context.ports.clock);
-        if (age > STILL_TRUE.milliseconds) await this.takeOutAgain();
-        return this.out !== undefined;
+        const age = this.gated === undefined ? 0 : ageOf(this.gated, this.context.ports.clock);
+        if (this.isOut && age > STILL_TRUE.milliseconds) await this.takeOutAgain();
+        return this.isOut;
     }
 
     private async isPending(): Promise<boolean> {

@@ -1,7 +1,5 @@
-import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
 import { BlockedError } from "../workflow/blockedError";
-import { errorLine } from "../workflow/errorLine";
 import { InterruptedError } from "../workflow/interruptedError";
 import { LockLostError } from "../workflow/lockErrors";
 import type { MirroredJournal } from "../workflow/mirroredJournal";
@@ -12,6 +10,7 @@ import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import { plannedHosts, type RunPlan, type PlanStep } from "./plan";
 import { settleAfter } from "./settleAfter";
+import { unmarkAll, wishStillToGo } from "./stillToGo";
 import { HostTurn, TurnFailed, type TurnContext, type TurnResult } from "./hostTurn";
 
 /** A run of a plan. The journal may hold the beginning of it. */
@@ -64,7 +63,7 @@ export async function runPlan(run: PlanRun): Promise<RunOutcome> {
  */
 export async function abortRun(run: PlanRun): Promise<{ readonly finished: string[]; readonly putBack: string[] }> {
     await skipAbsentHosts(run);
-    await markStillToGo(run, plannedHosts(run.plan), false);
+    await wishStillToGo(run, plannedHosts(run.plan), false);
     const finished = hostsIn(run.journal.entries, ["back"]);
     const putBack = hostsIn(run.journal.entries, ["away"]);
     const turns = [
@@ -177,7 +176,7 @@ async function judge(run: PlanRun, results: readonly Result[]): Promise<Ended> {
 
 /** Takes the run's own traces off when no host of it is under way, and ends its journal. */
 export async function leaveNothing(run: PlanRun, outcome: "finished" | "aborted" | "stopped", detail?: string) {
-    await markStillToGo(run, plannedHosts(run.plan), false);
+    await unmarkAll(run);
     await run.journal.settle({ remove: true });
     await run.journal.append({ kind: "end", outcome, ...(detail === undefined ? {} : { detail }) });
 }
@@ -199,27 +198,4 @@ function hostsNamed({ inventory }: PlanRun, names: readonly string[]): Inventory
 function leftOf({ plan, journal }: PlanRun): string[] {
     const over = hostsIn(journal.entries, ["done", "skipped"]);
     return plannedHosts(plan).filter((name) => !over.includes(name));
-}
-
-/** The taint is only a wish to the scheduler, and the end of the run takes it off in any case: it is no reason to stop. */
-async function wishStillToGo(run: PlanRun, names: readonly string[], avoided: boolean): Promise<void> {
-    try {
-        await markStillToGo(run, names, avoided);
-    } catch (error) {
-        if (error instanceof LockLostError) throw error;
-        const result = avoided
-            ? "pods may move to hosts that are still to go"
-            : `${names.join(", ")}: pods still avoid it`;
-        run.reporter.warn(`${result}: ${errorLine(error)}`);
-    }
-}
-
-/** Only nodes have taints. The plan knows also those that have left the configuration. */
-async function markStillToGo(
-    { action, plan, ports }: PlanRun,
-    names: readonly string[],
-    avoided: boolean,
-): Promise<void> {
-    const nodes = plan.steps.filter(isNode).flatMap(({ hosts }) => hosts.filter((name) => names.includes(name)));
-    if (action.movesPods && nodes.length > 0) await ports.nodes.setAvoided(nodes, avoided);
 }

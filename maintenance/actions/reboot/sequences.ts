@@ -58,7 +58,7 @@ export const REBOOT_SEQUENCES = {
         back: [[memberBack]],
     },
     "load-balancer": {
-        away: [[before], [handOverAddress]],
+        away: [[before], [handOverAddress], [again]],
         change: rebootHost,
         back: [[balancerBack], [takeAddressBack]],
     },

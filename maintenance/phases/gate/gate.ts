@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
 import { noteOwnWork, ownWorkToNote } from "../node/ownWorkNote";
 import { BlockedError } from "../../workflow/blockedError";
-import { ageOf, readClock } from "../../workflow/clockReading";
+import { ageOf, readClock, type ClockReading } from "../../workflow/clockReading";
 import { errorLine } from "../../workflow/errorLine";
 import type { Phase } from "../../workflow/phase";
 import { RefusedError } from "../../workflow/refusedError";
@@ -54,7 +54,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
             const isForced = scope.settings.policy === "force";
             let last: Found = { objections: [], pods: [] };
             try {
-                await until({
+                const { asked } = await until({
                     what: `the cluster to be whole without ${scope.host.name}`,
                     deadline: SETTLE,
                     interval: LOOK_INTERVAL,
@@ -64,6 +64,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
                     describe: ({ objections, pods }) => [...objections, ...pods].join("; "),
                     report: (line) => scope.progress.report(line),
                 });
+                scope.passedGate(asked);
             } catch (error) {
                 if (!(error instanceof DeadlineError)) throw error;
                 throw refusal(scope, last);
@@ -84,11 +85,11 @@ function refusal({ host, action }: HostScope, { objections, pods }: Found): Refu
 }
 
 /** One that has lasted long may be of before a standstill. Once more only: asking may just be slow. */
-async function freshLook(scope: HostScope, options: GateOptions): Promise<Found> {
+async function freshLook(scope: HostScope, options: GateOptions): Promise<Found & { readonly asked: ClockReading }> {
     const { clock } = scope.ports;
-    const begun = readClock(clock);
-    const seen = await look(scope, options);
-    return ageOf(begun, clock) > STILL_TRUE.milliseconds ? look(scope, options) : seen;
+    const timed = async () => ({ asked: readClock(clock), ...(await look(scope, options)) });
+    const seen = await timed();
+    return ageOf(seen.asked, clock) > STILL_TRUE.milliseconds ? timed() : seen;
 }
 
 async function look(scope: HostScope, options: GateOptions): Promise<Found> {

@@ -27,21 +27,29 @@ export const rebootHost: Phase<HostScope> = {
     async run(scope) {
         const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
-        if ((await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)))) await order(scope);
+        const isDue = (await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)));
+        const isTold = isDue && (await order(scope));
+        if (!isTold && noted === undefined) throw new Error(untold(scope.host.name));
         await awaitNewBoot(scope, before);
     },
 };
 
-/** An order without an answer may have met a connection that was dead already: a host that is still there gets it once more. */
-async function order(scope: HostScope): Promise<void> {
+/**
+ * An order without an answer may have met a connection that was dead already: a host that is still there gets it once more.
+ * @returns whether one was sent
+ */
+async function order(scope: HostScope): Promise<boolean> {
     const { host, ports } = scope;
     await stayAway(scope);
-    if (!(await scope.confirmOut()) || (await ports.hosts.reboot(host.name))) return;
-    if (!(await isStillToReboot(scope)) || !(await scope.confirmOut())) return;
-    await ports.hosts.reboot(host.name).catch((error: unknown) => {
-        // It may be going down by now.
-        if (!(error instanceof RemoteError)) throw error;
-    });
+    if (!(await scope.confirmOut())) return false;
+    const isAnswered = await ports.hosts.reboot(host.name);
+    if (!isAnswered && (await isStillToReboot(scope)) && (await scope.confirmOut())) {
+        await ports.hosts.reboot(host.name).catch((error: unknown) => {
+            // It may be going down by now.
+            if (!(error instanceof RemoteError)) throw error;
+        });
+    }
+    return true;
 }
 
 /** Whether the host is still in the boot of before its reboot, so that it may have to be told; false when nobody can say. */
@@ -113,6 +121,10 @@ async function look({ host, ports }: HostScope): Promise<Seen> {
 
 function unasked(host: string, why: string): string {
     return `${host} does not say its boot id within ${ANSWER} (${why}), so it was not told to reboot; mend this, then run \`quorate resume\``;
+}
+
+function untold(host: string): string {
+    return `${host} was not told to reboot: this run has stood still, and the host has not said the same boot id since; run \`quorate resume\``;
 }
 
 function explain(host: string, last: Seen, before: string, deadline: Duration): string {

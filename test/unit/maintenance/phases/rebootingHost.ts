@@ -95,6 +95,7 @@ export class RebootingHost {
                 },
             },
             progress: { report: (line) => this.reports.push(line), warn: (line) => this.warnings.push(line) },
+            passedGate: () => undefined,
             confirmOut: () => Promise.resolve(this.isOut),
             action: REBOOT,
         };

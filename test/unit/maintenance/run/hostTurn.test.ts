@@ -200,9 +200,11 @@ describe("a host that cannot be put back", () => {
 
 describe("a host whose driver stands still for minutes between the last gate and the order to reboot", () => {
     /** @param meanwhile happens in that time */
-    function pausing(turn: Turn, meanwhile: () => void) {
+    function pausing(turn: Turn, meanwhile: () => void, isMoment: (entry: JournalEntry) => boolean = isNoted) {
+        let hasPaused = false;
         const onEntry = (entry: JournalEntry) => {
-            if (!isNoted(entry)) return;
+            if (hasPaused || !isMoment(entry)) return;
+            hasPaused = true;
             turn.world.now += 300_000;
             meanwhile();
         };
@@ -223,6 +225,46 @@ describe("a host whose driver stands still for minutes between the last gate and
             assertNothingLeft(turn.world);
         });
     }
+
+    for (const [name, other, phase] of [
+        ["cp1", "cp2", "gate-again"],
+        ["lb1", "lb2", "hand-over-address"],
+    ] as const) {
+        it(`is not rebooted either when ${other} has failed at the end of its ${phase}`, async () => {
+            const turn = new Turn(name);
+            const fail = () => (turn.world.hosts.get(other)!.upAt = Infinity);
+            const session = await pausing(turn, fail, (entry) => isFinished(entry, phase));
+            await session.run(turn.plan).catch((error: unknown) => assert.ok(error instanceof TurnFailed));
+            assert.equal(turn.host.boots, 0);
+        });
+    }
+
+    it("is told to be resumed, not to be rebooted by hand, when it does not answer afterwards", async () => {
+        const turn = new Turn("w1");
+        const session = await pausing(turn, () => (turn.host.upAt = turn.world.now + 12_000));
+        await assert.rejects(session.run(turn.plan), /w1 was not told to reboot: .*; run `quorate resume`$/);
+        await (await turn.session()).run(turn.plan);
+        assertAllBooted(turn.world, turn.plan);
+    });
+
+    it("is not rebooted twice when an order without an answer takes effect during the last gate", async () => {
+        const turn = new Turn("w1");
+        let late: (() => void) | undefined;
+        const onEntry = (entry: JournalEntry) => {
+            if (entry.kind === "phase" && entry.phase === "gate-again" && entry.state === "started") late?.();
+        };
+        const session = await turn.session({ onEntry });
+        const { hosts } = session.ports;
+        const { reboot } = hosts;
+        hosts.reboot = () => {
+            hosts.reboot = reboot;
+            turn.world.now += 300_000;
+            late = () => turn.host.boots++;
+            return Promise.resolve(false);
+        };
+        assert.equal((await session.run(turn.plan)).kind, "finished");
+        assert.equal(turn.host.boots, 1);
+    });
 
     it("gives the address away again that it has got back, and is rebooted", async () => {
         const turn = new Turn("lb1");

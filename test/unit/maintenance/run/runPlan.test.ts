@@ -128,6 +128,17 @@ describe("a run of a reboot plan", () => {
         });
     }
 
+    it("leaves no taint when the API refuses to take it off for a while", async () => {
+        const world = block(smallWorld(), "w1");
+        const { run } = runOf(world, { plan: plan("w1", "w2") });
+        const { setAvoided } = run.ports.nodes;
+        let asked = 0;
+        run.ports.nodes.setAvoided = (names, avoided) =>
+            avoided || ++asked > 3 ? setAvoided(names, avoided) : denied();
+        assert.equal((await runPlan(run)).kind, "refused");
+        assertNothingLeft(world);
+    });
+
     it("goes on where nodes may not be tainted", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1", "w2") });

@@ -29,6 +29,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
             write: (key, value) => Promise.resolve(void notes.set(key, value)),
         },
         progress: { report: () => undefined, warn: (line) => void warnings.push(line) },
+        passedGate: () => undefined,
         confirmOut: () => Promise.resolve(false),
         action: REBOOT,
     };
