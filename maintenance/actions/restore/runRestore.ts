@@ -160,7 +160,8 @@ async function makeDataOfAll(
     claim: RestoreClaim,
     { snapshot, place, identities, other }: Looked,
 ): Promise<void> {
-    const { ports, hosts, io } = restoring;
+    const { ports, hosts, io, say } = restoring;
+    say("each member's host makes data of the snapshot; none is put to use yet");
     const fromOther = other !== undefined;
     const source = { id: claim.id, snapshot, place, identities, token: `restored-${claim.id}`, fromOther };
     if (fromOther) await together(hosts, (host) => ports.keepOwn(host, claim.id));

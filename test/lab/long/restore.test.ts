@@ -62,7 +62,7 @@ describe("a cluster that goes back to a snapshot", function () {
         const words = ["restore", snapshot, "--key", keyFile()];
         const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
         await lab.on("cp1", `${KUBECTL} create configmap kept`);
-        const early = await hungUp(lab, /^quorate: cp\d$/m, ...words);
+        const early = await hungUp(lab, /makes data of the snapshot/, ...words);
         assert.equal(early.status, 130, early.said);
         assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
         await healthy(lab);
