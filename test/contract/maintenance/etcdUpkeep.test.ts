@@ -60,7 +60,7 @@ describe("the upkeep of etcd", function () {
     }
 
     it("defragments one member after the other, the leader last, and tells what each has won", async () => {
-        for (let count = 0; count < 6; count++) put("/registry/configmaps/default/a");
+        for (let count = 0; count < 6; count++) put("/registry/configmaps/default/a", large.subarray(0, 250_000));
         const leader = HOSTS.find((name) => {
             const [first] = JSON.parse(etcd().etcdctl(name, ["endpoint", "status", "-w", "json"])) as [
                 { Status: { leader: number; header: { member_id: number } } },
@@ -105,6 +105,8 @@ describe("the upkeep of etcd", function () {
         const same = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.deepEqual([same.code, same.out], [EXIT.ok, "3 of 3 members have the same data at revision 2\n"]);
 
+        // Until then the value may be in its log alone.
+        etcd().etcdctl("cp2", ["defrag"]);
         const start = await etcd().stopMember("cp2");
         const database = etcd().at("cp2", "/var/lib/etcd/member/snap/db");
         const bytes = readFileSync(database, "latin1");
@@ -139,18 +141,28 @@ describe("the upkeep of etcd", function () {
         });
     });
 
-    it("brings writes back without a member that is down, and says what may come when it is back", async () => {
-        // Writes that a leader takes with it are not refused for want of room.
-        await openMembers(etcd().cluster).etcd.moveLeaderAway("cp2");
-        const start = await etcd().stopMember("cp2");
-        fill(() => put("/registry/configmaps/default/a"));
-        const { code, err } = await repair();
-        assert.equal(code, EXIT.ok);
-        assert.match(err, /cp2 did not answer, .* run `quorate etcd repair` again\n$/);
-        put("/b", "b");
-        await start();
-        put("/b", "b", "cp2");
-    });
+    for (const when of ["before", "after"] as const) {
+        it(`brings writes back without a member that went down ${when} they were refused, and again if it comes back full`, async () => {
+            // Writes that a leader takes with it are not refused for want of room.
+            await openMembers(etcd().cluster).etcd.moveLeaderAway("cp2");
+            if (when === "after") fill(() => put("/registry/configmaps/default/a"));
+            const start = await etcd().stopMember("cp2");
+            fill(() => put("/registry/configmaps/default/a"));
+            const { code, err } = await repair();
+            assert.equal(code, EXIT.ok);
+            assert.match(err, /cp2 did not answer, .* run `quorate etcd repair` again\n$/);
+            put("/b", "b");
+            await start();
+            try {
+                put("/b", large, "cp2");
+            } catch (error) {
+                // Whether it is full depends on how etcd has batched what it wrote.
+                assert.match(String(error), /database space exceeded/);
+                assert.match((await repair()).out, /^cp2: .* won\n(.*\n)*etcd takes writes again\n$/m);
+                put("/b", large, "cp2");
+            }
+        });
+    }
 
     it("says what fills the databases where they would be full again at once, and goes on once that is deleted", async () => {
         fill(putEvents);
