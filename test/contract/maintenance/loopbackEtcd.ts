@@ -56,7 +56,7 @@ export class LoopbackEtcd {
         const members = new Map<string, Member>();
         for (const [index, name] of ["cp1", "cp2", "cp3"].entries()) {
             const address = `127.0.0.${21 + index}`;
-            const [client, peer] = [await freePort(), await freePort()];
+            const [client, peer] = await Promise.all([freePort(), freePort()]);
             const host = new BashHost();
             const clientUrl = `http://${address}:${client}`;
             host.fake("etcdctl", ETCDCTL(tools.get("etcdctl") ?? "", clientUrl));

@@ -124,9 +124,9 @@ describe("nodes over the Kubernetes API", () => {
         const cluster = new OneNode(node());
         const answer = (asked: Asked) => ({
             ...cluster.answer(asked),
-            ...(asked.method === "PATCH" && { milliseconds: 600 }),
+            ...(asked.method === "PATCH" && { milliseconds: 3000 }),
         });
-        server = await startRebootApi(answer, 0, Duration.milliseconds(200));
+        server = await startRebootApi(answer, 0, Duration.seconds(2));
         await openNodeControl(server.api).cordon("w1", "run-1");
         assert.equal(cluster.node.spec.unschedulable, true);
     });

@@ -76,7 +76,7 @@ describe("a cluster that has lost most of its members for ever", function () {
         for (const name of ["cp2", "cp3"]) cluster().kill(name);
         cluster().lost.add("cp2");
         rmSync(cluster().host("cp3").at("/var/lib/etcd/member"), { recursive: true });
-        assert.throws(() => cluster().etcdctl("cp1", "--command-timeout=1s", "put", "last", "accepted"));
+        assert.throws(() => cluster().etcdctl("cp1", "--command-timeout=4s", "put", "last", "accepted"));
         cluster().host("cp1").write("/var/lib/etcd/before-09/snap/db", "of a restore");
         assert.deepEqual(await planned(), {
             kind: "recover",

@@ -39,10 +39,10 @@ export class EtcdCluster {
     ) {}
 
     static async start(tools: ReadonlyMap<string, string>): Promise<EtcdCluster> {
-        const cluster = new EtcdCluster(inventoryAt(await freePort(), await freePort()), tools);
+        const cluster = new EtcdCluster(inventoryAt(...(await Promise.all([freePort(), freePort()]))), tools);
         cluster.install();
         for (const name of NAMES) cluster.startKubelet(name);
-        await cluster.answers("cp1");
+        for (const name of NAMES) await cluster.answers(name);
         return cluster;
     }
 
