@@ -47,10 +47,10 @@ describe("the runner behind npm test", () => {
         assert.deepEqual(lines.slice(-2), ["skipped: later", "1 passed, 0 failed, 1 skipped"]);
     });
 
-    it("lists failures before the counts and ends with 1", () => {
+    it("lists failures with their reasons before the counts, and ends with 1", () => {
         const { status, lines } = run('it("good", () => {}); it("bad", () => { throw new Error("no"); });');
         assert.equal(status, 1);
-        assert.deepEqual(lines.slice(-2), ["failed: bad", "1 passed, 1 failed, 0 skipped"]);
+        assert.deepEqual(lines.slice(-5), ["bad:", "        no", "", "failed: bad", "1 passed, 1 failed, 0 skipped"]);
     });
 
     it("does not take tests for passed that never ended", () => {

@@ -14,18 +14,21 @@ class CountingReporter extends Mocha.reporters.Spec {
         super(runner, options);
         const failed: string[] = [];
         const skipped: string[] = [];
+        const reasons: string[] = [];
         const times = new SuiteTimes();
         runner.on(EVENT_SUITE_BEGIN, (suite) => suite.root || times.begin(suite.title));
         runner.on(EVENT_SUITE_END, (suite) => suite.root || times.end());
         runner.on(EVENT_TEST_FAIL, (test, error: Error) => {
             failed.push(test.fullTitle());
+            const why = String(error.message).split("\n").slice(-LAST_LINES).join("\n").replace(/^/gm, "        ");
+            reasons.push(`${test.fullTitle()}:\n${why}`);
             // Mocha tells why only at its end, which a run that is cut off never reaches.
-            console.log(String(error.message).split("\n").slice(-LAST_LINES).join("\n").replace(/^/gm, "        "));
+            console.log(why);
         });
         runner.on(EVENT_TEST_PENDING, (test) => skipped.push(test.fullTitle()));
         runner.once(EVENT_RUN_END, () => {
             for (const line of times.lines()) console.log(line);
-            const counts: Counts = { passed: this.stats.passes, failed, skipped };
+            const counts: Counts = { passed: this.stats.passes, failed, skipped, reasons };
             process.send?.(counts);
         });
         // The first signal lets a test take down what it made, as mocha itself does not; the second one ends at once.
