@@ -22,6 +22,7 @@ export const renewCertificates: Phase<HostScope> = {
             if (host.role === "worker") return;
             // It may have come back while the API server stopped.
             await seeLeaderElsewhere(scope);
+            await scope.confirmOut();
             await ports.certificates.renewServers(host.name, report);
         }),
 };

@@ -32,6 +32,7 @@ export function isRenewed({ notes }: HostScope): boolean {
 export async function renewOnce(scope: HostScope, renew: (report: Report) => Promise<void>): Promise<void> {
     if (isRenewed(scope)) return;
     await noteBefore(scope);
+    await scope.confirmOut();
     await renew((line) => scope.progress.report(line));
     await scope.notes.write(RENEWED, "yes");
 }

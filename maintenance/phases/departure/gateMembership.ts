@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
+import { readClock } from "../../workflow/clockReading";
 import { errorLine } from "../../workflow/errorLine";
 import type { Phase } from "../../workflow/phase";
 import { RefusedError } from "../../workflow/refusedError";
@@ -21,19 +22,23 @@ export function gateMembership(name: string): Phase<HostScope> {
         title: ({ host }) => `check that etcd can do without ${host.name}`,
         deadline: () => SETTLE,
 
-        async run({ host, ports, progress, action, inventory, runId }) {
+        async run(scope) {
+            const { host, ports, progress, action, inventory, runId } = scope;
             const leaving = { inventory, going: [host.name], runId, forGood: true };
             try {
-                await until({
+                const { asked } = await until({
                     what: "etcd to be whole without this member",
                     deadline: SETTLE,
                     clock: ports.clock,
-                    observe: async () =>
-                        reasons(MEMBERSHIP, { ...leaving, etcd: await ports.etcd.view().catch(errorLine) }),
-                    satisfied: (found) => found.length === 0,
-                    describe: (found) => found.join("; "),
+                    observe: async () => ({
+                        asked: readClock(ports.clock),
+                        found: reasons(MEMBERSHIP, { ...leaving, etcd: await ports.etcd.view().catch(errorLine) }),
+                    }),
+                    satisfied: ({ found }) => found.length === 0,
+                    describe: ({ found }) => found.join("; "),
                     report: (line) => progress.report(line),
                 });
+                scope.passedGate(asked);
             } catch (error) {
                 if (!(error instanceof DeadlineError)) throw error;
                 const next = `make the other members healthy first, then run \`${action.command}\` again`;

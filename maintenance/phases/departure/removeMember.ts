@@ -10,6 +10,7 @@ export const removeMember: Phase<HostScope> = {
 
     async run(scope) {
         await seeLeaderElsewhere(scope);
+        await scope.confirmOut();
         await scope.ports.etcd.removeMember(scope.host.name);
     },
 };
