@@ -12,6 +12,11 @@ const SECONDS = 60;
 const OUTAGE_SECONDS = 20;
 const BALANCERS = ["lb1", "lb2"];
 const CONNECTIONS = ["new", "reused"] as const;
+/**
+ * Both send one request in each interval, ours up to 40 % of it from its middle, so at each end of an outage either may have one
+ * more or one less in it.
+ */
+const EDGES = 4;
 
 /** Every new connection to the application is refused and every old one is reset, but for the balancer's own checks. */
 const BREAK = [
@@ -95,29 +100,30 @@ describe("quorate probe and a load generator that shares nothing with it", funct
         const results = await sideBySide("starved-outage", [], async (prober) => {
             await Promise.all([starve(prober), outage()]);
         });
-        for (const { connection, ours, theirs, tolerance, report } of results) {
-            console.log(`      ${connection}: ${ours} failed here, ${theirs} there, ± ${tolerance}; ${told(report)}`);
+        for (const { connection, ours, notJudged, theirs, report } of results) {
+            const here = `${ours} failed and ${notJudged} were not judged here`;
+            console.log(`      ${connection}: ${here}, ${theirs} failed there; ${told(report)}`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
             assert.ok(theirs > 0.5 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
             assert.ok(ours > 0, "the prober has put all failures down to itself");
-            assert.ok(Math.abs(ours - theirs) <= tolerance, `${ours} and ${theirs} failed, tolerance ${tolerance}`);
+            assert.ok(ours <= theirs + EDGES, `${here}: it blames the cluster for more than the ${theirs} that failed`);
+            assert.ok(ours + notJudged >= theirs - EDGES, `${here}: it calls some of the ${theirs} that failed good`);
+            assert.notEqual(report.verdict, "within budget");
         }
     });
 });
 
-/**
- * Both send one request in each interval, ours up to 40 % of it from its middle, so at each end of an outage either may have
- * one more or one less in it: they differ by 4 at most. What was sent late, or not judged, may fall on the other side.
- */
+/** What was sent late, or not judged, may fall on the other side of an outage's end. */
 function compared(
     report: ProbeReport,
     connection: Attack["connection"],
     seen: ReadonlyMap<Attack["connection"], Seen>,
-): { readonly ours: number; readonly theirs: number; readonly tolerance: number } {
+): { readonly ours: number; readonly notJudged: number; readonly theirs: number; readonly tolerance: number } {
     const target = report.targets.find(({ name }) => name === `ingress/${connection}`);
     const { failed: theirs, lag } = seen.get(connection)!;
     const late = RATE * (report.sendLag.max / 1000 + lag);
-    return { ours: target!.failed, theirs, tolerance: Math.ceil(4 + late + target!.notJudged) };
+    const { failed: ours, notJudged } = target!;
+    return { ours, notJudged, theirs, tolerance: Math.ceil(EDGES + late + notJudged) };
 }
 
 function busyLoop(): string[] {
