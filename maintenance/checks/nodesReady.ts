@@ -1,8 +1,9 @@
-import { inventoryNodes } from "../../model/inventory";
+import { inventoryNodes, type ClusterInventory } from "../../model/inventory";
 import type { NodeFacts, SharedFacts } from "../facts/sharedFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
 import { groupedOnce } from "./groupedOnce";
+import { lastResult } from "./lastResult";
 
 const nodesByName = groupedOnce(({ name }: NodeFacts) => name);
 
@@ -46,13 +47,20 @@ function unknown(why: string): Finding {
 }
 
 function unfit(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[] {
-    const named = nodesByName(live);
-    return inventoryNodes(view.inventory).flatMap(({ name }) => {
-        const node = named.get(name)?.[0];
-        if (node === undefined) return [missing(name)];
-        return stays(view, name) || !node.cordoned ? notReady(node, view.bootIds[name]) : [];
-    });
+    return unfitNodes(view.inventory.hosts, live, view.bootIds)
+        .filter(({ finding, cordoned }) => stays(view, finding.subject) || !cordoned)
+        .map(({ finding }) => finding);
 }
+
+/** Whoever goes. */
+const unfitNodes = lastResult(
+    (hosts: ClusterInventory["hosts"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
+        inventoryNodes({ hosts }).flatMap(({ name }) => {
+            const node = nodesByName(live).get(name)?.[0];
+            if (node === undefined) return [{ finding: missing(name), cordoned: false }];
+            return notReady(node, bootIds[name]).map((finding) => ({ finding, cordoned: node.cordoned }));
+        }),
+);
 
 function missing(name: string): Finding {
     return problem({

@@ -1,10 +1,12 @@
 import type { NodeView, Resources } from "../../cluster/nodes";
 import type { EvictablePod } from "../../cluster/pods";
 import type { PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { against, stays, type Check, type Going } from "../check";
+import { against, stays, type Check, type Finding, type Going } from "../check";
 import { groupedOnce } from "../groupedOnce";
 
 const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
+/** What fits onto so many nodes fits onto all: a plan need not add hundreds up for each of them. */
+const FEW = 16;
 
 /** Hosts that go together take no more pods of a budget than it allows at once. */
 export const budgetsTogether: Check<TakeOutFacts> = {
@@ -35,29 +37,34 @@ export const capacity: Check<PodFacts> = {
         const pods = leavingPods(view).filter(needsRoom);
         if (pods.length === 0) return [];
         const others = nodesElsewhere(view);
-        const places = others.reduce((total, { podRoom }) => total + podRoom, 0);
-        if (others.length > 0 && pods.length > places) {
-            const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${places} more (kubelet's maxPods)`;
-            return [against(found, "add a worker")];
-        }
-        const free = others.map(freeOn);
-        const needed = sum(pods.map(({ requests }) => requests));
-        const total = sum(free);
-        const short = (["cpu", "memory"] as const).filter((kind) => needed[kind] > total[kind]);
-        if (short.length > 0) {
-            return short.map((kind) =>
-                against(
-                    `the pods on ${view.going.join(" and ")} ask for ${inWords(kind, needed[kind])} and the other nodes have ${inWords(kind, total[kind])} free`,
-                    "add a worker, or lower requests",
-                ),
-            );
-        }
-        const stuck = pods.find(({ requests }) => !free.some((room) => fits(requests, room)));
-        if (stuck === undefined) return [];
-        const pod = `pod ${stuck.namespace}/${stuck.name} of ${stuck.node}`;
-        return [against(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
+        const isEasy = others.length > FEW && lackOfRoom(view, pods, others.slice(0, FEW)).length === 0;
+        return isEasy ? [] : lackOfRoom(view, pods, others);
     },
 };
+
+function lackOfRoom(view: Going, pods: readonly EvictablePod[], others: readonly NodeView[]): Finding[] {
+    const places = others.reduce((total, { podRoom }) => total + podRoom, 0);
+    if (others.length > 0 && pods.length > places) {
+        const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${places} more (kubelet's maxPods)`;
+        return [against(found, "add a worker")];
+    }
+    const free = others.map(freeOn);
+    const needed = sum(pods.map(({ requests }) => requests));
+    const total = sum(free);
+    const short = (["cpu", "memory"] as const).filter((kind) => needed[kind] > total[kind]);
+    if (short.length > 0) {
+        return short.map((kind) =>
+            against(
+                `the pods on ${view.going.join(" and ")} ask for ${inWords(kind, needed[kind])} and the other nodes have ${inWords(kind, total[kind])} free`,
+                "add a worker, or lower requests",
+            ),
+        );
+    }
+    const stuck = pods.find(({ requests }) => !free.some((room) => fits(requests, room)));
+    if (stuck === undefined) return [];
+    const pod = `pod ${stuck.namespace}/${stuck.name} of ${stuck.node}`;
+    return [against(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
+}
 
 /** Nobody makes a bare pod anew, one that is ending has its successor, and one that tolerates the cordon may come back. */
 function needsRoom({ owner, ending, toleratesCordon }: EvictablePod): boolean {

@@ -57,7 +57,8 @@ async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise
         pods.some(isHeld) ? reads.list("v1/namespaces") : [],
     ]);
     const around = {
-        nodes: others,
+        // The search for another place ends at the first node that takes a pod.
+        nodes: others.toSorted((a, b) => Number(isTainted(a)) - Number(isTainted(b))),
         volumes: new Map(volumes.filter(isInUse).map((one) => [claimOf(one), one])),
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
         replicas: everywhere && replicasOf(everywhere),
@@ -67,6 +68,10 @@ async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise
     return pods.flatMap((pod, index) =>
         obstaclesOf(pod, kindToAwait(owners[index] ?? "") !== undefined, around).map((found) => about(pod, found)),
     );
+}
+
+function isTainted({ spec }: Node): boolean {
+    return (spec?.taints ?? []).length > 0;
 }
 
 function about({ metadata, spec }: Pod, found: Found): PodObstacle {

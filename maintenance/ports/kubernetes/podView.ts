@@ -9,7 +9,11 @@ export const CORDON_TAINT = { key: "node.kubernetes.io/unschedulable", effect: "
 
 /** What controls a pod, or another object, if anything does. */
 export function controllerOf({ metadata }: MetadataOnly): Owner | undefined {
-    return metadata?.ownerReferences?.find(({ controller }) => controller === true);
+    return metadata?.ownerReferences?.find(isController);
+}
+
+function isController({ controller }: Owner): boolean {
+    return controller === true;
 }
 
 /** Whether the pod belongs to its node and not to a drain: a DaemonSet's or a static one (TRAPS 35). */
@@ -50,7 +54,8 @@ export function isReady({ status }: Pod): boolean {
  * PersistentVolumeClaim naming).
  */
 export function claimsOf({ metadata, spec }: Pod): string[] {
-    return (spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
+    if (spec?.volumes === undefined) return [];
+    return spec.volumes.flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
         const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata?.name}-${name}`;
         return claim === undefined ? [] : [`${metadata?.namespace}/${claim}`];
     });
@@ -58,16 +63,19 @@ export function claimsOf({ metadata, spec }: Pod): string[] {
 
 /** The same without those that are made for the pod, and end with it: its replacement gets others wherever it comes. */
 export function lastingClaimsOf(pod: Pod): string[] {
-    const volumes = (pod.spec?.volumes ?? []).filter(({ ephemeral }) => ephemeral === undefined);
+    if (pod.spec?.volumes === undefined) return [];
+    const volumes = pod.spec.volumes.filter(({ ephemeral }) => ephemeral === undefined);
     return volumes.length === 0 ? [] : claimsOf({ ...pod, spec: { ...pod.spec, volumes } });
 }
 
 /** Ports of its node that a pod takes. */
 export function hostPorts({ spec }: Pod): number[] {
-    const ports = spec?.containers?.flatMap((container) => container.ports ?? []) ?? [];
-    return ports.flatMap(
-        ({ hostPort, containerPort }) => hostPort ?? (spec?.hostNetwork === true ? containerPort : []),
-    );
+    const taken: number[] = [];
+    for (const { ports = [] } of spec?.containers ?? []) {
+        for (const { hostPort, containerPort } of ports)
+            if (hostPort !== undefined || spec?.hostNetwork === true) taken.push(hostPort ?? containerPort);
+    }
+    return taken;
 }
 
 /** Whether it counts for its owner: ready, and not on its way out, as it may be and still be ready. */
@@ -80,22 +88,32 @@ export function serves(pod: Pod): boolean {
  * and the runtime's overhead (kubernetes.io/docs/concepts/workloads/pods/init-containers, resource sharing). What the pod
  * says for all of them counts in their place (KEP-2837).
  */
-export function requestsOf({ spec }: Pod): Resources {
-    const overhead = readResources(spec?.overhead);
-    const running = (spec?.containers ?? []).map(containerRequests).reduce(sum, NOTHING);
+export function requestsOf({ spec = {} }: Pod): Resources {
+    const { containers = [], initContainers, resources, overhead } = spec;
+    let requests = NOTHING;
+    for (const container of containers) requests = sum(requests, containerRequests(container));
+    if (initContainers !== undefined) requests = withInitContainers(requests, initContainers);
+    if (resources?.requests !== undefined) requests = asSaid(requests, resources.requests);
+    return overhead === undefined ? requests : sum(requests, readResources(overhead));
+}
+
+function withInitContainers(running: Resources, initContainers: readonly Container[]): Resources {
     let sidecars = NOTHING;
     let starting = NOTHING;
-    for (const container of spec?.initContainers ?? []) {
+    for (const container of initContainers) {
         const requests = containerRequests(container);
         if (container.restartPolicy === "Always") sidecars = sum(sidecars, requests);
         starting = most(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
     }
-    const ofContainers = most(sum(running, sidecars), starting);
-    const said = spec?.resources?.requests;
+    return most(sum(running, sidecars), starting);
+}
+
+function asSaid(ofContainers: Resources, said: Readonly<Record<string, string>>): Resources {
     const whole = readResources(said);
-    const cpu = said?.["cpu"] === undefined ? ofContainers.cpu : whole.cpu;
-    const memory = said?.["memory"] === undefined ? ofContainers.memory : whole.memory;
-    return sum({ cpu, memory }, overhead);
+    return {
+        cpu: said["cpu"] === undefined ? ofContainers.cpu : whole.cpu,
+        memory: said["memory"] === undefined ? ofContainers.memory : whole.memory,
+    };
 }
 
 /** Adds resources up. */

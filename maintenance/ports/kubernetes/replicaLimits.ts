@@ -7,6 +7,8 @@ import type { Pod } from "./pod";
 import { controllerOf, hostPorts, isFinished } from "./podView";
 
 const HOSTNAME = "kubernetes.io/hostname";
+const APART = "required podAntiAffinity";
+const SPREAD = "topologySpreadConstraints without `nodeTaintsPolicy: Honor`";
 
 /** A rule of a pod by which a node can have enough pods of the same owner. */
 interface ReplicaLimit {
@@ -25,25 +27,19 @@ interface ReplicaLimit {
  * `nodeTaintsPolicy`), so that no other may have more than `maxSkew`.
  */
 export function replicaLimits(pod: Pod): ReplicaLimit[] {
-    const { namespace = "" } = pod.metadata ?? {};
-    const { affinity, topologySpreadConstraints = [] } = pod.spec ?? {};
-    const apart = (affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).filter(
-        ({ topologyKey, namespaces, namespaceSelector }) =>
-            topologyKey === HOSTNAME && (namespaces?.includes(namespace) ?? namespaceSelector === undefined),
-    );
-    const spread = topologySpreadConstraints.filter(
-        ({ topologyKey, whenUnsatisfiable, nodeTaintsPolicy }) =>
-            topologyKey === HOSTNAME && whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy !== "Honor",
-    );
-    return [
-        ...apart.map(({ labelSelector }) => ({ rule: "required podAntiAffinity", most: 1, labelSelector })),
-        ...spread.map(({ maxSkew, labelSelector }) => ({
-            rule: "topologySpreadConstraints without `nodeTaintsPolicy: Honor`",
-            most: maxSkew,
-            labelSelector,
-        })),
-        ...hostPorts(pod).map((port) => ({ rule: `host port ${port}`, most: 1, labelSelector: {} })),
-    ];
+    const limits: ReplicaLimit[] = [];
+    for (const term of pod.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
+        const { topologyKey, namespaces, namespaceSelector, labelSelector } = term;
+        const isOwn = namespaces?.includes(pod.metadata?.namespace ?? "") ?? namespaceSelector === undefined;
+        if (topologyKey === HOSTNAME && isOwn) limits.push({ rule: APART, most: 1, labelSelector });
+    }
+    for (const spread of pod.spec?.topologySpreadConstraints ?? []) {
+        const { topologyKey, whenUnsatisfiable, nodeTaintsPolicy, maxSkew, labelSelector } = spread;
+        const isHard = whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy !== "Honor";
+        if (topologyKey === HOSTNAME && isHard) limits.push({ rule: SPREAD, most: maxSkew, labelSelector });
+    }
+    for (const port of hostPorts(pod)) limits.push({ rule: `host port ${port}`, most: 1, labelSelector: {} });
+    return limits;
 }
 
 /** Pods by what controls them and where they are. */

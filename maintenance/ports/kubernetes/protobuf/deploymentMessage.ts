@@ -7,7 +7,7 @@ import {
     type LimitedContainer,
     type TemplateSpec,
 } from "../deployment";
-import { count, countOrZero, dictionary, entries, flag, many, message, one, text } from "./message";
+import { count, countOrZero, dictionary, flag, many, message, one, onlyFor, text } from "./message";
 import { numberOrText, quantity } from "./metadataMessage";
 import { LABEL_SELECTOR, POD_FIELDS } from "./podMessage";
 
@@ -26,7 +26,7 @@ const TEMPLATE_SPEC = message<TemplateSpec>({
     resources: one(40, LIMITS),
 });
 const TEMPLATE = message({
-    metadata: one(1, message({ annotations: entries(12, [RESTARTED_AT]) })),
+    metadata: one(1, message({ annotations: onlyFor([RESTARTED_AT], dictionary(12)) })),
     spec: one(2, TEMPLATE_SPEC),
 });
 const ROLLING_UPDATE = message({ maxUnavailable: numberOrText(1), maxSurge: numberOrText(2) });
@@ -46,7 +46,7 @@ const STATUS = message<DeploymentStatus>({
     replicas: count(2),
     updatedReplicas: count(3),
     availableReplicas: count(4),
-    conditions: many(6, CONDITION, ({ type }) => type === "ReplicaFailure"),
+    conditions: onlyFor(["ReplicaFailure"], many(6, CONDITION)),
 });
 
 /** What is read of a Deployment. */

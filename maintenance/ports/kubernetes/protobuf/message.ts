@@ -1,13 +1,20 @@
 import type { WireReader } from "./wireReader";
 
+/** The head of field 1 where it says its length itself. */
+const FIRST_TEXT = 0x0a;
+
 /** Reads what stands before `end`. */
 export type Message<T> = (reader: WireReader, end: number) => T;
 
 /** Where a value stands in its message, and how it is read. */
 export interface Field<T> {
     readonly number: number;
-    /** @param before what the same field has brought already. @returns undefined for nothing */
-    take(reader: WireReader, before: T | undefined): T | undefined;
+    /**
+     * @param before what the same field has brought already
+     * @param end of the message that it is in
+     * @returns undefined for nothing
+     */
+    take(reader: WireReader, before: T | undefined, end: number): T | undefined;
 }
 
 /** By name, all that is read of a message. */
@@ -27,7 +34,7 @@ export function message<T extends object>(fields: Fields<T>): Message<T> {
                 reader.skip(head & 7);
                 continue;
             }
-            const value = field.take(reader, object[field.name]);
+            const value = field.take(reader, object[field.name], end);
             if (value !== undefined) object[field.name] = value;
         }
         return object as T;
@@ -70,9 +77,28 @@ export function many<T extends object>(number: number, read: Message<T>, isAsked
     return repeated(number, (reader) => inner(reader, read), isAskedFor);
 }
 
-/** The same for messages of a pod's template: those of its replicas are equal, and stand one after the other in a list. */
-export function manyAlike<T extends object>(number: number, read: Message<T>): Field<T[]> {
-    return repeated(number, (reader) => reader.alike(read));
+/**
+ * A repeated field of a pod's template: those of its replicas are equal, and stand one after the other in a list, so they are read
+ * once, and are the same object.
+ */
+export function alike<T>(field: Field<T>): Field<T> {
+    const readRun = (reader: WireReader, limit: number, before?: T) => {
+        let found = field.take(reader, before, limit);
+        while (reader.position < limit) {
+            reader.integer();
+            found = field.take(reader, found, limit);
+        }
+        return found;
+    };
+    return {
+        number: field.number,
+        take(reader, before, end) {
+            const limit = reader.endOfRun(field.number, end);
+            return before === undefined
+                ? reader.alike(readRun, limit)
+                : readRun(reader, limit, structuredClone(before));
+        },
+    };
 }
 
 /** Any number of texts. */
@@ -100,18 +126,16 @@ export function dictionary(
     };
 }
 
-/** Of texts by key only those with these keys. The key stands first: an entry is written in the order of its fields' numbers. */
-export function entries<Key extends string>(number: number, keys: readonly Key[]): Field<Partial<Record<Key, string>>> {
-    const all = dictionary(number);
+/** Of a repeated field only those whose first field is one of these texts: fields are written in the order of their numbers. */
+export function onlyFor<T>(keys: readonly string[], field: Field<T>): Field<T> {
     return {
-        number,
-        take(reader, found) {
+        number: field.number,
+        take(reader, found, end) {
             const start = reader.position;
-            const end = reader.limit();
-            reader.integer();
-            const isAskedFor = (keys as readonly string[]).includes(reader.text());
-            reader.position = isAskedFor ? start : end;
-            return isAskedFor ? (all.take(reader, found as Record<string, string>) as typeof found) : found;
+            const limit = reader.limit();
+            const isAskedFor = reader.position < limit && reader.integer() === FIRST_TEXT && reader.isOneOf(keys);
+            reader.position = isAskedFor ? start : limit;
+            return isAskedFor ? field.take(reader, found, end) : found;
         },
     };
 }

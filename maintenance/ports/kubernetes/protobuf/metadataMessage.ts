@@ -1,12 +1,13 @@
 import { ANNOTATIONS, type ObjectIdentity, type ObjectMetadata, type Owner } from "../pod";
 import {
+    alike,
     count,
     dictionary,
-    entries,
     flag,
     inner,
-    manyAlike,
+    many,
     message,
+    onlyFor,
     text,
     texts,
     type Field,
@@ -54,7 +55,7 @@ const IDENTITY_FIELDS: Fields<ObjectIdentity> = {
     name: text(1),
     namespace: text(3),
     uid: text(5),
-    ownerReferences: manyAlike(13, OWNER),
+    ownerReferences: alike(many(13, OWNER)),
 };
 
 /** Which object it is, and whose. */
@@ -64,7 +65,7 @@ export const IDENTITY = message<ObjectIdentity>(IDENTITY_FIELDS);
 export const METADATA = message<ObjectMetadata>({
     ...IDENTITY_FIELDS,
     deletionTimestamp: time(9),
-    labels: dictionary(11),
-    annotations: entries(12, ANNOTATIONS),
+    labels: alike(dictionary(11)),
+    annotations: onlyFor(ANNOTATIONS, dictionary(12)),
     finalizers: texts(14),
 });

@@ -1,5 +1,5 @@
 import type { Node, NodeCondition, NodeInfo, NodeStatus, Taint } from "../node";
-import { dictionary, flag, many, message, one, text } from "./message";
+import { dictionary, flag, many, message, one, onlyFor, text } from "./message";
 import { quantity } from "./metadataMessage";
 
 /* Numbers as in k8s.io/api's core/v1/generated.proto. */
@@ -10,7 +10,7 @@ const INFO = message<NodeInfo>({ bootID: text(3), containerRuntimeVersion: text(
 
 const STATUS = message<NodeStatus>({
     allocatable: dictionary(2, quantity),
-    conditions: many(4, CONDITION, ({ type }) => type === "Ready"),
+    conditions: onlyFor(["Ready"], many(4, CONDITION)),
     nodeInfo: one(7, INFO),
 });
 

@@ -10,14 +10,15 @@ import type {
     Volume,
 } from "../pod";
 import {
+    alike,
     count,
     countOrZero,
     dictionary,
     flag,
     many,
-    manyAlike,
     message,
     one,
+    onlyFor,
     text,
     texts,
     type Fields,
@@ -79,16 +80,16 @@ const SPREAD_CONSTRAINT = message<SpreadConstraint>({
 /** What is read of what a pod is to be. */
 export const POD_FIELDS: Fields<PodSpec> = {
     volumes: many(1, VOLUME, isOfClaim),
-    containers: manyAlike(2, CONTAINER),
+    containers: alike(many(2, CONTAINER)),
     terminationGracePeriodSeconds: countOrZero(4),
-    nodeSelector: dictionary(7),
+    nodeSelector: alike(dictionary(7)),
     nodeName: text(10),
     hostNetwork: flag(11),
     affinity: one(18, message({ nodeAffinity: one(1, NODE_AFFINITY), podAntiAffinity: one(3, POD_ANTI_AFFINITY) })),
-    initContainers: many(20, CONTAINER),
-    tolerations: manyAlike(22, message({ key: text(1), operator: text(2), value: text(3), effect: text(4) })),
+    initContainers: alike(many(20, CONTAINER)),
+    tolerations: alike(many(22, message({ key: text(1), operator: text(2), value: text(3), effect: text(4) }))),
     overhead: dictionary(32, quantity),
-    topologySpreadConstraints: manyAlike(33, SPREAD_CONSTRAINT),
+    topologySpreadConstraints: alike(many(33, SPREAD_CONSTRAINT)),
     resources: one(40, REQUESTS),
 };
 
@@ -96,7 +97,7 @@ const CONDITION = message<PodCondition>({ type: text(1), status: text(2) });
 
 const STATUS = message<PodStatus>({
     phase: text(1),
-    conditions: many(2, CONDITION, ({ type }) => type === "Ready"),
+    conditions: onlyFor(["Ready"], many(2, CONDITION)),
     reason: text(4),
     startTime: one(7, message({})),
     containerStatuses: many(8, message({ containerID: text(8) })),

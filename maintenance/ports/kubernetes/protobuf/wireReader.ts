@@ -3,9 +3,10 @@ const REMEMBERED_LENGTH = 64;
 const MEMORY = 4096;
 const ASCII = 128;
 
-/** A value, and where it begins. */
+/** A value, and where it stands. */
 interface Latest {
     readonly start: number;
+    readonly limit: number;
     readonly value: unknown;
 }
 
@@ -15,8 +16,8 @@ interface Latest {
  */
 export class WireReader {
     private readonly memory = new Array<string | undefined>(MEMORY).fill(undefined);
-    /** By how they were read, and by their length: the tolerations that all pods have are of two. */
-    private readonly latest = new Map<unknown, Map<number, Latest>>();
+    /** By how they were read. */
+    private readonly latest = new Map<unknown, Latest>();
 
     /** @param position where the next value begins */
     constructor(
@@ -62,24 +63,36 @@ export class WireReader {
             : this.remembered(start, limit);
     }
 
-    /**
-     * Reads a value that says its length itself. Where the last one of its length that was read so has the same bytes, that one is
-     * returned.
-     * @param read reads what stands before the end that it is given
-     */
-    alike<T>(read: (reader: WireReader, end: number) => T): T {
+    /** Passes a text over, and tells whether it is one of these, which are of ASCII. */
+    isOneOf(texts: readonly string[]): boolean {
         const limit = this.limit();
         const start = this.position;
-        const length = limit - start;
-        const alike = this.latest.get(read) ?? new Map<number, Latest>();
-        this.latest.set(read, alike);
-        const last = alike.get(length);
-        if (last !== undefined && this.bytes.compare(this.bytes, start, limit, last.start, last.start + length) === 0) {
+        this.position = limit;
+        for (const text of texts) if (this.says(text, start, limit)) return true;
+        return false;
+    }
+
+    /** Where the next value, which says its length itself, and those of the same field right behind it end. Reads nothing. */
+    endOfRun(number: number, end: number): number {
+        const start = this.position;
+        let limit: number;
+        do this.position = limit = this.limit();
+        while (limit < end && this.integer() === number * 8 + 2);
+        this.position = start;
+        return limit;
+    }
+
+    /** Reads what stands before `limit`. Where the last that was read so has the same bytes, that one is returned. */
+    alike<T>(read: (reader: WireReader, limit: number) => T, limit: number): T {
+        const start = this.position;
+        const last = this.latest.get(read);
+        const isAsLong = last !== undefined && last.limit - last.start === limit - start;
+        if (isAsLong && this.bytes.compare(this.bytes, start, limit, last.start, last.limit) === 0) {
             this.position = limit;
             return last.value as T;
         }
         const value = read(this, limit);
-        alike.set(length, { start, value });
+        this.latest.set(read, { start, limit, value });
         return value;
     }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { GATE, TAKE_OUT } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/judge";
+import { capacity } from "../../../../../maintenance/checks/takeOut/capacity";
 import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
 import type { TakeOutFacts } from "../../../../../maintenance/facts/takeOut/takeOutFacts";
 import type { ServerView } from "../../../../../maintenance/cluster/balancers";
@@ -167,6 +168,16 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, g
 ];
 
 describe("before a host is taken out", () => {
+    it("room is found on the last of a hundred nodes, and missed when that one is full, too", () => {
+        const full = Array.from({ length: 99 }, (_, index) => sampleNode(`full${index}`, { podRoom: 0 }));
+        const against = (podRoom: number) => {
+            const change = { nodes: [...full, sampleNode("last", { podRoom })], pods: [samplePod("w1", "a")] };
+            return reasons([capacity], { ...sampleTakeOutFacts(), ...change, going: ["w1"], runId: "" });
+        };
+        assert.deepEqual(against(1), []);
+        assert.match(against(0).join(), /the other nodes take 0 more/);
+    });
+
     it("nothing speaks against it while all is well", () => {
         for (const { name } of sampleTakeOutFacts().inventory.hosts) {
             assert.deepEqual(reasons(TAKE_OUT, { ...sampleTakeOutFacts(), runId: "run-1", going: [name] }), []);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Writer } from "protobufjs";
 import { parseProtobuf } from "../../../../../../maintenance/ports/kubernetes/protobuf/envelope";
+import { LISTS } from "../../../../../../maintenance/ports/kubernetes/protobuf/lists";
 import { POD } from "../../../../../../maintenance/ports/kubernetes/protobuf/podMessage";
 import { protobufAnswer, protobufOf } from "../../../../../fakes/kubernetesProtobuf";
 
@@ -81,6 +82,32 @@ describe("a pod in protobuf", () => {
         const [one, other] = ["100m", "200m"].map((cpu) => ({ resources: { requests: { cpu } } }));
         const spec = { containers: [one, one, other, one] };
         assert.deepEqual(read({ spec }).spec, spec);
+    });
+
+    it("is itself in a list, after a replica and after one that differs in a byte", () => {
+        const labels = { ...pod.metadata.labels, app: "wex" };
+        const tolerations = pod.spec.tolerations.slice(0, 1);
+        const other = { ...pod, metadata: { ...pod.metadata, labels }, spec: { ...pod.spec, tolerations } };
+        const pods = [pod, pod, other, pod];
+        const list = new Writer();
+        for (const one of pods) list.uint32(18).bytes(protobufOf("Pod", one));
+        assert.deepEqual(
+            parseProtobuf(protobufAnswer(TYPE, Buffer.from(list.finish())), LISTS["v1/pods"]!).items,
+            pods,
+        );
+    });
+
+    it("may have the values of one field apart from each other, which are not its replica's then", () => {
+        const entry = (writer: Writer, key: string) => writer.uint32(90).fork().uint32(10).string(key).ldelim();
+        const list = new Writer();
+        for (const more of [[], ["b"], []]) {
+            entry(list.uint32(18).fork().uint32(10).fork(), "a").uint32(10).string("web");
+            for (const key of more) entry(list, key);
+            list.ldelim().ldelim();
+        }
+        const { items } = parseProtobuf(protobufAnswer(TYPE, Buffer.from(list.finish())), LISTS["v1/pods"]!);
+        const labels = items?.map(({ metadata }) => metadata?.labels);
+        assert.deepEqual(labels, [{ a: "" }, { a: "", b: "" }, { a: "" }]);
     });
 
     it("has begun when its kubelet has said when", () => {
