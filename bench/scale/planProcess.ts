@@ -1,11 +1,12 @@
+import { withoutInlining } from "../../maintenance/workflow/withoutInlining";
 import { timeOf } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { planAll } from "./works";
 
-/** Plans once, and tells the process that has started this one what it took. */
+/** Plans once, as `quorate reboot` does, and tells the process that has started this one what it took. */
 async function plan(kubeconfig: string): Promise<void> {
     const [ports, inventory] = [recordedPorts(recordedCaller(kubeconfig)), recordedInventory()];
-    process.send?.(await timeOf(() => planAll(ports, inventory)));
+    process.send?.(await timeOf(() => withoutInlining(() => planAll(ports, inventory))));
 }
 
 process.once("message", (kubeconfig: string) => void plan(kubeconfig));

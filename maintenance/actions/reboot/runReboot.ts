@@ -9,6 +9,7 @@ import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import type { RunPlan } from "../../run/plan";
 import type { RunSettings } from "../../run/settings";
 import { settleBefore } from "../../run/settleBefore";
+import { withoutInlining } from "../../workflow/withoutInlining";
 import { planReboot } from "./planReboot";
 import { REBOOT } from "./reboot";
 import type { RebootOptions } from "./rebootOptions";
@@ -25,7 +26,8 @@ export function runReboot(options: RebootOptions, io: Io): Promise<number> {
 /** The same on a cluster that is open. */
 export async function rebootCluster(cluster: MaintenanceCluster, options: RebootOptions, io: Io): Promise<number> {
     refuseUnknownHosts(options, cluster);
-    const makePlan = (ports: ClusterPorts, runId: string) => plan(cluster, ports, options, runId, io);
+    const makePlan = (ports: ClusterPorts, runId: string) =>
+        withoutInlining(() => plan(cluster, ports, options, runId, io));
     return beginRun(cluster, { action: REBOOT, settings: settingsOf(options), makePlan }, options, io);
 }
 
