@@ -86,7 +86,8 @@ function everywhere({ hosts, servers }: Restoring): readonly string[] {
     return [...hosts, ...servers];
 }
 
-async function restore(restoring: Restoring, name: string): Promise<number> {
+/** Restores a snapshot on hosts that are reached already. Returns and throws as `runRestore` does. */
+export async function restore(restoring: Restoring, name: string): Promise<number> {
     const { cluster, ports, hosts, options, io, remote } = restoring;
     const subject = `restore of ${name}`;
     const traces = await tracesOfAll(subject, everywhere(restoring), ports);
