@@ -21,11 +21,19 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
+import { renderEtcdFound, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
 import { renderKubelet } from "../../../steps/kubelet/kubeletScript";
 import { renderLoadBalancer } from "../../../steps/loadBalancer/loadBalancerScript";
+import {
+    renderEndLocalBalancer,
+    renderFormerProxyServer,
+    renderKubeletServer,
+    renderLocalBalancer,
+    renderProxyServer,
+} from "../../../steps/localBalancer/localBalancerScripts";
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { credentialsInput, renderSnapshots } from "../../../steps/snapshot/snapshotScripts";
 import { renderWorkerJoin } from "../../../steps/workers/joinScript";
@@ -53,6 +61,21 @@ const onEachRole = (name: string, render: (host: HostConfig, config: ClusterConf
         ]),
     );
 
+/**
+ * A key's texts are tried in one cluster only, and on its first host. So what only other clusters or hosts have is made of these, too:
+ * more clusters would take as long again each.
+ */
+const withPound = (config: ClusterConfig): ClusterConfig => ({
+    ...config,
+    endpoint: { ...config.endpoint, kind: "pound" },
+});
+const firstAs =
+    (role: Role, render: (host: HostConfig, config: ClusterConfig) => HostScript): Render =>
+    (config) => {
+        const host = { ...config.hosts[0]!, role };
+        return render(host, { ...config, hosts: [host, ...config.hosts.slice(1)] });
+    };
+
 /** Every step in which anything of a configuration stands, on one host of each role. */
 export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     ...onEachRole("acceptance", (host, config) => renderAccept(host, config, { founding: "0a" })),
@@ -60,6 +83,18 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     artifacts: (config) => renderInstall("control-plane", config),
     runtime: (config) => renderRuntime("control-plane", config),
     balancer: (config) => onRole(config, "load-balancer", (host) => renderLoadBalancer(host, config)),
+    "balancer with Pound": firstAs("control-plane", (_, config) =>
+        onRole(config, "load-balancer", (host) => renderLoadBalancer(host, withPound(config))),
+    ),
+    "local balancer": firstAs("control-plane", renderLocalBalancer),
+    "kubelet's server": renderKubeletServer,
+    "kube-proxy's server": renderProxyServer,
+    "kube-proxy's former server": renderFormerProxyServer,
+    "end of the local balancer": renderEndLocalBalancer,
+    "founding of external etcd": firstAs("etcd", (host, config) => renderEtcdFound(config, host)),
+    "membership of external etcd": firstAs("etcd", (host, config) =>
+        renderEtcdTurn({ ...config, etcd: { ...config.etcd, topology: "external" } }, host),
+    ),
     pki: (config) => renderPki(config, one(config, "control-plane")),
     founding: (config) => renderFound(config, one(config, "control-plane")),
     membership: (config) => renderMember(config, one(config, "control-plane")),

@@ -62,7 +62,8 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             // Where no other text is tried that it must differ from: names of hosts, the cluster's domain.
             ...(index === 1 && { name: "api.example.org" }),
             ingress: [{ name: "web", port: 80, protocol: "http", checkPath: "/up" }],
-            ingressHosts: [worker!.name],
+            // Not where names of hosts are tried: another name would be refused for being missed here.
+            ...(index === 1 && { ingressHosts: [worker!.name] }),
             certificateNames: ["k8s.example.org"],
         },
         proxy: { http: "http://proxy.example.org:3128", https: "http://proxy.example.org", none: [".plant.example"] },

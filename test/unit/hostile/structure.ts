@@ -4,6 +4,9 @@ import type { HostFile, HostScript } from "../../../steps/hostScript";
 /** Marks that end a word, a text, a block or a line in one of the formats that are written line by line. */
 const OTHERS = /[^"'`#\\{}[\]]/g;
 
+/** In a unit systemd also puts something else in place of `%n` and `$NAME`, and `;` begins another command. */
+const OTHERS_IN_UNIT = /[^"'`#\\{}[\]%$;]/g;
+
 const known = new Map<string, string>();
 
 /**
@@ -13,7 +16,9 @@ const known = new Map<string, string>();
 export function structureOf({ settings = {}, files = [] }: HostScript): readonly string[] {
     const lists = Object.entries(settings).filter(([, value]) => typeof value === "object");
     return [
-        ...lists.map(([name, value]) => `${name}: ${JSON.stringify((value as readonly string[]).map(linesOf))}`),
+        ...lists.map(
+            ([name, value]) => `${name}: ${JSON.stringify((value as readonly string[]).map((text) => linesOf(text)))}`,
+        ),
         ...files.map((file) => {
             const key = `${file.path}\n${file.content}`;
             const structure = known.get(key) ?? `${file.path}: ${JSON.stringify(fileStructure(file))}`;
@@ -28,6 +33,7 @@ export function structureOf({ settings = {}, files = [] }: HostScript): readonly
  * Kubernetes' programs read YAML 1.1, in which more words are something else than text: yes, no, on, off.
  */
 function fileStructure({ path, content }: HostFile): unknown {
+    if (path.startsWith("/etc/systemd/")) return linesOf(content, OTHERS_IN_UNIT);
     if (!/\.(yaml|json)$/.test(path)) return linesOf(content);
     return parseAllDocuments(content, { version: "1.1" }).map((document) => {
         if (document.errors.length > 0) throw document.errors[0]!;
@@ -46,9 +52,9 @@ export function valueStructure(value: unknown, textStructure: (text: string) => 
     return typeof value === "string" ? textStructure(value) : typeof value;
 }
 
-function linesOf(text: string): readonly string[] {
+function linesOf(text: string, others = OTHERS): readonly string[] {
     return text.split(/\r\n|[\n\r\u0085\u2028\u2029]/).map((line) => {
         const words = line.split(/\s+/).filter(Boolean).length;
-        return `${words} ${line.replace(OTHERS, "")}`;
+        return `${words} ${line.replace(others, "")}`;
     });
 }
