@@ -42,23 +42,49 @@ export function replicasOf(workload: Workload, resources: readonly GraphResource
     return { least: undecided ? undefined : own, scaler: undefined };
 }
 
+/** A workload with its replicas. Those of one name are in different clusters; nothing tells what else is in which. */
+export interface Counted {
+    readonly workload: Workload;
+    /** As findings call it. */
+    readonly name: string;
+    /** Undefined while unknown. */
+    readonly least: number | undefined;
+}
+
+/** The workloads of a stack that have replicas. */
+export function countedOf(resources: readonly GraphResource[]): readonly Counted[] {
+    return workloadsOf(resources.filter(isReplicated)).map((workload) => ({
+        workload,
+        name: nameOf(workload.resource),
+        least: replicasOf(workload, resources).least,
+    }));
+}
+
 /** The pods of several workloads that one Service or budget takes, such as a stable one and its canary. */
 export interface Selected {
-    /** Those with replicas. */
+    /** Those with replicas, in the order of their names. */
     readonly workloads: readonly Workload[];
     /** Of all together; undefined while unknown. */
     readonly least: number | undefined;
 }
 
-/** What a Service or budget takes, or may take. */
-export function selectedBy(selector: GraphResource, resources: readonly GraphResource[]): Selected {
-    // Those of one name are in different clusters.
-    const named = new Map(workloadsOf(resources.filter(isReplicated)).map((one) => [nameOf(one.resource), one]));
-    const counted = [...named.values()].flatMap((workload) => {
-        const match = selects(selector, workload);
-        if (match === "no") return [];
-        return [{ workload, least: match === "yes" ? replicasOf(workload, resources).least : undefined }];
-    });
+/**
+ * What a Service or budget takes, or may take, in one cluster. Of several workloads with one name the largest counts: it may be the
+ * one that is there, so what is too few then is too few for sure.
+ * @param here one that is known to be in that cluster; others of its name are not
+ */
+export function selectedBy(selector: GraphResource, stack: readonly Counted[], here?: Counted): Selected {
+    const largest = new Map<string, Counted>();
+    for (const one of stack) {
+        if (one.name === here?.name && one !== here) continue;
+        const match = selects(selector, one.workload);
+        if (match === "no") continue;
+        const least = match === "yes" ? one.least : undefined;
+        const before = largest.get(one.name);
+        if (before === undefined || (least ?? Infinity) > (before.least ?? Infinity))
+            largest.set(one.name, { ...one, least });
+    }
+    const counted = [...largest.values()].toSorted((one, other) => one.name.localeCompare(other.name));
     const counts = counted.flatMap(({ least }) => least ?? []);
     return {
         workloads: counted.filter(({ least }) => least !== 0).map(({ workload }) => workload),

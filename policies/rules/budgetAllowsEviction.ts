@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
 import { allowanceOf, evictable, grantsNothing } from "../graph/budgets";
 import { type GraphResource, nameOf } from "../graph/resource";
-import { mayScale, selectedBy } from "../graph/replicas";
-import { isBudget } from "../graph/selectors";
+import { type Counted, type Selected, countedOf, mayScale, selectedBy } from "../graph/replicas";
+import { isBudget, selects } from "../graph/selectors";
+import { at } from "../graph/value";
 import { isReplicated } from "../graph/workloads";
 import { type Finding, stackRule } from "./rule";
 
@@ -19,16 +21,39 @@ export const budgetAllowsEviction = stackRule({
     severity: "high",
     settings: {},
     concerns: (resource) => isBudget(resource) || isReplicated(resource) || mayScale(resource),
-    check: (resources) => resources.filter(isBudget).flatMap((budget) => blocked(budget, resources)),
+    check: (resources) => {
+        const stack = countedOf(resources);
+        const budgets = resources.filter(isBudget);
+        return budgets.flatMap((budget) => blocked(budget, fewestUnder(budget, budgets, stack)));
+    },
 });
 
-function blocked(budget: GraphResource, resources: readonly GraphResource[]): readonly Finding[] {
+/**
+ * A budget may be meant for the largest of several workloads with one name. Where the stack has the same budget as often as the
+ * workload, every cluster has it, that of the smallest, too.
+ */
+function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], stack: readonly Counted[]): Selected {
+    const spec = at(budget.properties, "spec");
+    const name = nameOf(budget);
+    const copies = budgets.filter(
+        (other) => nameOf(other) === name && isDeepStrictEqual(at(other.properties, "spec"), spec),
+    );
+    const taken = stack.filter(({ workload }) => selects(budget, workload) !== "no");
+    return taken
+        .filter((one) => one.least !== 0 && taken.filter((other) => other.name === one.name).length <= copies.length)
+        .map((here) => selectedBy(budget, taken, here))
+        .reduce(
+            (fewest, one) => ((one.least ?? Infinity) < (fewest.least ?? Infinity) ? one : fewest),
+            selectedBy(budget, taken),
+        );
+}
+
+function blocked(budget: GraphResource, { workloads, least }: Selected): readonly Finding[] {
     const allowance = allowanceOf(budget);
     const said = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
     if (grantsNothing(allowance)) {
         return [{ resource: budget, message: `${said} forbids every eviction; write maxUnavailable: 1` }];
     }
-    const { workloads, least } = selectedBy(budget, resources);
     if (least === undefined || least === 0) return [];
     const spare = evictable(allowance, least);
     if (spare === undefined || spare > 0) return [];

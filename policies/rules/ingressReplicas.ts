@@ -1,7 +1,7 @@
 import { frontsOf, leadsToPods } from "../graph/ingress";
-import { mayScale, replicasOf, selectedBy } from "../graph/replicas";
+import { countedOf, mayScale, selectedBy } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
-import { isReplicated, mustBeAlone, workloadsOf } from "../graph/workloads";
+import { isReplicated, mustBeAlone } from "../graph/workloads";
 import { stackRule } from "./rule";
 
 /** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. All pods of a Service count. */
@@ -16,11 +16,11 @@ export const ingressReplicas = stackRule({
     settings: { minimum: { default: 2, minimum: 1, means: "replicas" } },
     concerns: (resource) => isReplicated(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) =>
-        workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
-            const { least } = replicasOf(workload, resources);
+        countedOf(resources).flatMap((counted, _, stack) => {
+            const { workload, least } = counted;
             if (least === undefined || least === 0 || least >= minimum || mustBeAlone(workload)) return [];
             const ingress = frontsOf(workload, resources).find(
-                ({ service }) => (selectedBy(service, resources).least ?? minimum) < minimum,
+                ({ service }) => (selectedBy(service, stack, counted).least ?? minimum) < minimum,
             )?.ingress;
             if (ingress === undefined) return [];
             const { resource } = workload;

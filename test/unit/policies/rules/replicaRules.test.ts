@@ -1,7 +1,9 @@
-import { type Fields, UNKNOWN } from "../../../../policies/graph/value";
+import type { GraphResource } from "../../../../policies/graph/resource";
+import { type Fields, UNKNOWN, type Value } from "../../../../policies/graph/value";
 import { autoscalerMinimum } from "../../../../policies/rules/autoscalerMinimum";
 import { ingressReplicas } from "../../../../policies/rules/ingressReplicas";
 import { replicas } from "../../../../policies/rules/replicas";
+import type { Rule } from "../../../../policies/rules/rule";
 import { spreadOverNodes } from "../../../../policies/rules/spreadOverNodes";
 import { budgetAllowsEviction } from "../../../../policies/rules/budgetAllowsEviction";
 import {
@@ -160,5 +162,46 @@ describe("a number of replicas that somebody else owns", () => {
         const tight = budget("web", { minAvailable: 3 });
         assertFindings(budgetAllowsEviction, [unsaid, keeps(3), tight], [/which has 3 replicas at least/]);
         assertFindings(budgetAllowsEviction, [unsaid, keeps(4), tight], []);
+    });
+});
+
+describe("workloads of one name, which are in different clusters", () => {
+    const web = (count: Value) => deployment("web", { replicas: count });
+    const front = [service("web"), ingress("web")];
+    const keeping = (minAvailable: number) => budget("web", { minAvailable });
+    const inBothOrders = (rule: Rule, stack: readonly GraphResource[], expected: readonly RegExp[]) => {
+        assertFindings(rule, stack, expected);
+        assertFindings(rule, stack.toReversed(), expected);
+    };
+
+    it("do not make up for the cluster that has one replica behind an Ingress", () => {
+        for (const elsewhere of [3, 0, UNKNOWN])
+            inBothOrders(ingressReplicas, [web(1), web(elsewhere), ...front], [/may have 1 replica/]);
+    });
+
+    it("are no finding where a canary may stand beside the single one", () => {
+        inBothOrders(ingressReplicas, [web(1), web(0), canary("web"), ...front], []);
+        inBothOrders(ingressReplicas, [web(1), web(3), canary("web"), canary("web", 0), ...front], []);
+    });
+
+    it("do not block a budget that may be meant for the larger one", () => {
+        inBothOrders(budgetAllowsEviction, [web(3), web(5), keeping(2), keeping(4)], []);
+        for (const larger of [3, UNKNOWN]) inBothOrders(budgetAllowsEviction, [web(2), web(larger), keeping(2)], []);
+    });
+
+    it("block a budget that is too large for each of them", () => {
+        for (const smaller of [2, 0])
+            inBothOrders(budgetAllowsEviction, [web(smaller), web(3), keeping(3)], [/has 3 replicas/]);
+    });
+
+    it("block a budget that every cluster has, and that is too large for one", () => {
+        const both = [/has 1 replica/, /has 1 replica/];
+        for (const elsewhere of [3, 0, UNKNOWN])
+            inBothOrders(budgetAllowsEviction, [web(1), web(elsewhere), keeping(1), keeping(1)], both);
+    });
+
+    it("do not hide each other when their pods have different labels", () => {
+        const other = deployment("web", { template: { metadata: { labels: { app: "other" } }, spec: podSpec() } });
+        inBothOrders(budgetAllowsEviction, [web(2), other, keeping(2)], [/has 2 replicas/]);
     });
 });
