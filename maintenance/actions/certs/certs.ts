@@ -20,9 +20,10 @@ import type { Sequence } from "../../run/sequence";
 
 const before = gate("gate", { curesNode: true });
 const again = gate("gate-again", { curesNode: true });
+const IN_PLACE = { curesNode: true, staysInPlace: true };
 
 const worker: Sequence = {
-    away: [[before], [prepareCertificates]],
+    away: [[before], [prepareCertificates], [again]],
     change: renewCertificates,
     back: [[nodeBack], [proveCertificates]],
 };
@@ -34,7 +35,7 @@ const etcd: Sequence = {
 };
 
 const loadBalancer: Sequence = {
-    away: [[before], [prepareCertificates], [handOverAddress]],
+    away: [[before], [prepareCertificates], [handOverAddress], [again]],
     change: renewBalancer,
     back: [[balancerBack], [proveCertificates], [releaseAddress]],
 };
@@ -86,7 +87,7 @@ export const CERTS_IN_PLACE: Action = {
         etcd,
         "load-balancer": loadBalancer,
         "control-plane": {
-            away: [[gate("gate", { curesNode: true, staysInPlace: true })], [prepareCertificates]],
+            away: [[gate("gate", IN_PLACE)], [prepareCertificates], [gate("gate-again", IN_PLACE)]],
             change: renewInPlace,
             back: [[nodeBack], [proveCertificates]],
         },

@@ -4,6 +4,7 @@ import { LockLostError } from "../../workflow/lockErrors";
 import type { Phase } from "../../workflow/phase";
 import { RefusedError } from "../../workflow/refusedError";
 import type { HostScope } from "../hostScope";
+import { isKubeletRenewed } from "./renewedNotes";
 
 /** Whatever can refuse a new certificate does so while everything still runs with the old ones; the host is then left alone. */
 export const prepareCertificates: Phase<HostScope> = {
@@ -13,6 +14,8 @@ export const prepareCertificates: Phase<HostScope> = {
         isNode(host)
             ? `have a new certificate signed for the kubelet of ${host.name}`
             : `see that the certificates of ${host.name} can be renewed`,
+    // A second key would stay on the host, signed and never used.
+    shouldRun: (scope) => !isKubeletRenewed(scope),
 
     async run({ host, action, ports }) {
         try {

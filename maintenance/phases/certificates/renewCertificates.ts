@@ -3,7 +3,7 @@ import { RENEWAL_DEADLINE } from "../../../steps/certificates/certificateScripts
 import type { Phase } from "../../workflow/phase";
 import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
-import { isRenewed, renewOnce } from "./renewedNotes";
+import { isRenewed, renewKubeletOnce, renewOnce } from "./renewedNotes";
 
 /**
  * Makes every certificate of the host anew that the cluster's CAs sign. On a control plane its API server and kubelet are stopped, and
@@ -18,7 +18,7 @@ export const renewCertificates: Phase<HostScope> = {
     run: (scope) =>
         renewOnce(scope, async (report) => {
             const { host, ports } = scope;
-            if (isNode(host)) await ports.certificates.renewKubelet(host.name, report);
+            if (isNode(host)) await renewKubeletOnce(scope, report);
             if (host.role === "worker") return;
             // It may have come back while the API server stopped.
             await seeLeaderElsewhere(scope);

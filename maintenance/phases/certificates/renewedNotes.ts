@@ -4,6 +4,7 @@ import type { HostScope } from "../hostScope";
 
 const BEFORE = "certificates-before";
 const RENEWED = "certificates-renewed";
+const KUBELET = "kubelet-renewed";
 
 /** Notes which certificates the host has, unless an earlier driver has: its change may have been made since. */
 async function noteBefore({ host, ports, notes }: HostScope): Promise<void> {
@@ -28,7 +29,19 @@ export function isRenewed({ notes }: HostScope): boolean {
     return notes.read(RENEWED) !== undefined;
 }
 
-/** Makes them anew, unless that is done; notes before what there was, and after that it is done. */
+/** Whether kubelet has the certificate that was prepared for it. */
+export function isKubeletRenewed({ notes }: HostScope): boolean {
+    return notes.read(KUBELET) !== undefined;
+}
+
+/** Gives it that one, unless it has it. */
+export async function renewKubeletOnce(scope: HostScope, report: Report): Promise<void> {
+    if (isKubeletRenewed(scope)) return;
+    await scope.ports.certificates.renewKubelet(scope.host.name, report);
+    await scope.notes.write(KUBELET, "yes");
+}
+
+/** Makes them anew behind a fresh gate, unless that is done; notes before what there was, and after that it is done. */
 export async function renewOnce(scope: HostScope, renew: (report: Report) => Promise<void>): Promise<void> {
     if (isRenewed(scope)) return;
     await noteBefore(scope);
