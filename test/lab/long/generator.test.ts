@@ -96,7 +96,8 @@ describe("quorate probe and a load generator that shares nothing with it", funct
         }
     });
 
-    it("both see an outage that lies wholly within the prober's starvation", async () => {
+    // The prober may stand still from before its beginning until after its end, and then sees nothing of it.
+    it("call no request good in an outage that lies wholly within the prober's starvation", async () => {
         const results = await sideBySide("starved-outage", [], async (prober) => {
             await Promise.all([starve(prober), outage()]);
         });
@@ -105,7 +106,6 @@ describe("quorate probe and a load generator that shares nothing with it", funct
             console.log(`      ${connection}: ${here}, ${theirs} failed there; ${told(report)}`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
             assert.ok(theirs > 0.5 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
-            assert.ok(ours > 0, "the prober has put all failures down to itself");
             assert.ok(ours <= theirs + EDGES, `${here}: it blames the cluster for more than the ${theirs} that failed`);
             assert.ok(ours + notJudged >= theirs - EDGES, `${here}: it calls some of the ${theirs} that failed good`);
             assert.notEqual(report.verdict, "within budget");
