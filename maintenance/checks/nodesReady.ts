@@ -52,7 +52,7 @@ function unfit(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[]
         .map(({ finding }) => finding);
 }
 
-/** Whoever goes. */
+/** Nodes that are missing or not Ready. That does not depend on who goes, so a plan finds them once for all its steps. */
 const unfitNodes = lastResult(
     (hosts: ClusterInventory["hosts"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
         inventoryNodes({ hosts }).flatMap(({ name }) => {

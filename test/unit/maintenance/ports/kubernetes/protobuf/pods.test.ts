@@ -8,6 +8,8 @@ import { protobufAnswer, protobufOf } from "../../../../../fakes/kubernetesProto
 const TYPE = { apiVersion: "v1", kind: "Pod" };
 const read = (object: object, more: Uint8Array = Buffer.of()) =>
     parseProtobuf(protobufAnswer(TYPE, Buffer.concat([protobufOf("Pod", object), more])), POD);
+const readList = (list: Writer) =>
+    parseProtobuf(protobufAnswer(TYPE, Buffer.from(list.finish())), LISTS["v1/pods"]!).items;
 
 const requirement = { key: "disk", operator: "In", values: ["ssd", "nvme"] };
 const terms = [{ matchExpressions: [requirement] }, { matchFields: [{ ...requirement, key: "metadata.name" }] }];
@@ -91,10 +93,7 @@ describe("a pod in protobuf", () => {
         const pods = [pod, pod, other, pod];
         const list = new Writer();
         for (const one of pods) list.uint32(18).bytes(protobufOf("Pod", one));
-        assert.deepEqual(
-            parseProtobuf(protobufAnswer(TYPE, Buffer.from(list.finish())), LISTS["v1/pods"]!).items,
-            pods,
-        );
+        assert.deepEqual(readList(list), pods);
     });
 
     it("may have the values of one field apart from each other, which are not its replica's then", () => {
@@ -105,8 +104,7 @@ describe("a pod in protobuf", () => {
             for (const key of more) entry(list, key);
             list.ldelim().ldelim();
         }
-        const { items } = parseProtobuf(protobufAnswer(TYPE, Buffer.from(list.finish())), LISTS["v1/pods"]!);
-        const labels = items?.map(({ metadata }) => metadata?.labels);
+        const labels = readList(list)?.map(({ metadata }) => metadata?.labels);
         assert.deepEqual(labels, [{ a: "" }, { a: "", b: "" }, { a: "" }]);
     });
 
