@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { folderBackend } from "../../model/stateBackend";
 import { cacheDirectory, ordinaryState, recipeHash, stateDirectory, statePath } from "../settings";
 import { type EngineEnvironment, installEngine, missingRealParts } from "../engine/install";
 import { claimState } from "../hosts/claim";
@@ -43,7 +44,7 @@ export async function pulumiEnvironment(): Promise<Record<string, string>> {
             : await installEngine({ pulumiBinary: pulumiBinary(), directory: statePath("engine") });
     return {
         ...engine,
-        PULUMI_BACKEND_URL: `file://${backend}`,
+        PULUMI_BACKEND_URL: folderBackend(backend),
         PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile,
     };
 }

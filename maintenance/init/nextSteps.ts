@@ -1,3 +1,6 @@
+import { folderBackend } from "../../model/stateBackend";
+
+const STATE = "/srv/pulumi-state";
 const KEY = "~/.ssh/id_ed25519";
 const PASSPHRASE = "~/.quorate-passphrase";
 const INGRESS =
@@ -10,7 +13,7 @@ const INGRESS =
 export function nextSteps(stack: string, files: readonly string[], hasAgent: boolean): string {
     const steps = [
         [
-            "mkdir -p /srv/pulumi-state && pulumi login file:///srv/pulumi-state",
+            `mkdir -p ${STATE} && pulumi login '${folderBackend(STATE)}'`,
             "once: where Pulumi keeps what it has made; or s3://..., or another backend",
         ],
         [

@@ -75,7 +75,7 @@ describe("pulumi command line with the kubernetes plugin", function () {
     });
 
     it("keeps the contents of Secrets out of the state", () => {
-        const state = project().stateFiles();
+        const state = project().stateText();
         assert.doesNotMatch(state, /s3cr3t-token/);
         assert.ok(!state.includes(Buffer.from("s3cr3t-token").toString("base64")));
     });

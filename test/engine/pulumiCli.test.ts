@@ -125,7 +125,7 @@ describe("pulumi command line with the engine's plugins", function () {
     });
 
     it("keeps no secret in clear in any state file", () => {
-        const state = project().stateFiles();
+        const state = project().stateText();
         assert.match(state, /ciphertext/);
         assert.doesNotMatch(state, /s3cr3t-token/);
         assert.ok(!state.includes(keyLine));

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { z } from "zod";
 import { ConfigError } from "../../../model/configError";
+import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS } from "../../../model/stateBackend";
 import { parseInventory, type ClusterInventory } from "../../../model/inventory";
 
 /** What a stack hands to `quorate`. */
@@ -91,6 +92,7 @@ const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
     [/passphrase/i, "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it"],
     [/ENOENT/, "install Pulumi 3 and put it on the PATH, or write --outputs FILE"],
     [/must be set for login/, "run `pulumi login` with the backend that keeps the stack"],
+    [EMPTY_SIDECAR, `a pulumi was killed while it wrote; in the backend's folder, run: ${REMOVE_EMPTY_SIDECARS}`],
     [/no stack named/, "`pulumi stack ls` prints those that there are"],
     [/chdir|fully qualified name/, "write the folder of the Pulumi project after --cwd"],
 ];

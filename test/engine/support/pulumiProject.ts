@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installEngine, pluginProgram } from "../../../lab/engine/install";
+import { folderBackend } from "../../../model/stateBackend";
 import { pulumiProgram } from "./pulumiProgram";
 import { buildStandIns } from "./standIns";
 
@@ -32,11 +33,11 @@ class PulumiProject {
         const project = new PulumiProject(await mkdtemp(join(tmpdir(), "quorate-pulumi-")));
         const engine = await installEngine({ pulumiBinary: pulumi, directory: join(project.directory, "engine") });
         project.replaceByReal(engine.PULUMI_HOME);
-        await mkdir(join(project.directory, "state"));
+        await mkdir(project.backend);
         project.environment = {
             ...process.env,
             ...engine,
-            PULUMI_BACKEND_URL: `file://${join(project.directory, "state")}`,
+            PULUMI_BACKEND_URL: folderBackend(project.backend),
             PULUMI_CONFIG_PASSPHRASE: "contract",
             SSH_AUTH_SOCK: undefined,
             ...variables,
@@ -71,6 +72,11 @@ class PulumiProject {
     /** Folder of the program. */
     get program(): string {
         return join(this.directory, "program");
+    }
+
+    /** Folder of the state. */
+    get backend(): string {
+        return join(this.directory, "state");
     }
 
     /** Writes files of the program. */
@@ -108,12 +114,17 @@ class PulumiProject {
         return output;
     }
 
-    /** The text of every file of the state backend, with checkpoints, history and backups. */
-    stateFiles(): string {
-        const folder = join(this.directory, "state");
-        const files = readdirSync(folder, { recursive: true }) as string[];
-        const paths = files.map((name) => join(folder, name)).filter((path) => statSync(path).isFile());
-        return paths.map((path) => readFileSync(path, "utf8")).join("\n");
+    /** The path of every file of the state backend, with checkpoints, history and backups. */
+    stateFiles(): string[] {
+        const files = readdirSync(this.backend, { recursive: true }) as string[];
+        return files.map((name) => join(this.backend, name)).filter((path) => statSync(path).isFile());
+    }
+
+    /** The text of them all. */
+    stateText(): string {
+        return this.stateFiles()
+            .map((path) => readFileSync(path, "utf8"))
+            .join("\n");
     }
 
     /** Processes of this project's engine that still run, by command line. */

@@ -87,6 +87,7 @@ describe("asking Pulumi for outputs", () => {
     for (const [what, says, next] of [
         ["there is no such stack", "no stack named 'lab' found", /`pulumi stack ls`/],
         ["nobody has logged in", "PULUMI_ACCESS_TOKEN must be set for login during", /`pulumi login`/],
+        ["a kill has left a sidecar empty", "failed to load checkpoint: EOF", /run: find \.pulumi .* -delete$/],
         ["the folder is no project", "if you're using the --stack flag, pass the fully qualified name", /--cwd$/],
     ] as const) {
         it(`tells what Pulumi says when ${what}, and what to do`, async () => {
