@@ -188,16 +188,21 @@ limited() {
 }
 
 # wait_for SECONDS DESCRIPTION COMMAND...: until COMMAND succeeds; its last output is part of the refusal. One that hangs is
-# ended at the deadline.
+# ended at the deadline, and what it answered before is kept.
 wait_for() {
-    local deadline=$((SECONDS + $1)) description=$2 seen said= left status
+    local deadline=$((SECONDS + $1)) description=$2 seen answer= said= left status
     shift 2
     while :; do
         left=$((deadline > SECONDS ? deadline - SECONDS : 1))
         status=0
         seen=$(bounded $left "$@" 2>&1) || status=$?
         [ $status != 0 ] || return 0
-        [ $status != 124 ] || seen="${seen:+$seen; }$1 gave no answer within $left s"
+        if [ $status = 124 ]; then
+            seen=${answer:-$seen}
+            seen="${seen:+$seen; }$1 gave no answer within $left s"
+        else
+            answer=$seen
+        fi
         [ "$seen" = "$said" ] || printf 'waiting for %s: %s\n' "$description" "$seen"
         said=$seen
         [ "$(parent)" = "$caller" ] || refuse "abandoned while waiting for $description"

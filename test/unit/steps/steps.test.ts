@@ -239,6 +239,12 @@ describe("wait_for", () => {
         }
     });
 
+    it("keeps the last answer in the refusal when the deadline cuts the look after it off", () => {
+        const look = "slows() { [ ! -e /run/asked ] || sleep 30; touch /run/asked; echo cloudy; false; }";
+        const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
+        assert.match(stderr, /last seen: cloudy; slows gave no answer within \d s\n$/);
+    });
+
     it("lets what it looks at read and hands over what it said", () => {
         const body = 'reads() { read -r word; echo "it said $word"; false; }\nwait_for 1 "the moon" reads <<<hello';
         assert.match(host().step({ body }).stderr, /last seen: it said/);
