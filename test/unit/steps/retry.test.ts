@@ -1,0 +1,13 @@
+import assert from "node:assert/strict";
+import { RETRY } from "../../../steps/maintenanceScript";
+import { bashHost } from "./bashHost";
+
+describe("retry", () => {
+    const host = bashHost();
+
+    it("makes its first attempt although the host has stood still past the end", () => {
+        host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
+        assert.equal(host().run(`${RETRY}\nretry 2 0 true`).code, 0);
+        assert.equal(host().run(`${RETRY}\nretry 2 0 false`).code, 1);
+    });
+});
