@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { privateKeyPath } from "../hosts";
 import { exitCode } from "../errors";
-import { finish, runInteractive, throwIfStopping } from "../process";
+import { type Finished, finish, runInteractive, throwIfStopping } from "../process";
 import { labNetwork } from "../topology";
 import { outputsPath } from "./cluster";
 import { projectDirectory } from "./pulumi";
@@ -23,13 +23,13 @@ export async function clusterStatus(): Promise<number> {
 
 /**
  * Waits until `quorate status` finds the cluster healthy, or `deadlineMs` is over: balancers, for example, use a new ingress proxy
- * only after two of their checks.
+ * only after two of their checks. @returns the look that ended the wait
  */
-export async function awaitHealthy(deadlineMs: number): Promise<void> {
+export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
     const deadline = Date.now() + deadlineMs;
     for (;;) {
-        const { status } = await finish(process.execPath, quorateWords("status"));
-        if (status === exitCode.ok || Date.now() >= deadline) return;
+        const look = await finish(process.execPath, quorateWords("status"));
+        if (look.status === exitCode.ok || Date.now() >= deadline) return look;
         throwIfStopping();
         await setTimeout(PAUSE_MS);
     }

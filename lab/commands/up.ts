@@ -1,4 +1,4 @@
-import { awaitHealthy, clusterStatus } from "../cluster/quorate";
+import { awaitHealthy } from "../cluster/quorate";
 import { bringUp, bringUpWorkloads } from "../cluster/cluster";
 import { forgetApplied, isApplied, programHash, recordApplied } from "../cluster/applied";
 import { ensureCompiled } from "../cluster/compiled";
@@ -41,8 +41,9 @@ export async function up({ profile }: UpOptions = {}): Promise<number> {
         const { started: fresh } = await startHosts(lab, progress);
         await cluster(lab, fresh.length > 0, progress);
     });
-    await progress.during("the cluster's own checks", () => awaitHealthy(SETTLE_MS));
-    const status = await clusterStatus();
+    const { status, stdout, stderr } = await progress.during("the cluster's own checks", () => awaitHealthy(SETTLE_MS));
+    process.stderr.write(stderr);
+    process.stdout.write(stdout);
     progress.note(`the lab is up after ${formatSeconds(Date.now() - started)}`);
     progress.note(NEXT);
     return status;
