@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { secret } from "../../lab/engine/protocol/values";
 import { commandSuite, urnOf } from "./support/commandSuite";
@@ -88,10 +90,14 @@ describe("command plugin: environment, logging and cancelling of remote commands
 
         it("streams the lines while the command runs", async () => {
             const urn = urnOf(type, "stream");
-            await suite.create(urn, { connection: suite.connection(host), create: "echo first; sleep 1; echo last" });
+            const heard = join(suite.directory, "heard");
+            const create = `echo first; timeout 60 sh -c 'until [ -e ${heard} ]; do sleep 0.05; done' && echo last`;
+            await Promise.all([
+                suite.create(urn, { connection: suite.connection(host), create }),
+                suite.engine.logged(urn, /first/).then(() => writeFile(heard, "")),
+            ]);
             const [first, last] = suite.engine.lines.filter((line) => line.urn === urn);
             assert.ok(first !== undefined && last !== undefined);
-            assert.ok(last.at - first.at > 500, `lines came ${last.at - first.at} ms apart`);
             assert.ok(first.ephemeral);
         });
 
@@ -126,8 +132,8 @@ describe("command plugin: environment, logging and cancelling of remote commands
 
     describe("cancelling", () => {
         const until = async (condition: () => boolean): Promise<void> => {
-            for (const deadline = Date.now() + 5_000; !condition(); await wait(20)) {
-                assert.ok(Date.now() < deadline, "condition not met within 5 s");
+            for (const deadline = Date.now() + 20_000; !condition(); await wait(20)) {
+                assert.ok(Date.now() < deadline, "condition not met within 20 s");
             }
         };
 

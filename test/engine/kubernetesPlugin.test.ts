@@ -98,13 +98,10 @@ describe("kubernetes plugin", () => {
 
     describe("readiness", () => {
         it("waits until all replicas of a deployment are updated and available", async () => {
-            server.onWrite = (object) => void setTimeout(rolledOut, 1_200, object);
-            const started = Date.now();
             const urn = urnOf(deployment, "roll");
+            server.onWrite = (object) => void engine.logged(urn, /waiting: /).then(() => rolledOut(object));
             const { state } = await create(urn, deploymentOf("roll"));
-            assert.ok(Date.now() - started > 1_000);
             assert.equal((state["status"] as PropertyMap)["availableReplicas"], 2);
-            assert.match(engine.messages(urn).join(), /waiting: /);
         });
 
         it("does not wait where the user says so", async () => {

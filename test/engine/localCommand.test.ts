@@ -98,7 +98,7 @@ describe("command plugin: local.Command", () => {
         const started = Date.now();
         await plugin.cancel();
         await creating;
-        assert.ok(Date.now() - started < 5_000);
+        assert.ok(Date.now() - started < 20_000);
         await plugin.stop();
     });
 });

@@ -78,12 +78,12 @@ describe("command plugin: remote.Command", () => {
         });
 
         it("runs many commands at the same time", async () => {
-            const started = Date.now();
             const names = Array.from({ length: 12 }, (_, i) => `parallel${i}`);
-            await Promise.all(
-                names.map((name) => suite.create(urnOf(type, name), { connection, create: "sleep 0.5" })),
-            );
-            assert.ok(Date.now() - started < 5_000, `took ${Date.now() - started} ms`);
+            // None ends well before all have begun.
+            const begun = join(suite.directory, "begun");
+            const others = `until [ $(wc -l <${begun}) = ${names.length} ]; do sleep 0.05; done`;
+            const create = `echo >>${begun}; timeout 60 sh -c '${others}'`;
+            await Promise.all(names.map((name) => suite.create(urnOf(type, name), { connection, create })));
         });
     });
 

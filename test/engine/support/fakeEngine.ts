@@ -2,6 +2,7 @@ import { Server, ServerCredentials, ServerUnaryCall, sendUnaryData, status } fro
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import type { LogRequest } from "@pulumi/pulumi/proto/engine_pb";
+import { until } from "../../../lab/wait";
 
 /** A line that a plugin logged. */
 export interface LoggedLine {
@@ -10,8 +11,6 @@ export interface LoggedLine {
     readonly severity: number;
     /** True for lines that are shown while the operation runs only. */
     readonly ephemeral: boolean;
-    /** When it arrived, in milliseconds. */
-    readonly at: number;
 }
 
 /** The part of the engine that plugins talk back to: it records what they log. */
@@ -30,7 +29,6 @@ export class FakeEngine {
                     message: request.getMessage(),
                     severity: request.getSeverity(),
                     ephemeral: request.getEphemeral(),
-                    at: Date.now(),
                 });
                 callback(null, new Empty());
             },
@@ -46,6 +44,18 @@ export class FakeEngine {
     /** Messages logged for a resource, in order. */
     messages(urn: string): string[] {
         return this.lines.filter((line) => line.urn === urn).map(({ message }) => message);
+    }
+
+    /** Waits until such a message was logged for a resource. */
+    async logged(urn: string, message: RegExp): Promise<void> {
+        await until({
+            what: `${urn} to log ${message}`,
+            deadlineMs: 60_000,
+            intervalMs: 20,
+            observe: () => this.messages(urn),
+            satisfied: (messages) => messages.some((one) => message.test(one)),
+            describe: (messages) => messages.join("; "),
+        });
     }
 
     stop(): void {

@@ -23,11 +23,10 @@ export function failing(lab: ClusterLab, balancers: readonly string[], controlPl
     before(() => kubectlOk(lab, "create", "configmap", PROBED_OBJECT));
 
     it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API answers", async () => {
-        await lab.on(
-            "cp2",
-            "systemctl stop kubelet; for t in $(ctr -n k8s.io t ls -q); do ctr -n k8s.io t kill -s KILL -a $t; done",
-        );
+        // A leader ends by itself when its API server is gone, and may have when its turn comes.
+        const killAll = "for t in $(ctr -n k8s.io t ls -q); do ctr -n k8s.io t kill -s KILL -a $t || true; done";
         try {
+            await lab.on("cp2", `systemctl stop kubelet && ${killAll}`);
             const { status, stdout } = await lab.quorate("status");
             assert.equal(status, 4, stdout);
             assert.match(stdout.slice(stdout.indexOf("Findings")), /cp2/);

@@ -112,6 +112,8 @@ function run(host: BashHost, script: Partial<HostScript> | string, { stdin }: Ki
         typeof script === "string"
             ? script
             : renderHostScript({ step: "test", body: "", ...script, bringsLibrary: true });
+    // What outlives the kill, as the watch of `bounded` does, must not write into a host that is being put back.
+    const orphan = "kill -0 $$ 2>/dev/null || kill -KILL $BASHPID";
     const counted = `printf . >>"$quorate_host/lines"; IFS= read -r quorate_lines <"$quorate_host/lines" || :`;
     // What a kill leaves is not lost with it, so nothing needs to wait for the disk.
     const prelude = [
@@ -119,7 +121,7 @@ function run(host: BashHost, script: Partial<HostScript> | string, { stdin }: Ki
         'mkdir -p "$quorate_host/tmp"; export TMPDIR=$quorate_host/tmp',
         "sync() { :; }",
         `quorate_before= quorate_count=0 quorate_looks_only='${LOOKS_ONLY}'`,
-        ...(each === undefined ? [] : [`set -T; trap '${counted}; ${each}' DEBUG`]),
+        ...(each === undefined ? [] : [`set -T; trap '${orphan}; ${counted}; ${each}' DEBUG`]),
     ];
     return host.run(`${prelude.join("\n")}\n${step}`, stdin);
 }

@@ -6,7 +6,7 @@ import { bashHost } from "../bashHost";
 const whole = renderVerify(configWith());
 /** The step's functions, and of its questions the one about what is rolled out. */
 const [functions] = whole.body.split("\nwait_for 120 ");
-const step = { ...whole, body: `${functions ?? ""}\nwait_for 1 "the rollout" deployed`, bringsLibrary: true };
+const step = { ...whole, body: `${functions ?? ""}\ndeployed`, bringsLibrary: true };
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 

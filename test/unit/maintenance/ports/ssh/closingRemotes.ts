@@ -1,4 +1,4 @@
-import type { Remote } from "../../../../../maintenance/ports/ssh/remote";
+import type { Remote, Tunnels } from "../../../../../maintenance/ports/ssh/remote";
 import { openSsh, type SshOptions } from "../../../../../maintenance/ports/ssh/ssh";
 import { Duration } from "../../../../../model/duration";
 import { testKey } from "../../../../fakes/sshServer";
@@ -10,7 +10,7 @@ export const SHORT = Duration.milliseconds(700);
 export const LONG = Duration.seconds(20);
 
 /** Opens SSH ports that are closed after each test. */
-export function closingRemotes(): (change?: Partial<SshOptions>) => Remote {
+export function closingRemotes(): (change?: Partial<SshOptions>) => Remote & Tunnels {
     const opened: Remote[] = [];
     afterEach(() => opened.splice(0).forEach((remote) => remote.close()));
     return (change = {}) => {

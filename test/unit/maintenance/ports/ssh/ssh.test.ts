@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import type { ServerChannel } from "ssh2";
 import {
     BrokenConnectionError,
@@ -126,8 +127,10 @@ describe("the SSH port", () => {
     it("dials again after the connection broke", async () => {
         const remote = open();
         await remote.exec(server.asHost("cp1"), "one");
+        // A tunnel ends when the client has seen its connection end.
+        const tunnel = (await remote.connect(server.asHost("cp1"), server.port)).resume();
         server.dropConnections();
-        await new Promise((resolve) => setTimeout(resolve, 50));
+        await once(tunnel, "close");
         await remote.exec(server.asHost("cp1"), "two");
         assert.equal(server.connections(), 2);
     });
