@@ -188,7 +188,7 @@ limited() {
 }
 
 # wait_for SECONDS DESCRIPTION COMMAND...: until COMMAND succeeds; its last output is part of the refusal. One that hangs is
-# ended at the deadline, and what it answered before is kept.
+# ended at the deadline, and where it has said nothing by then, its answer before that is told.
 wait_for() {
     local deadline=$((SECONDS + $1)) description=$2 seen answer= said= left status
     shift 2
@@ -198,7 +198,7 @@ wait_for() {
         seen=$(bounded $left "$@" 2>&1) || status=$?
         [ $status != 0 ] || return 0
         if [ $status = 124 ]; then
-            seen=${answer:-$seen}
+            seen=${seen:-$answer}
             seen="${seen:+$seen; }$1 gave no answer within $left s"
         else
             answer=$seen

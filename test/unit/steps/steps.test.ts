@@ -245,6 +245,13 @@ describe("wait_for", () => {
         assert.match(stderr, /last seen: cloudy; slows gave no answer within \d s\n$/);
     });
 
+    it("prefers what the look that was cut off has said to an older answer", () => {
+        const look =
+            "slows() { [ ! -e /run/asked ] || { echo clear; sleep 30; }; touch /run/asked; echo cloudy; false; }";
+        const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
+        assert.match(stderr, /last seen: clear; slows gave no answer/);
+    });
+
     it("lets what it looks at read and hands over what it said", () => {
         const body = 'reads() { read -r word; echo "it said $word"; false; }\nwait_for 1 "the moon" reads <<<hello';
         assert.match(host().step({ body }).stderr, /last seen: it said/);
