@@ -5,8 +5,8 @@ import { apiRequests } from "./apiRequests";
 
 /**
  * Writes through the endpoint, run as a process in the lab's network: twenty writers, each to a ConfigMap of its own over a kept
- * connection, a hundred writes a second together at most, so that they leave the machine to what is tested. Makes FILE when all
- * write, and ends when that is removed. Prints how often each answer came, as JSON.
+ * connection, a hundred writes a second together at most, so that they leave the machine to what is tested. Makes FILE.begun when
+ * all write, and ends when FILE is not there. Prints how often each answer came, as JSON.
  *
  * Usage: apiWriter KUBECONFIG NAMESPACE FILE
  */
@@ -31,7 +31,7 @@ async function write(name: string): Promise<void> {
 async function main(): Promise<void> {
     const names = Array.from({ length: WRITERS }, (_, index) => `written-${index}`);
     await Promise.all(names.map((name) => ask("POST", maps, { metadata: { name } })));
-    writeFileSync(going, "");
+    writeFileSync(`${going}.begun`, "");
     await Promise.all(names.map(write));
     process.stdout.write(JSON.stringify(answers));
 }

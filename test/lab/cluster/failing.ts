@@ -3,6 +3,7 @@ import path from "node:path";
 import type { ClusterLab } from "../clusterLab";
 import { PROBED_OBJECT } from "../probedObject";
 import { moveAddressTo } from "./addressOwners";
+import { untilDown } from "./balancers";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
 
@@ -27,6 +28,7 @@ export function failing(lab: ClusterLab, balancers: readonly string[], controlPl
         const killAll = "for t in $(ctr -n k8s.io t ls -q); do ctr -n k8s.io t kill -s KILL -a $t || true; done";
         try {
             await lab.on("cp2", `systemctl stop kubelet && ${killAll}`);
+            await untilDown(lab, "cp2");
             const { status, stdout } = await lab.quorate("status");
             assert.equal(status, 4, stdout);
             assert.match(stdout.slice(stdout.indexOf("Findings")), /cp2/);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
@@ -11,25 +11,27 @@ export function led(lab: ClusterLab): void {
     it("loses no write while its control planes take turns as etcd's leader", async () => {
         await kubectlOk(lab, "create", "namespace", "written");
         const going = path.join(lab.state, "written");
+        writeFileSync(going, "");
         const writing = lab.inNamespace([...WRITER, lab.kubeconfig, "written", going]);
         try {
             await until({
                 what: "the writers to begin",
                 deadlineMs: 120_000,
-                observe: () => existsSync(going),
+                observe: () => existsSync(`${going}.begun`),
                 satisfied: (begun) => begun,
-                describe: () => `no ${going}`,
+                describe: () => "they have not",
             });
             for (const host of ["cp1", "cp2", "cp3"]) {
                 const { status, stderr } = await lab.quorate("etcd", "move-leader", host, "--yes");
                 assert.equal(status, 0, stderr);
             }
             rmSync(going);
-            const { stdout, stderr } = await writing;
+            const { stdout } = await writing;
             console.log(`      writes by answer: ${stdout}`);
-            assert.match(stdout, /^\{"200":\d{3,}\}$/, stdout + stderr);
+            assert.match(stdout, /^\{"200":\d{3,}\}$/);
         } finally {
             rmSync(going, { force: true });
+            process.stderr.write((await writing).stderr);
             await kubectlOk(lab, "delete", "namespace", "written", "--wait=false");
         }
     });
