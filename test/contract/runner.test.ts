@@ -65,7 +65,7 @@ describe("the runner behind npm test", () => {
         assert.equal(lines.at(-1), "0 passed, 1 failed, 0 skipped");
     });
 
-    it("runs unit and engine tests beside contract tests, and names the failures of both", () => {
+    it("runs types, lint, unit and engine tests beside contract tests, and names the failures of both", () => {
         const scripts = Object.fromEntries(["build", "typecheck", "lint"].map((name) => [name, "exit 0"]));
         writeFileSync(path.join(folder, "package.json"), JSON.stringify({ scripts }));
         for (const kind of ["contract", "engine", "lab"]) {
@@ -76,8 +76,9 @@ describe("the runner behind npm test", () => {
         writeFileSync(path.join(folder, "test/contract/sample.test.ts"), bad);
         const { status, lines } = run('it("bad in unit", () => { throw new Error("no"); });', "all");
         assert.equal(status, 1);
-        for (const line of ["-- unit", "-- engine", "-- contract", "== lab tests"])
-            assert.ok(lines.includes(line), line);
+        const parts = lines.flatMap((line) => /^-- (.*): [\d.]+ s$/.exec(line)?.[1] ?? []);
+        assert.deepEqual(parts.sort(), ["contract", "engine", "lint and format", "type check", "unit"]);
+        assert.ok(lines.includes("== lab tests"));
         const [unit, contract, counts] = lines.slice(-3);
         assert.deepEqual([unit, contract], ["failed: bad in unit", "failed: bad in contract"]);
         assert.match(counts ?? "", /^\d passed, 2 failed, \d skipped$/);

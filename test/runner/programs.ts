@@ -32,8 +32,8 @@ export function wasInterrupted(): boolean {
 }
 
 /** A script of package.json as one test. */
-export async function runScript(name: string, title: string): Promise<Counts> {
-    const failure = await start("npm", ["run", "--silent", name]).ended;
+export async function runScript(name: string, title: string, output: Output = "inherit"): Promise<Counts> {
+    const failure = await start("npm", ["run", "--silent", name], output).ended;
     return failure === undefined
         ? { passed: 1, failed: [], skipped: [] }
         : { passed: 0, failed: [`${title}: npm run ${name} ${failure}`], skipped: [] };
