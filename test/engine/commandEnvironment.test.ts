@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as wait } from "node:timers/promises";
 import { secret } from "../../lab/engine/protocol/values";
+import { until } from "../../lab/wait";
 import { commandSuite, urnOf } from "./support/commandSuite";
 import { SshHost } from "./support/sshHost";
 
@@ -131,11 +131,15 @@ describe("command plugin: environment, logging and cancelling of remote commands
     });
 
     describe("cancelling", () => {
-        const until = async (condition: () => boolean): Promise<void> => {
-            for (const deadline = Date.now() + 20_000; !condition(); await wait(20)) {
-                assert.ok(Date.now() < deadline, "condition not met within 20 s");
-            }
-        };
+        const untilTrue = (condition: () => boolean) =>
+            until({
+                what: String(condition),
+                deadlineMs: 20_000,
+                intervalMs: 20,
+                observe: condition,
+                satisfied: (holds) => holds,
+                describe: String,
+            });
 
         it("ends the commands under way on the host", async function () {
             // The real plugin waits for remote commands to end by themselves.
@@ -145,10 +149,10 @@ describe("command plugin: environment, logging and cancelling of remote commands
             const urn = urnOf(type, "cancel");
             const inputs = await suite.checked(urn, { connection: suite.connection(other), create: "sleep 30" });
             const creating = assert.rejects(plugin.create(urn, inputs), /cancelled/);
-            await until(() => other.running === 1);
+            await untilTrue(() => other.running === 1);
             await plugin.cancel();
             await creating;
-            await until(() => other.running === 0);
+            await untilTrue(() => other.running === 0);
             await plugin.stop();
         });
 
@@ -159,7 +163,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             const connection = suite.connection(dead, { dialErrorLimit: -1 });
             const inputs = await suite.checked(urn, { connection, create: "true" });
             const creating = assert.rejects(plugin.create(urn, inputs));
-            await until(() => dead.dials > 2);
+            await untilTrue(() => dead.dials > 2);
             await plugin.cancel();
             await creating;
             await plugin.stop();
@@ -185,7 +189,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const fresh = await suite.host();
             await suite.create(urnOf(type, "closing"), { connection: suite.connection(fresh), create: "true" });
-            await until(() => fresh.open === 0);
+            await untilTrue(() => fresh.open === 0);
         });
     });
 });
