@@ -35,9 +35,13 @@ function unitTests(title: string, ...filter: readonly string[]): Promise<Counts>
 }
 
 /** The parts of one step run concurrently. */
-const RUN: Readonly<Record<Part, () => Promise<Counts>>> = {
+const RUN: Readonly<Record<Part, (selected: ReadonlySet<Part>) => Promise<Counts>>> = {
     checks: () => runJobs([script("typecheck", "type check"), script("lint", "lint and format")], 2),
-    unit: () => unitTests("unit", "--invert"),
+    unit: async (selected) => {
+        // Unit tests try every login shell that is installed, and the contract tests install zsh and fish.
+        if (selected.has("contract")) await installPrograms("contract");
+        return unitTests("unit", "--invert");
+    },
     contract: () => fileByFile("contract"),
     simulation: () => unitTests("simulation"),
     integration: () => fileByFile("integration"),
@@ -45,9 +49,18 @@ const RUN: Readonly<Record<Part, () => Promise<Counts>>> = {
     lab: () => mocha("lab", testFiles("test/lab")),
 };
 
+const installations = new Map<string, Promise<Counts>>();
+
+function installPrograms(kind: "contract" | "integration"): Promise<Counts> {
+    const installation =
+        installations.get(kind) ?? runProgram(`programs for ${kind} tests`, `test/${kind}/installPrograms.ts`);
+    installations.set(kind, installation);
+    return installation;
+}
+
 /** One process for each file of a directory. Its programs are installed first, or concurrent files would each build them. */
 async function fileByFile(kind: "contract" | "integration"): Promise<Counts> {
-    const installed = await runProgram(`programs for ${kind} tests`, `test/${kind}/installPrograms.ts`);
+    const installed = await installPrograms(kind);
     const files = testFiles(`test/${kind}`);
     const mocked = files.filter((file) => PULUMI_MOCKS.test(file));
     const jobs = [
@@ -60,7 +73,7 @@ async function fileByFile(kind: "contract" | "integration"): Promise<Counts> {
 function stepsOf(parts: ReadonlySet<Part>): readonly Step[] {
     const step = (candidates: readonly Part[], more: Partial<Step> = {}): Step[] => {
         const chosen = candidates.filter((part) => parts.has(part));
-        const run = async (): Promise<Counts> => sum(await Promise.all(chosen.map((part) => RUN[part]())));
+        const run = async (): Promise<Counts> => sum(await Promise.all(chosen.map((part) => RUN[part](parts))));
         return chosen.length === 0 ? [] : [{ title: chosen.join(", "), run, ...more }];
     };
     return [
