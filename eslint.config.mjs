@@ -38,24 +38,23 @@ const arrows = Object.entries(ARROWS).map(([folder, allowed]) => {
  * higher, so there is no circle.
  */
 const INNER_ARROWS = {
-    workflow: [],
-    cluster: ["workflow"],
-    ports: ["workflow", "cluster"],
-    facts: ["workflow", "cluster", "ports"],
-    checks: ["workflow", "cluster", "ports", "facts"],
-    phases: ["workflow", "cluster", "ports", "facts", "checks"],
-    run: ["workflow", "cluster", "facts", "checks", "phases"],
-    probe: ["workflow", "ports"],
-    observe: ["workflow", "cluster", "probe"],
-    init: ["workflow"],
-    objects: ["workflow", "ports"],
-    report: ["workflow", "cluster", "ports", "facts", "checks", "probe", "objects"],
-    command: ["workflow", "cluster", "ports", "run", "probe", "observe", "report"],
-    actions: ["workflow", "cluster", "ports", "facts", "checks", "phases", "run", "report", "command"],
+    base: [],
+    cluster: ["base"],
+    adapters: ["base", "cluster"],
+    facts: ["base", "cluster", "adapters"],
+    checks: ["base", "cluster", "adapters", "facts"],
+    phases: ["base", "cluster", "adapters", "facts", "checks"],
+    engine: ["base", "cluster", "facts", "checks", "phases"],
+    probe: ["base", "cluster", "adapters"],
+    init: ["base"],
+    objects: ["base", "adapters"],
+    report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
+    command: ["base", "cluster", "adapters", "engine", "probe", "report"],
+    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report", "command"],
 };
 
 /** It is slow to load. */
-const PULUMI_PORT = "maintenance/ports/pulumi/stackOutputs.ts";
+const PULUMI_PORT = "maintenance/adapters/pulumi/stackOutputs.ts";
 const noPulumi = { regex: "^@pulumi/", message: `Only ${PULUMI_PORT} talks to Pulumi: it is slow to load.` };
 
 const restricted = (...patterns) => ({ "no-restricted-imports": ["error", { patterns }] });
@@ -71,7 +70,7 @@ const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => 
     const files = [`maintenance/${folder}/**/*.ts`];
     return [
         { files, ignores: [PULUMI_PORT], rules: restricted(arrow, noPulumi) },
-        ...(folder === "ports" ? [{ files: [PULUMI_PORT], rules: restricted(arrow) }] : []),
+        ...(folder === "adapters" ? [{ files: [PULUMI_PORT], rules: restricted(arrow) }] : []),
     ];
 });
 

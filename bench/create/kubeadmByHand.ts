@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { stringify } from "yaml";
 import { throwIfStopping } from "../../lab/process";
-import { execOk, type Remote } from "../../maintenance/ports/ssh/remote";
+import { execOk, type Remote } from "../../maintenance/adapters/ssh/remote";
 import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { Duration } from "../../model/duration";
 import { flannelObjects } from "../../steps/network/flannel";

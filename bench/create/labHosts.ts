@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { privateKeyPath } from "../../lab/hosts";
-import type { Remote, RemoteHost } from "../../maintenance/ports/ssh/remote";
-import { openSsh } from "../../maintenance/ports/ssh/ssh";
+import type { Remote, RemoteHost } from "../../maintenance/adapters/ssh/remote";
+import { openSsh } from "../../maintenance/adapters/ssh/ssh";
 import { type ClusterConfig, HostConfig, nodeHosts } from "../../model/clusterConfig";
 
 /** A host of the lab as SSH reaches it. */

@@ -1,4 +1,4 @@
-import { execOk, type Remote, type RemoteHost } from "../../maintenance/ports/ssh/remote";
+import { execOk, type Remote, type RemoteHost } from "../../maintenance/adapters/ssh/remote";
 import { until } from "../../lab/wait";
 
 /** The part of a Node or Deployment that the condition looks at. */

@@ -4,7 +4,7 @@ import { whileLocked } from "../../lab/lock";
 import { prepareLab } from "../../lab/prepare";
 import { Progress } from "../../lab/progress";
 import { statePath } from "../../lab/settings";
-import { readStackOutputs } from "../../maintenance/ports/pulumi/stackOutputs";
+import { readStackOutputs } from "../../maintenance/adapters/pulumi/stackOutputs";
 import { ensureUp } from "../reboot/benchmark";
 import { FAILURES, type FailureName, possible } from "./failures";
 import type { Figures } from "./figures";

@@ -1,8 +1,8 @@
 import type { HostImage } from "../../lab/image/hostImage";
 import { powerOff, powerOn } from "../../lab/hosts";
 import { letCommandsStart } from "../../lab/process";
-import { inventoryHost } from "../../maintenance/ports/ssh/inventoryHost";
-import { execOk } from "../../maintenance/ports/ssh/remote";
+import { inventoryHost } from "../../maintenance/adapters/ssh/inventoryHost";
+import { execOk } from "../../maintenance/adapters/ssh/remote";
 import type { LabCluster } from "../reboot/labCluster";
 import type { Failure, HostFault } from "./failures";
 

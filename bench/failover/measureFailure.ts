@@ -1,6 +1,6 @@
 import type { HostImage } from "../../lab/image/hostImage";
 import type { Detail } from "../../lab/progress";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { abortableClock } from "../reboot/abortableClock";
 import { withLabCluster } from "../reboot/labCluster";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import { LabError } from "../../lab/errors";
 import { labNetwork } from "../../lab/topology";
-import { tail } from "../../maintenance/ports/ssh/remote";
+import { tail } from "../../maintenance/adapters/ssh/remote";
 import { type ProbeReport, parseProbeReport } from "../../maintenance/probe/reportShape";
 import type { Sample } from "../../maintenance/probe/sample";
 import { quorate } from "../reboot/quorateProgram";

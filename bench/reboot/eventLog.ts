@@ -1,6 +1,6 @@
 import { appendFileSync } from "node:fs";
 import type { PhaseEvent } from "../../maintenance/probe/maintenanceEvents";
-import type { Clock } from "../../maintenance/workflow/clock";
+import type { Clock } from "../../maintenance/base/clock";
 
 /** What was done to which host and when, for the prober and for the overhead. */
 export interface EventLog {

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
-import { errorLine } from "../../maintenance/workflow/errorLine";
-import { until } from "../../maintenance/workflow/until";
+import { errorLine } from "../../maintenance/base/errorLine";
+import { until } from "../../maintenance/base/until";
 import { type EventLog, during } from "./eventLog";
 import type { HandPorts } from "./handPorts";
 import { rebootHost } from "./hostReturn";

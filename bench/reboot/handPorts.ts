@@ -1,7 +1,7 @@
 import type { BalancerControl } from "../../maintenance/cluster/balancers";
 import type { HostControl } from "../../maintenance/cluster/hosts";
 import type { NodeControl } from "../../maintenance/cluster/nodes";
-import type { Clock } from "../../maintenance/workflow/clock";
+import type { Clock } from "../../maintenance/base/clock";
 
 /** What a loop written by hand talks to. */
 export interface HandPorts {

@@ -2,7 +2,7 @@ import path from "node:path";
 import { bundleDirectory } from "../../lab/artifacts/bundle";
 import { kubeconfigPath } from "../../lab/environment";
 import { LabError } from "../../lab/errors";
-import { tail } from "../../maintenance/ports/ssh/remote";
+import { tail } from "../../maintenance/adapters/ssh/remote";
 import { type ProgramOptions, runProgram } from "./runProgram";
 
 /** kubectl of the lab's bundle as the cluster's administrator. */

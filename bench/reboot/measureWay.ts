@@ -8,7 +8,7 @@ import { labNetwork } from "../../lab/topology";
 import { type Prober, startProber } from "../../maintenance/command/proberProcess";
 import { parseEvents } from "../../maintenance/probe/maintenanceEvents";
 import { probeReportSchema } from "../../maintenance/probe/reportShape";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { inventoryBalancers, inventoryHosts } from "../../model/inventory";
 import { abortableClock } from "./abortableClock";

@@ -1,4 +1,4 @@
-import type { Clock } from "../../maintenance/workflow/clock";
+import type { Clock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 
 /** A pod as the census sees it. */

@@ -1,6 +1,6 @@
-import { errorLine } from "../../maintenance/workflow/errorLine";
-import type { Clock } from "../../maintenance/workflow/clock";
-import { until } from "../../maintenance/workflow/until";
+import { errorLine } from "../../maintenance/base/errorLine";
+import type { Clock } from "../../maintenance/base/clock";
+import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
 import { handHosts } from "./ways";
 import { awaitNodes } from "./whole";

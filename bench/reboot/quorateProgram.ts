@@ -4,8 +4,8 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import { LabError } from "../../lab/errors";
 import { privateKeyPath } from "../../lab/hosts";
-import { EXIT } from "../../maintenance/command/exitCodes";
-import { tail } from "../../maintenance/ports/ssh/remote";
+import { EXIT } from "../../maintenance/base/exitCodes";
+import { tail } from "../../maintenance/adapters/ssh/remote";
 import type { EventLog } from "./eventLog";
 import { type Ended, type ProgramOptions, runProgram } from "./runProgram";
 

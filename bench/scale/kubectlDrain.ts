@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { bundleDirectory } from "../../lab/artifacts/bundle";
 import { LabError } from "../../lab/errors";
-import { tail } from "../../maintenance/ports/ssh/remote";
+import { tail } from "../../maintenance/adapters/ssh/remote";
 import { runProgram } from "../reboot/runProgram";
 import type { ApiChild } from "./apiChild";
 import type { Cost } from "./measure";

@@ -1,4 +1,4 @@
-import { withoutInlining } from "../../maintenance/workflow/withoutInlining";
+import { withoutInlining } from "../../maintenance/base/withoutInlining";
 import { timeOf } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { planAll } from "./works";

@@ -1,5 +1,5 @@
-import { CORDONED_BY } from "../../maintenance/ports/kubernetes/nodeControl";
-import { CORDON_TAINT } from "../../maintenance/ports/kubernetes/podView";
+import { CORDONED_BY } from "../../maintenance/adapters/kubernetes/nodeControl";
+import { CORDON_TAINT } from "../../maintenance/adapters/kubernetes/podView";
 import { recordedObject, uidOf, type RecordedObject } from "./recordedObject";
 import { addressOf, CONTROL_PLANES, DRAINED, numbered, RUN_ID } from "./size";
 

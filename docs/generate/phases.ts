@@ -2,10 +2,10 @@ import { loadActions } from "../../maintenance/actions/actions";
 import { departureOf } from "../../maintenance/actions/leave/departure";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { purposeOf } from "../../maintenance/report/availability/looks";
-import type { Action } from "../../maintenance/run/action";
-import type { RunPlan } from "../../maintenance/run/plan";
-import { planText } from "../../maintenance/run/planText";
-import { allSteps, type Sequence } from "../../maintenance/run/sequence";
+import type { Action } from "../../maintenance/engine/action";
+import type { RunPlan } from "../../maintenance/engine/plan";
+import { planText } from "../../maintenance/engine/planText";
+import { allSteps, type Sequence } from "../../maintenance/engine/sequence";
 import { code, head, table } from "./markdown";
 
 /** Titles name the host, and nothing else of the run. */

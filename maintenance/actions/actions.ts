@@ -1,5 +1,5 @@
 import type { ActionCommand } from "../command/actionCommand";
-import type { Action } from "../run/action";
+import type { Action } from "../engine/action";
 import { certsCommand } from "./certs/certsCommand";
 import { rebootCommand } from "./reboot/rebootCommand";
 

@@ -1,5 +1,5 @@
 import type { SharedFacts } from "../facts/sharedFacts";
-import { isUpRun } from "../workflow/upRun";
+import { isUpRun } from "../cluster/upRun";
 import { stays, warning, type Check } from "./check";
 
 /** A cordon says that somebody works there, before anything else shows it (TRAPS 2). */

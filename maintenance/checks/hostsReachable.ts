@@ -1,5 +1,5 @@
 import type { SharedFacts } from "../facts/sharedFacts";
-import { withoutName } from "../workflow/withoutName";
+import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
 
 /** Every host of the inventory answers SSH with its pinned key. One that is down already is one out. */

@@ -1,9 +1,9 @@
 import os from "node:os";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
-import { EXIT } from "../command/exitCodes";
-import type { Io } from "../command/io";
-import { systemClock } from "../workflow/clock";
+import { EXIT } from "../base/exitCodes";
+import type { Io } from "../base/io";
+import { systemClock } from "../base/clock";
 import { Interrupts } from "./interrupts";
 import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
 

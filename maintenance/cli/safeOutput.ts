@@ -1,4 +1,4 @@
-import type { Output } from "../command/io";
+import type { Output } from "../base/io";
 import { noColours, paintFor } from "../report/paint";
 
 const CONTROL = /(?![\n\t])\p{Control}/gu;

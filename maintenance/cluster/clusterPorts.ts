@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
-import type { Clock } from "../workflow/clock";
-import type { RunLease, RunMirror } from "../workflow/runStore";
+import type { Clock } from "../base/clock";
+import type { RunLease, RunMirror } from "./runStore";
 import type { AddressControl } from "./address";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { Action } from "../run/action";
-import type { Io } from "./io";
+import type { Action } from "../engine/action";
+import type { Io } from "../base/io";
 
 /** An action as the command line knows it before it does any work. */
 export interface ActionCommand {

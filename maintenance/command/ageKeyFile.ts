@@ -1,6 +1,6 @@
 import { Decrypter } from "age-encryption";
 import { ConfigError } from "../../model/configError";
-import { readTextFile, type TextFileKind } from "../workflow/textFile";
+import { readTextFile, type TextFileKind } from "../base/textFile";
 
 const USE_KEYGEN_FILE = "use the file that `age-keygen -o` created";
 const KEY_FILE: TextFileKind = { source: "--key", maxMiB: 1, remedy: USE_KEYGEN_FILE, lenient: true };

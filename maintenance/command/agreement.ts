@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
-import type { Action } from "../run/action";
-import type { RunPlan } from "../run/plan";
-import { planText } from "../run/planText";
-import type { Clock } from "../workflow/clock";
-import { InterruptedError } from "../workflow/interruptedError";
-import { ageOf, readClock, type ClockReading } from "../workflow/clockReading";
+import type { Action } from "../engine/action";
+import type { RunPlan } from "../engine/plan";
+import { planText } from "../engine/planText";
+import type { Clock } from "../base/clock";
+import { InterruptedError } from "../base/interruptedError";
+import { ageOf, readClock, type ClockReading } from "../base/clockReading";
 import { dataFormat } from "./commonOptions";
-import { saysYes, type Io } from "./io";
+import { saysYes, type Io } from "../base/io";
 import type { NewRunOptions } from "./runOptions";
 
 /** From then on the cluster may have changed so much that the plan is made again. */

@@ -1,27 +1,27 @@
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { Duration } from "../../model/duration";
 import { dataText } from "../report/dataText";
-import { refuseMissingHook } from "../ports/ownBalancer/refuseMissingHook";
-import type { Action } from "../run/action";
-import { refuseBesideUp } from "../run/besideUp";
-import type { RunPlan } from "../run/plan";
-import { planText } from "../run/planText";
-import { writeSettings, type RunSettings } from "../run/settings";
-import { systemClock } from "../workflow/clock";
-import { InterruptedError } from "../workflow/interruptedError";
-import { openJournalFile } from "../workflow/journalFile";
-import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "../workflow/runFolder";
-import type { RunLock } from "../workflow/runLock";
-import { StopRequest } from "../workflow/stopRequest";
+import { refuseMissingHook } from "../adapters/ownBalancer/refuseMissingHook";
+import type { Action } from "../engine/action";
+import { refuseBesideUp } from "../engine/lock/besideUp";
+import type { RunPlan } from "../engine/plan";
+import { planText } from "../engine/planText";
+import { writeSettings, type RunSettings } from "../engine/settings";
+import { systemClock } from "../base/clock";
+import { InterruptedError } from "../base/interruptedError";
+import { openJournalFile } from "../engine/journal/journalFile";
+import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "../engine/journal/runFolder";
+import type { RunLock } from "../engine/lock/runLock";
+import { StopRequest } from "../base/stopRequest";
 import { agree, isAgreed, mustAsk, renewed } from "./agreement";
 import { carryOut } from "./carryOut";
 import { dataFormat } from "./commonOptions";
 import { underLock } from "./execution";
-import { EXIT } from "./exitCodes";
-import type { Io } from "./io";
+import { EXIT } from "../base/exitCodes";
+import type { Io } from "../base/io";
 import type { MaintenanceCluster } from "./maintenanceCluster";
 import type { NewRunOptions } from "./runOptions";
-import { takeLock } from "./runLockOf";
+import { takeLock } from "../engine/lock/runLockOf";
 
 /** A run that is about to begin. */
 export interface NewRun {

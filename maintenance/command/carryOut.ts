@@ -1,11 +1,11 @@
-import { runPlan, type PlanRun, type RunOutcome } from "../run/runPlan";
-import { TurnFailed } from "../run/hostTurn";
-import { errorLine } from "../workflow/errorLine";
-import { LockLostError } from "../workflow/lockErrors";
-import { hostsIn } from "../workflow/runState";
+import { runPlan, type PlanRun, type RunOutcome } from "../engine/runPlan";
+import { TurnFailed } from "../engine/hostTurn";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import { hostsIn } from "../engine/journal/runState";
 import { dataFormat } from "./commonOptions";
 import { execute, type Ended, type Executed, type Execution } from "./execution";
-import { EXIT } from "./exitCodes";
+import { EXIT } from "../base/exitCodes";
 
 const EXIT_OF: Readonly<Record<RunOutcome["kind"], number>> = {
     finished: EXIT.ok,

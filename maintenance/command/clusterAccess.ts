@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { ConfigError } from "../../model/configError";
-import { certificatesIn } from "../ports/host/certificateFiles";
-import { readKubeconfig, type ClusterAccess } from "../ports/kubernetes/kubeconfig";
-import type { StackOutputs } from "../ports/pulumi/stackOutputs";
+import { certificatesIn } from "../adapters/host/certificateFiles";
+import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { kubeconfigSource } from "./clusterSource";
 import type { ClusterOptions } from "./commonOptions";
 

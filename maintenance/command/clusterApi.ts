@@ -1,11 +1,11 @@
-import { apiServers } from "../ports/openClusterPorts";
-import { openApiCaller, type ApiCaller } from "../ports/kubernetes/apiCaller";
-import { readKubeconfig, type ClusterAccess } from "../ports/kubernetes/kubeconfig";
-import { readStackOutputs } from "../ports/pulumi/stackOutputs";
+import { apiServers } from "../adapters/openClusterPorts";
+import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { accessTo } from "./clusterAccess";
 import { kubeconfigSource, outputsSource } from "./clusterSource";
 import type { ClusterOptions } from "./commonOptions";
-import type { Io } from "./io";
+import type { Io } from "../base/io";
 
 /** An API caller, and the namespace of the kubeconfig's context if it has one. */
 export interface ClusterApi extends ApiCaller {

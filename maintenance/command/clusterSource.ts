@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { delimiter, dirname } from "node:path";
 import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
-import type { KubeconfigSource } from "../ports/kubernetes/kubeconfig";
-import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../ports/kubernetes/kubeconfigFile";
-import type { SshIdentity } from "../ports/ssh/sshDial";
-import type { OutputsSource, StackOutputs } from "../ports/pulumi/stackOutputs";
-import { readTextFile } from "../workflow/textFile";
+import type { KubeconfigSource } from "../adapters/kubernetes/kubeconfig";
+import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../adapters/kubernetes/kubeconfigFile";
+import type { SshIdentity } from "../adapters/ssh/sshDial";
+import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";
+import { readTextFile } from "../base/textFile";
 import type { ClusterOptions } from "./commonOptions";
 
 /** Where the options say that the cluster's description is. @throws ConfigError when they say nothing */

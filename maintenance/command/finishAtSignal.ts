@@ -1,4 +1,4 @@
-import type { Io } from "./io";
+import type { Io } from "../base/io";
 
 /**
  * For work that is safer to finish than to stop: from now on the first signal is answered, the second one warns, and only

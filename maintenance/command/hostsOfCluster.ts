@@ -1,10 +1,14 @@
+import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
-import { readStackOutputs } from "../ports/pulumi/stackOutputs";
-import type { Remote, Tunnels } from "../ports/ssh/remote";
-import { openSsh } from "../ports/ssh/ssh";
+import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
+import type { Remote, Tunnels } from "../adapters/ssh/remote";
+import { openSsh } from "../adapters/ssh/ssh";
+import { openSnapshots } from "../adapters/host/snapshotProgram";
+import { systemClock } from "../base/clock";
+import type { SnapshotCluster } from "../cluster/findSnapshot";
 import { outputsSource, sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./commonOptions";
-import type { Io } from "./io";
+import type { Io } from "../base/io";
 
 /** A cluster with open connections to its hosts alone: no API server needs to answer. */
 export interface HostsOfCluster {
@@ -26,4 +30,20 @@ export async function withHosts<T>(
     } finally {
         remote.close();
     }
+}
+
+/** Works on the cluster that the options name, and closes its connections after that. @throws ConfigError when it takes none */
+export async function withSnapshots<T>(
+    options: ClusterOptions,
+    io: Io,
+    work: (cluster: SnapshotCluster, remote: Remote & Tunnels) => Promise<T>,
+): Promise<T> {
+    return withHosts(options, io, ({ inventory, remote }) => {
+        if (inventory.snapshotPolicy === null) {
+            const message = `${inventory.clusterName} takes no snapshots; write a public key of age there, then pulumi up`;
+            throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
+        }
+        const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: options.timeout });
+        return work({ inventory, snapshots }, remote);
+    });
 }

@@ -1,5 +1,5 @@
-import type { JournalEntry } from "../workflow/journal";
-import { hostsIn, runState } from "../workflow/runState";
+import type { JournalEntry } from "../engine/journal/journal";
+import { hostsIn, runState } from "../engine/journal/runState";
 
 /** What a run would leave behind if it ended now, and who finishes that; for somebody who is about to end it. */
 export function leftBehind(runId: string, entries: readonly JournalEntry[]): string {

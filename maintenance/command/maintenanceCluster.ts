@@ -3,17 +3,17 @@ import type { ClusterInventory } from "../../model/inventory";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { IngressRoute } from "../cluster/hosts";
 import type { LaneSources } from "../cluster/laneSources";
-import { openLaneSources } from "../ports/openLaneSources";
-import { openClusterPorts } from "../ports/openClusterPorts";
-import { openSsh } from "../ports/ssh/ssh";
-import { readStackOutputs } from "../ports/pulumi/stackOutputs";
+import { openLaneSources } from "../adapters/openLaneSources";
+import { openClusterPorts } from "../adapters/openClusterPorts";
+import { openSsh } from "../adapters/ssh/ssh";
+import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { CertificateFacts } from "../cluster/certificates";
-import { systemClock } from "../workflow/clock";
+import { systemClock } from "../base/clock";
 import { accessTo } from "./clusterAccess";
 import { outputsSource, sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./commonOptions";
-import type { Io } from "./io";
-import { ownCertificates } from "../ports/kubernetes/ownCertificates";
+import type { Io } from "../base/io";
+import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
 
 /** How long a host may take to answer a dial: one that boots is dialled again and again. */
 const DIAL_TIMEOUT = Duration.seconds(5);

@@ -1,7 +1,7 @@
-import type { Action } from "../run/action";
-import type { Planned, RunPlan } from "../run/plan";
-import { RefusedError } from "../workflow/refusedError";
-import type { Io } from "./io";
+import type { Action } from "../engine/action";
+import type { Planned, RunPlan } from "../engine/plan";
+import { RefusedError } from "../base/refusedError";
+import type { Io } from "../base/io";
 
 /** The plan, with its warnings told. @throws RefusedError with every reason against it */
 export function planOrRefuse({ noun }: Action, planned: Planned, io: Io): RunPlan {

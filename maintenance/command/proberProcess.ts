@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { join } from "node:path";
 import type { Writable } from "node:stream";
 import type { Duration } from "../../model/duration";
-import { streamedBytes } from "../workflow/textFile";
+import { streamedBytes } from "../base/textFile";
 import type { RunOptions } from "./runOptions";
 
 /** What the prober said in the end. */

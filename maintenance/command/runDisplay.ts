@@ -1,15 +1,15 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { allPhases, sequenceFor, type Sequences } from "../run/sequence";
-import type { RunPlan } from "../run/plan";
+import { allPhases, sequenceFor, type Sequences } from "../engine/sequence";
+import type { RunPlan } from "../engine/plan";
 import type { LaneEvent } from "../probe/maintenanceEvents";
 import { dataLine, type DataFormat } from "../report/dataText";
 import { isCapable, paintFor } from "../report/paint";
 import { eventReporter, lineReporter, liveReporter } from "../report/runReporters";
 import { emptyView } from "../report/runView";
-import { systemClock } from "../workflow/clock";
-import { tellAll, type RunReporter } from "../workflow/runReporter";
-import type { Io } from "./io";
+import { systemClock } from "../base/clock";
+import { tellAll, type RunReporter } from "../base/runReporter";
+import type { Io } from "../base/io";
 
 const REDRAW_MILLISECONDS = 500;
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import type { Duration } from "../../model/duration";
 import { servedStatuses } from "../probe/servedStatuses";
-import { parseNewWindow } from "../workflow/window";
+import { parseNewWindow } from "../base/window";
 import { budgetOptions, type BudgetOptions } from "./budgetOptions";
 import { inGroup, type ClusterOptions } from "./commonOptions";
 import { addNames, limitOption, listOption, orUsageError, rateOption } from "./optionValues";

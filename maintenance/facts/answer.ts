@@ -1,5 +1,5 @@
 import type { Duration } from "../../model/duration";
-import { errorLine } from "../workflow/errorLine";
+import { errorLine } from "../base/errorLine";
 
 /** What a question brought: its value, or why there is none. A cluster in trouble leaves many questions open. */
 export type Answer<T> =

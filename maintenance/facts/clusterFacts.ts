@@ -1,12 +1,12 @@
 import type { ClusterInventory } from "../../model/inventory";
-import type { Readiness } from "../ports/kubernetes/apiServer";
+import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { CertificateFacts } from "../cluster/certificates";
 import type { SnapshotLook } from "../cluster/snapshots";
-import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../ports/etcd/etcdOutput";
-import type { MemberDisk } from "../ports/etcd/memberDisks";
-import type { BalancerServer } from "../ports/haproxy/haproxyOutput";
-import type { KubernetesFacts } from "../ports/kubernetes/kubernetes";
-import type { UnitStates } from "../ports/host/systemd";
+import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/etcd/etcdOutput";
+import type { MemberDisk } from "../adapters/etcd/memberDisks";
+import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
+import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
+import type { UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";
 
 /** By the host's name in the inventory. */

@@ -1,5 +1,5 @@
 import { valueOf } from "./answer";
-import type { EtcdStatus } from "../ports/etcd/etcdOutput";
+import type { EtcdStatus } from "../adapters/etcd/etcdOutput";
 import type { EtcdFacts } from "./clusterFacts";
 
 /**

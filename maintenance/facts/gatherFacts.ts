@@ -8,9 +8,9 @@ import {
 } from "../../model/inventory";
 import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
-import { balancerOn } from "../ports/haproxy/loadBalancer";
-import type { KubernetesFacts } from "../ports/kubernetes/kubernetes";
-import type { Clock } from "../workflow/clock";
+import { balancerOn } from "../adapters/haproxy/loadBalancer";
+import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
+import type { Clock } from "../base/clock";
 import { ask, unanswered, type Answer } from "./answer";
 import type { ApiServerFacts, ByHost, ClusterFacts, EtcdFacts } from "./clusterFacts";
 import type { ObservationPorts } from "./observationPorts";

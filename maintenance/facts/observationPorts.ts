@@ -1,12 +1,12 @@
-import type { Etcd } from "../ports/etcd/etcdctl";
-import type { ApiServers } from "../ports/kubernetes/apiServer";
-import type { Certificates } from "../ports/host/certificateFiles";
-import type { MemberDisks } from "../ports/etcd/memberDisks";
-import type { Kubernetes } from "../ports/kubernetes/kubernetes";
-import type { LoadBalancers } from "../ports/haproxy/loadBalancer";
-import type { OwnBalancer } from "../ports/ownBalancer/ownBalancer";
-import type { SnapshotLooks } from "../ports/host/snapshotLooks";
-import type { Systemd } from "../ports/host/systemd";
+import type { Etcd } from "../adapters/etcd/etcdctl";
+import type { ApiServers } from "../adapters/kubernetes/apiServer";
+import type { Certificates } from "../adapters/host/certificateFiles";
+import type { MemberDisks } from "../adapters/etcd/memberDisks";
+import type { Kubernetes } from "../adapters/kubernetes/kubernetes";
+import type { LoadBalancers } from "../adapters/haproxy/loadBalancer";
+import type { OwnBalancer } from "../adapters/ownBalancer/ownBalancer";
+import type { SnapshotLooks } from "../adapters/host/snapshotLooks";
+import type { Systemd } from "../adapters/host/systemd";
 
 /** Everything a cluster is observed through. */
 export interface ObservationPorts {

@@ -2,8 +2,8 @@ import type { ClusterInventory } from "../../model/inventory";
 import { settableBalancers } from "../cluster/balancers";
 import type { EtcdView } from "../cluster/etcd";
 import type { NodeView } from "../cluster/nodes";
-import type { EtcdHealth } from "../ports/etcd/etcdOutput";
-import { serverViews } from "../ports/haproxy/serverViews";
+import type { EtcdHealth } from "../adapters/etcd/etcdOutput";
+import { serverViews } from "../adapters/haproxy/serverViews";
 import { valueOf, type Answer } from "./answer";
 import {
     hostOfMember,

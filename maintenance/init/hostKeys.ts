@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { fingerprint } from "../../model/hostKey";
-import { RefusedError } from "../workflow/refusedError";
+import { RefusedError } from "../base/refusedError";
 import type { NamedHost } from "./answers";
 import { acquaintance } from "./knownHosts";
 

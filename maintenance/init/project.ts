@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../model/configError";
-import { readTextFile } from "../workflow/textFile";
+import { readTextFile } from "../base/textFile";
 
 /** In the order in which Pulumi looks for them. */
 const PROJECT_FILES = ["Pulumi.json", "Pulumi.yaml", "Pulumi.yml"];

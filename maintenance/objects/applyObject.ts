@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { ApiError, CONFLICT, orUndefined, type ApiCaller, type ApiCause } from "../ports/kubernetes/apiCaller";
-import { applyBody, createBody, patchBody, readBody } from "../ports/kubernetes/apiRead";
-import { collectionPath, type ApiResource } from "../ports/kubernetes/apiResources";
-import { parseExact } from "../ports/kubernetes/exactJson";
+import { ApiError, CONFLICT, orUndefined, type ApiCaller, type ApiCause } from "../adapters/kubernetes/apiCaller";
+import { applyBody, createBody, patchBody, readBody } from "../adapters/kubernetes/apiRead";
+import { collectionPath, type ApiResource } from "../adapters/kubernetes/apiResources";
+import { parseExact } from "../adapters/kubernetes/exactJson";
 import type { ApiObject, FieldWriter } from "./apiObject";
 import { declared, withoutDebugContainers, withoutServerMetadata } from "./declared";
 import { differences } from "./differences";

@@ -1,5 +1,5 @@
 import { ConfigError } from "../../model/configError";
-import type { ApiCaller } from "../ports/kubernetes/apiCaller";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import {
     collectionPath,
     groupResource,
@@ -8,9 +8,9 @@ import {
     readApis,
     type ApiResource,
     type Silent,
-} from "../ports/kubernetes/apiResources";
-import { parseExact } from "../ports/kubernetes/exactJson";
-import { listPages } from "../ports/kubernetes/listPages";
+} from "../adapters/kubernetes/apiResources";
+import { parseExact } from "../adapters/kubernetes/exactJson";
+import { listPages } from "../adapters/kubernetes/listPages";
 import { objectKey, objectLabel, type ApiObject } from "./apiObject";
 import { declared } from "./declared";
 import type { WriteObject } from "./exportFolder";

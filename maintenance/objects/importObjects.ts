@@ -1,9 +1,9 @@
 import { Duration } from "../../model/duration";
-import { ApiError, NOT_FOUND, NoAnswerError, type ApiCaller } from "../ports/kubernetes/apiCaller";
-import { readApis, type ApiResource } from "../ports/kubernetes/apiResources";
-import { readEach } from "../ports/kubernetes/clusterReads";
-import type { Clock } from "../workflow/clock";
-import { DeadlineError, until } from "../workflow/until";
+import { ApiError, NOT_FOUND, NoAnswerError, type ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources";
+import { readEach } from "../adapters/kubernetes/clusterReads";
+import type { Clock } from "../base/clock";
+import { DeadlineError, until } from "../base/until";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
 import { applyObject, type Applied, type ApplyOptions } from "./applyObject";
 import { inStages } from "./importOrder";

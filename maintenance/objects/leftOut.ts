@@ -1,6 +1,6 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { MIRROR_NAME } from "../ports/kubernetes/runRecords";
+import { MIRROR_NAME } from "../adapters/kubernetes/runRecords";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
 /** Kinds that no export holds, with their groups, and why. They are not even read. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
-import { readBytes, readTextFile } from "../workflow/textFile";
+import { readBytes, readTextFile } from "../base/textFile";
 import type { ApiObject } from "./apiObject";
 import { MARKER, readMarker } from "./exportFolder";
 import { NotAManifestError, parseManifests } from "./parseManifests";

@@ -1,8 +1,8 @@
 import { Duration } from "../../model/duration";
 import type { HostScope } from "./hostScope";
-import { errorLine } from "../workflow/errorLine";
-import { LockLostError } from "../workflow/lockErrors";
-import { until } from "../workflow/until";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import { until } from "../base/until";
 
 /** Tight, because every second of it is a second of the host's absence; a question is one or two requests as a rule. */
 const INTERVAL = Duration.milliseconds(500);

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import type { OwnerTurns } from "../cluster/ownerTurns";
 import type { ClusterPorts } from "../cluster/clusterPorts";
-import type { ClockReading } from "../workflow/clockReading";
+import type { ClockReading } from "../base/clockReading";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);

@@ -1,7 +1,7 @@
 import type { RequestOptions } from "node:https";
 import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
-import type { ClusterAccess } from "../ports/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { fixedLookup } from "./fixedLookup";
 import type { Ask } from "./httpExchange";
 

@@ -2,7 +2,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
-import { errorLine } from "../workflow/errorLine";
+import { errorLine } from "../base/errorLine";
 import { failureClass, type FailureClass } from "./failureClass";
 import { unwatched } from "./stallWatch";
 import type { Moment } from "./standstill";

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { Duration } from "../../model/duration";
-import type { ClusterAccess } from "../ports/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { apiSession, renewCredentials } from "./apiSession";
 import { CANARY_OBJECTS, makeCanary } from "./canary";
 import { apiTargets, ingressTargets, readinessTargets, type ProbePlan } from "./clusterTargets";

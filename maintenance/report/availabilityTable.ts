@@ -2,7 +2,7 @@ import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { answersInWords } from "./answersInWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import { printable } from "./textWidth";
+import { printable } from "../base/textWidth";
 import { totals } from "./totals";
 
 /** Failures shown one by one; the files have all. */

@@ -5,7 +5,7 @@ import {
     type HostCertificates,
     type Renewer,
 } from "../cluster/certificates";
-import { withoutName } from "../workflow/withoutName";
+import { withoutName } from "../base/withoutName";
 
 /** One certificate, as `-o json` prints it. */
 export interface ListedCertificate {

@@ -1,5 +1,5 @@
 import { mebibytes } from "../../model/mebibytes";
-import { withoutName } from "../workflow/withoutName";
+import { withoutName } from "../base/withoutName";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import type { EtcdRow } from "./statusShape";

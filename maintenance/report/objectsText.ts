@@ -3,7 +3,7 @@ import type { Imported } from "../objects/importObjects";
 import { OBJECTS_LEFT_OUT } from "../objects/leftOut";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import { printable } from "./textWidth";
+import { printable } from "../base/textWidth";
 
 /** What an export holds and what it does not, for people. Ends without a newline. */
 export function exportText(folder: string, summary: ExportSummary, paint: Paint): string {

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
-import type { Clock } from "../workflow/clock";
-import type { RunReporter } from "../workflow/runReporter";
+import type { Clock } from "../base/clock";
+import type { RunReporter } from "../base/runReporter";
 import type { Paint } from "./paint";
 import { runTable } from "./runTable";
-import { printable, textWidth } from "./textWidth";
+import { printable, textWidth } from "../base/textWidth";
 import { withEnd, withEvent, withNote, type RunView } from "./runView";
 
 type Write = (text: string) => unknown;

@@ -1,6 +1,6 @@
 import type { Paint } from "./paint";
 import type { HostRow, RunView } from "./runView";
-import { cutTo, printable } from "./textWidth";
+import { cutTo, printable } from "../base/textWidth";
 
 export interface TableSize {
     readonly columns: number;

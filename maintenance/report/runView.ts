@@ -1,4 +1,4 @@
-import type { RunEvent } from "../workflow/runReporter";
+import type { RunEvent } from "../base/runReporter";
 
 /** What the person sees of one host. */
 export interface HostRow {

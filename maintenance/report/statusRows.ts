@@ -3,9 +3,9 @@ import { valueOf, type Answer } from "../facts/answer";
 import { hostOfMember, knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
 import { apiFrontendPort, apiServerPort } from "../facts/topology";
-import { serversOf } from "../ports/haproxy/serverViews";
-import type { Readiness } from "../ports/kubernetes/apiServer";
-import type { EtcdMember } from "../ports/etcd/etcdOutput";
+import { serversOf } from "../adapters/haproxy/serverViews";
+import type { Readiness } from "../adapters/kubernetes/apiServer";
+import type { EtcdMember } from "../adapters/etcd/etcdOutput";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
 
 /** One row a host of the inventory. */

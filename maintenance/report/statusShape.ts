@@ -1,8 +1,8 @@
 import type { InventoryHost } from "../../model/inventory";
 import type { NamedFinding } from "../checks/judge";
 import type { ObservedVersion } from "../facts/observedVersions";
-import type { BalancerServer } from "../ports/haproxy/haproxyOutput";
-import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../ports/kubernetes/kubernetes";
+import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
+import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../adapters/kubernetes/kubernetes";
 import type { ListedCertificate } from "./certificateList";
 
 /** Version of the shape of `quorate status --json`; raised when a field changes its meaning or goes away. */

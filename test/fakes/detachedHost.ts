@@ -5,8 +5,8 @@ import {
     type ExecResult,
     type Remote,
     type RemoteHost,
-} from "../../maintenance/ports/ssh/remote";
-import type { Clock } from "../../maintenance/workflow/clock";
+} from "../../maintenance/adapters/ssh/remote";
+import type { Clock } from "../../maintenance/base/clock";
 
 /**
  * What goes wrong with one command that the host is sent. `unreachable`: no connection. `before`: the connection breaks before

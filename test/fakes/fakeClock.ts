@@ -1,4 +1,4 @@
-import type { Clock } from "../../maintenance/workflow/clock";
+import type { Clock } from "../../maintenance/base/clock";
 import { NOW } from "./sampleFacts";
 
 export interface FakeClock extends Clock {

@@ -1,4 +1,4 @@
-import type { Io } from "../../maintenance/command/io";
+import type { Io } from "../../maintenance/base/io";
 
 /** A process around a command that only remembers what is printed. */
 export function fakeIo(change: Partial<Io> = {}): { io: Io; printed: () => { out: string; err: string } } {

@@ -5,7 +5,7 @@ import {
     type ExecResult,
     type Remote,
     type RemoteHost,
-} from "../../maintenance/ports/ssh/remote";
+} from "../../maintenance/adapters/ssh/remote";
 
 /** What a host answers: the first entry whose text is part of the command. */
 export type Script = Readonly<Record<string, Partial<ExecResult>>>;

@@ -1,6 +1,6 @@
-import { holderText } from "../../maintenance/workflow/lockHolder";
-import { machineName } from "../../maintenance/workflow/machineName";
-import type { LeaseRecord } from "../../maintenance/workflow/runStore";
+import { holderText } from "../../maintenance/cluster/lockHolder";
+import { machineName } from "../../maintenance/base/machineName";
+import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 
 /** The lock as a process of this machine has taken it just now. */
 export function leaseHeldBy(holder: { readonly runId: string; readonly pid: number }): LeaseRecord {

@@ -2,9 +2,9 @@ import type { DepartureLooks } from "../../maintenance/actions/leave/prepareDepa
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import type { EtcdMemberView } from "../../maintenance/cluster/etcd";
 import type { HostProgress } from "../../maintenance/phases/hostScope";
-import type { HostTeardown } from "../../maintenance/ports/host/hostTeardown";
-import type { ClusterMark, HostTraces } from "../../maintenance/ports/host/hostTraces";
-import { HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "../../maintenance/ports/ssh/remote";
+import type { HostTeardown } from "../../maintenance/adapters/host/hostTeardown";
+import type { ClusterMark, HostTraces } from "../../maintenance/adapters/host/hostTraces";
+import { HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "../../maintenance/adapters/ssh/remote";
 import type { LeavingHost } from "../../model/leaveRequest";
 import { fakeClock } from "./fakeClock";
 import { sampleInventory } from "./sampleCluster";

@@ -1,5 +1,5 @@
 import { prepareDeparture } from "../../maintenance/actions/leave/prepareDeparture";
-import { allPhases, type Sequence } from "../../maintenance/run/sequence";
+import { allPhases, type Sequence } from "../../maintenance/engine/sequence";
 import type { LeaveCluster } from "./leaveCluster";
 
 /**

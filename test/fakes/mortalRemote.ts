@@ -1,4 +1,4 @@
-import type { ExecResult, Remote } from "../../maintenance/ports/ssh/remote";
+import type { ExecResult, Remote } from "../../maintenance/adapters/ssh/remote";
 
 /** Hosts as a driver reaches them that is killed at some command. */
 export class MortalRemote implements Remote {

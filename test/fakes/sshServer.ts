@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { createConnection, createServer, type AddressInfo, type Server as TcpServer } from "node:net";
 import { Server, utils, type Connection, type ServerChannel } from "ssh2";
-import type { RemoteHost } from "../../maintenance/ports/ssh/remote";
+import type { RemoteHost } from "../../maintenance/adapters/ssh/remote";
 import { readInput } from "../../steps/remoteCommand";
 import { framed } from "./remoteHost";
 

@@ -6,7 +6,7 @@ import path from "node:path";
 import { openMembers } from "../../maintenance/actions/members/membersOfCluster";
 import { listMembers } from "../../maintenance/actions/members/runEtcdMembers";
 import { removeMember } from "../../maintenance/actions/members/runMemberChanges";
-import { machineName } from "../../maintenance/workflow/machineName";
+import { machineName } from "../../maintenance/base/machineName";
 import { Duration } from "../../model/duration";
 import { fakeIo } from "../fakes/fakeIo";
 import { leaseServer } from "../fakes/leaseServer";

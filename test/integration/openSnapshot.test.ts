@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
-import { openSnapshots } from "../../maintenance/ports/host/snapshotProgram";
-import { systemClock } from "../../maintenance/workflow/clock";
-import type { Remote } from "../../maintenance/ports/ssh/remote";
+import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
+import { systemClock } from "../../maintenance/base/clock";
+import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import { Duration } from "../../model/duration";
 import { bashHost } from "../unit/steps/bashHost";

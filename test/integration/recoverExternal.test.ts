@@ -4,11 +4,11 @@ import { openMembers } from "../../maintenance/actions/members/membersOfCluster"
 import { replaceMember } from "../../maintenance/actions/members/replaceMember";
 import { planOfRecovery } from "../../maintenance/actions/recover/planOfRecovery";
 import { recover, type Recovering } from "../../maintenance/actions/recover/recover";
-import { openRecovery } from "../../maintenance/ports/host/recoveryControl";
-import { openReplacement } from "../../maintenance/ports/host/replacementControl";
-import { openRestoreControl } from "../../maintenance/ports/host/restoreControl";
-import { type Remote, UnreachableError } from "../../maintenance/ports/ssh/remote";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { openRecovery } from "../../maintenance/adapters/host/recoveryControl";
+import { openReplacement } from "../../maintenance/adapters/host/replacementControl";
+import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
+import { type Remote, UnreachableError } from "../../maintenance/adapters/ssh/remote";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { DetachedHost } from "../fakes/detachedHost";
 import { MortalRemote } from "../fakes/mortalRemote";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { openMembers } from "../../maintenance/actions/members/membersOfCluster";
 import { planOfRecovery } from "../../maintenance/actions/recover/planOfRecovery";
-import { openRecovery } from "../../maintenance/ports/host/recoveryControl";
-import { openReplacement } from "../../maintenance/ports/host/replacementControl";
+import { openRecovery } from "../../maintenance/adapters/host/recoveryControl";
+import { openReplacement } from "../../maintenance/adapters/host/replacementControl";
 import { until } from "../../lab/wait";
 import { DetachedHost } from "../fakes/detachedHost";
 import { etcdCluster } from "../contract/steps/etcdCluster";

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { rmSync, readdirSync, truncateSync } from "node:fs";
 import path from "node:path";
 import { replaceMember } from "../../maintenance/actions/members/replaceMember";
-import { openEtcdControl } from "../../maintenance/ports/etcd/etcdControl";
-import { openEtcd } from "../../maintenance/ports/etcd/etcdctl";
-import { openMembership } from "../../maintenance/ports/etcd/membershipControl";
-import { openReplacement } from "../../maintenance/ports/host/replacementControl";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { openEtcdControl } from "../../maintenance/adapters/etcd/etcdControl";
+import { openEtcd } from "../../maintenance/adapters/etcd/etcdctl";
+import { openMembership } from "../../maintenance/adapters/etcd/membershipControl";
+import { openReplacement } from "../../maintenance/adapters/host/replacementControl";
+import { systemClock } from "../../maintenance/base/clock";
 import { MortalRemote } from "../fakes/mortalRemote";
 import { etcdCluster } from "../contract/steps/etcdCluster";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { exchange, giveBack } from "../../maintenance/actions/restore/exchange";
-import { openRestoreControl } from "../../maintenance/ports/host/restoreControl";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { makeDataScript, passDatabaseOnScript, takeDatabaseScript } from "../../steps/restore/databaseScripts";
 import { DetachedHost } from "../fakes/detachedHost";

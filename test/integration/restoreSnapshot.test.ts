@@ -4,13 +4,13 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import os from "node:os";
 import path from "node:path";
 import { lookInside, type Looked } from "../../maintenance/actions/restore/restoreLook";
-import type { SnapshotCluster } from "../../maintenance/actions/snapshot/snapshotCluster";
+import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
 import { restoreId } from "../../maintenance/cluster/restoreRevision";
-import { openRestoreControl } from "../../maintenance/ports/host/restoreControl";
-import { openSnapshots } from "../../maintenance/ports/host/snapshotProgram";
+import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
+import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { restorePlanText } from "../../maintenance/report/restoreText";
-import { systemClock } from "../../maintenance/workflow/clock";
-import type { Remote } from "../../maintenance/ports/ssh/remote";
+import { systemClock } from "../../maintenance/base/clock";
+import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { Duration } from "../../model/duration";
 import { DetachedHost } from "../fakes/detachedHost";
 import { bashHost } from "../unit/steps/bashHost";

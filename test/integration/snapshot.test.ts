@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parseLook } from "../../maintenance/ports/host/snapshotLooks";
+import { parseLook } from "../../maintenance/adapters/host/snapshotLooks";
 import { bashHost } from "../unit/steps/bashHost";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 

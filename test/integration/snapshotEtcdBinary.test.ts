@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { openSnapshots } from "../../maintenance/ports/host/snapshotProgram";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { SNAPSHOT_PROGRAM } from "../../steps/snapshot/snapshotScripts";
 import { bashHost } from "../unit/steps/bashHost";

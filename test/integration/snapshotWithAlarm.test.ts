@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { exchange } from "../../maintenance/actions/restore/exchange";
 import { lookInside } from "../../maintenance/actions/restore/restoreLook";
-import { openRestoreControl } from "../../maintenance/ports/host/restoreControl";
-import { openSnapshots } from "../../maintenance/ports/host/snapshotProgram";
-import type { Remote } from "../../maintenance/ports/ssh/remote";
-import { systemClock } from "../../maintenance/workflow/clock";
+import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
+import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
+import type { Remote } from "../../maintenance/adapters/ssh/remote";
+import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { DetachedHost } from "../fakes/detachedHost";
 import { bashHost } from "../unit/steps/bashHost";

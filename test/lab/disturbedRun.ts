@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/sequences";
 import { surge, SURGED_NOTE } from "../../maintenance/phases/pods/surge";
-import { allPhases } from "../../maintenance/run/sequence";
-import type { JournalEntry } from "../../maintenance/workflow/journal";
+import { allPhases } from "../../maintenance/engine/sequence";
+import type { JournalEntry } from "../../maintenance/engine/journal/journal";
 import type { ClusterLab } from "./clusterLab";
 import { Beside } from "./cluster/beside";
 import { journal, runs } from "./cluster/runFolders";

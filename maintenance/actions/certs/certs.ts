@@ -15,8 +15,8 @@ import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
-import type { Action } from "../../run/action";
-import type { Sequence } from "../../run/sequence";
+import type { Action } from "../../engine/action";
+import type { Sequence } from "../../engine/sequence";
 
 const before = gate("gate", { curesNode: true });
 const again = gate("gate-again", { curesNode: true });

@@ -3,7 +3,7 @@ import type { Duration } from "../../../model/duration";
 import type { ActionCommand } from "../../command/actionCommand";
 import { addClusterOptions, inGroup, type ClusterOptions } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { durationOption, limitOption } from "../../command/optionValues";
 import {
     addHostArguments,

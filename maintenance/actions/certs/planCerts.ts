@@ -6,8 +6,8 @@ import { withReady } from "../../checks/nodesReady";
 import { waitsCanEnd } from "../../checks/takeOut/evictions";
 import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/certificates";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { oneByOne } from "../../run/oneByOne";
-import { plannedHosts, type Planned, type PlanStep } from "../../run/plan";
+import { oneByOne } from "../../engine/oneByOne";
+import { plannedHosts, type Planned, type PlanStep } from "../../engine/plan";
 
 /** What is known before certificates are renewed. */
 export interface CertsFacts extends TakeOutFacts {

@@ -12,18 +12,18 @@ import {
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { askToBegin, mustAsk } from "../../command/agreement";
 import { dataFormat } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { finishAtSignal } from "../../command/finishAtSignal";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import type { MaintenanceCluster } from "../../command/maintenanceCluster";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
-import { ApiError } from "../../ports/kubernetes/apiCaller";
+import { ApiError } from "../../adapters/kubernetes/apiCaller";
 import { dataText } from "../../report/dataText";
-import type { RunPlan } from "../../run/plan";
-import { errorLine } from "../../workflow/errorLine";
-import { RefusedError } from "../../workflow/refusedError";
-import { until } from "../../workflow/until";
-import { isOpen, parseWindow } from "../../workflow/window";
+import type { RunPlan } from "../../engine/plan";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { until } from "../../base/until";
+import { isOpen, parseWindow } from "../../base/window";
 import type { CertsOptions } from "./certsCommand";
 
 type Say = (line: string) => void;

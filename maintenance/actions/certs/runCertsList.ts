@@ -1,7 +1,7 @@
 import { certifiedHosts, KUBECONFIG } from "../../cluster/certificates";
 import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
-import type { Io } from "../../command/io";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
 import { withCluster, type MaintenanceCluster } from "../../command/maintenanceCluster";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { certificateList } from "../../report/certificateList";

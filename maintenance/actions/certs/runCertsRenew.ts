@@ -1,14 +1,14 @@
 import { certifiedHosts } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { beginRun } from "../../command/beginRun";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { withCluster, type MaintenanceCluster } from "../../command/maintenanceCluster";
 import { planOrRefuse } from "../../command/planOrRefuse";
 import { refuseUnknownHosts } from "../../command/refuseUnknownHosts";
 import { gatherTakeOutFacts, lasting, unreadyNodes } from "../../facts/takeOut/gatherTakeOutFacts";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
-import type { RunSettings } from "../../run/settings";
-import { settleBefore } from "../../run/settleBefore";
+import type { RunSettings } from "../../engine/settings";
+import { settleBefore } from "../../engine/settleBefore";
 import { CERTS, CERTS_IN_PLACE } from "./certs";
 import type { CertsOptions } from "./certsCommand";
 import { onlyControlPlane, planCerts, type CertsFacts } from "./planCerts";

@@ -1,16 +1,16 @@
 import { Duration } from "../../../model/duration";
 import type { LeavingHost } from "../../../model/leaveRequest";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
-import { unreadyApiServer } from "../../ports/host/apiServerOnHost";
-import { openHostTeardown } from "../../ports/host/hostTeardown";
-import { parseTraces } from "../../ports/host/restoreOutput";
-import { openVirtualAddress } from "../../ports/keepalived/addressControl";
-import { type AccessOverSsh, openAccessOverSsh } from "../../ports/kubernetes/accessOverSsh";
-import { openApiCaller } from "../../ports/kubernetes/apiCaller";
-import { readInventoryRecord } from "../../ports/kubernetes/inventoryRecord";
-import { openRunLease } from "../../ports/kubernetes/runRecords";
-import { execOk, type Remote, type Tunnels } from "../../ports/ssh/remote";
-import { systemClock } from "../../workflow/clock";
+import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
+import { openHostTeardown } from "../../adapters/host/hostTeardown";
+import { parseTraces } from "../../adapters/host/restoreOutput";
+import { openVirtualAddress } from "../../adapters/keepalived/addressControl";
+import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
+import { openRunLease } from "../../adapters/kubernetes/runRecords";
+import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
+import { systemClock } from "../../base/clock";
 import type { ChangeLooks, ChangedCluster } from "./admitChange";
 import type { Traces } from "./hostState";
 

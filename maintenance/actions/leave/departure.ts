@@ -14,8 +14,8 @@ import { evictRest } from "../../phases/pods/evictRest";
 import { evictStorage } from "../../phases/pods/evictStorage";
 import { surge } from "../../phases/pods/surge";
 import { volumesDetached } from "../../phases/pods/volumesDetached";
-import type { Action } from "../../run/action";
-import type { Sequence, Steps } from "../../run/sequence";
+import type { Action } from "../../engine/action";
+import type { Sequence, Steps } from "../../engine/sequence";
 
 /** What is still there of a host that leaves. */
 export interface Remains {

@@ -1,10 +1,10 @@
 import pLimit from "p-limit";
-import { HostKeyError, UnreachableError } from "../../ports/ssh/remote";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import type { HostProgress } from "../../phases/hostScope";
-import type { HostTeardown } from "../../ports/host/hostTeardown";
-import { runPhases, type Phase } from "../../workflow/phase";
-import type { StopRequest } from "../../workflow/stopRequest";
-import type { HostTraces } from "../../ports/host/hostTraces";
+import type { HostTeardown } from "../../adapters/host/hostTeardown";
+import { runPhases, type Phase } from "../../base/phase";
+import type { StopRequest } from "../../base/stopRequest";
+import type { HostTraces } from "../../adapters/host/hostTraces";
 import type { DestroyRequest, LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 import { agreedCaHash, ownership, proved, untouched } from "./ownership";
 

@@ -2,9 +2,9 @@ import { Duration } from "../../../model/duration";
 import type { LeavingHost } from "../../../model/leaveRequest";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { NodeReadings } from "../../cluster/nodes";
-import { HostKeyError } from "../../ports/ssh/remote";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError, until } from "../../workflow/until";
+import { HostKeyError } from "../../adapters/ssh/remote";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
 import type { Traces } from "./hostState";
 import type { Waiting } from "./servingControlPlanes";
 

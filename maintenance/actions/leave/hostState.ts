@@ -1,8 +1,8 @@
 import { isNode } from "../../../model/hosts";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { HostProgress } from "../../phases/hostScope";
-import { type HostTraces, RESET } from "../../ports/host/hostTraces";
-import { UnreachableError } from "../../ports/ssh/remote";
+import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
+import { UnreachableError } from "../../adapters/ssh/remote";
 import { ownership, proved, provenCaHash, untouched } from "./ownership";
 
 /** `installed`: it is ours. `clean`: it answers and nothing is there. `foreign`: it is somebody else's by now, or always was. */

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { Duration } from "../../../model/duration";
 import { timeoutOption } from "../../command/commonOptions";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 
 /** `quorate leave`, run by the stack when a host leaves the configuration or the cluster is destroyed. */
 export function leaveCommand(io: Io): Command {

@@ -1,8 +1,8 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
 import { inventoryBalancers } from "../../../model/inventory";
-import { HostKeyError, UnreachableError } from "../../ports/ssh/remote";
-import { RefusedError } from "../../workflow/refusedError";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { RefusedError } from "../../base/refusedError";
 import type { Traces } from "./hostState";
 import { ownership } from "./ownership";
 

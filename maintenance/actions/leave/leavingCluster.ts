@@ -1,15 +1,15 @@
 import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
-import { unreadyApiServer } from "../../ports/host/apiServerOnHost";
-import { openHostTeardown } from "../../ports/host/hostTeardown";
-import { type AccessOverSsh, openAccessOverSsh } from "../../ports/kubernetes/accessOverSsh";
-import { openApiCaller } from "../../ports/kubernetes/apiCaller";
-import { readInventoryRecord } from "../../ports/kubernetes/inventoryRecord";
-import { openClusterPorts } from "../../ports/openClusterPorts";
-import type { Remote, Tunnels } from "../../ports/ssh/remote";
-import { withoutHost } from "../../ports/ssh/withoutHost";
-import { systemClock } from "../../workflow/clock";
-import { RefusedError } from "../../workflow/refusedError";
+import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
+import { openHostTeardown } from "../../adapters/host/hostTeardown";
+import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
+import { openClusterPorts } from "../../adapters/openClusterPorts";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import { withoutHost } from "../../adapters/ssh/withoutHost";
+import { systemClock } from "../../base/clock";
+import { RefusedError } from "../../base/refusedError";
 import { leavingInventory } from "./leavingInventory";
 import type { DepartureLooks, ReachedCluster } from "./prepareDeparture";
 

@@ -1,4 +1,4 @@
-import type { HostTraces } from "../../ports/host/hostTraces";
+import type { HostTraces } from "../../adapters/host/hostTraces";
 import type { LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 
 /**

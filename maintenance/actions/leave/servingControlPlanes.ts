@@ -2,9 +2,9 @@ import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { HostProgress } from "../../phases/hostScope";
-import type { Clock } from "../../workflow/clock";
-import { errorLine } from "../../workflow/errorLine";
-import { DeadlineError, until } from "../../workflow/until";
+import type { Clock } from "../../base/clock";
+import { errorLine } from "../../base/errorLine";
+import { DeadlineError, until } from "../../base/until";
 import { ownership, untouched } from "./ownership";
 import type { HostState, Traces } from "./hostState";
 

@@ -1,13 +1,13 @@
-import type { Io } from "../../command/io";
-import { takeLock, type Purpose } from "../../command/runLockOf";
-import { NoAnswerError } from "../../ports/kubernetes/apiCaller";
-import { systemClock } from "../../workflow/clock";
-import { LockHeldError } from "../../workflow/lockErrors";
-import { parseHolder } from "../../workflow/lockHolder";
-import type { RunLock } from "../../workflow/runLock";
-import type { RunLease } from "../../workflow/runStore";
-import { interruptibleClock } from "../../workflow/stopRequest";
-import { isUpRun } from "../../workflow/upRun";
+import type { Io } from "../../base/io";
+import { takeLock, type Purpose } from "../../engine/lock/runLockOf";
+import { NoAnswerError } from "../../adapters/kubernetes/apiCaller";
+import { systemClock } from "../../base/clock";
+import { LockHeldError } from "../../base/lockErrors";
+import { parseHolder } from "../../cluster/lockHolder";
+import type { RunLock } from "../../engine/lock/runLock";
+import type { RunLease } from "../../cluster/runStore";
+import { interruptibleClock } from "../../base/stopRequest";
+import { isUpRun } from "../../cluster/upRun";
 import { API_DEADLINE } from "./servingControlPlanes";
 
 /** Between two looks whether another part is over. */

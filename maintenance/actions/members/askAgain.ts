@@ -1,7 +1,7 @@
 import type { Recovery } from "../../cluster/recovery";
 import type { Report } from "../../cluster/report";
 import type { RestoreChanges } from "../../cluster/restore";
-import { errorLine } from "../../workflow/errorLine";
+import { errorLine } from "../../base/errorLine";
 
 interface AskingAgain {
     /** Whose member is one of the cluster again. */

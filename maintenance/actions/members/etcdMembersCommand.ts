@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { addClusterOptions, howItBegins, inGroup, takeOver, type ClusterOptions } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 
 /** Of everything that changes members. */
 export interface MemberOptions extends ClusterOptions {

@@ -5,13 +5,13 @@ import type { MembershipChanges, MembershipReadings } from "../../cluster/member
 import { askToBegin } from "../../command/agreement";
 import { dataFormat } from "../../command/commonOptions";
 import type { HostsOfCluster } from "../../command/hostsOfCluster";
-import type { Io } from "../../command/io";
-import { openEtcdControl } from "../../ports/etcd/etcdControl";
-import { openEtcd } from "../../ports/etcd/etcdctl";
-import { openMembership } from "../../ports/etcd/membershipControl";
-import type { Remote } from "../../ports/ssh/remote";
+import type { Io } from "../../base/io";
+import { openEtcdControl } from "../../adapters/etcd/etcdControl";
+import { openEtcd } from "../../adapters/etcd/etcdctl";
+import { openMembership } from "../../adapters/etcd/membershipControl";
+import type { Remote } from "../../adapters/ssh/remote";
 import { dataText } from "../../report/dataText";
-import { systemClock } from "../../workflow/clock";
+import { systemClock } from "../../base/clock";
 import type { MemberOptions } from "./etcdMembersCommand";
 
 /** A cluster whose members are asked over SSH. */

@@ -1,5 +1,5 @@
 import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../../cluster/etcd";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 import { lackOfQuorum } from "./quorum";
 
 /** Of a host or with that id. Pure. @throws RefusedError naming all members when there is none */

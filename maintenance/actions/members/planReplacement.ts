@@ -1,5 +1,5 @@
 import { isHealthyVoter, type EtcdView } from "../../cluster/etcd";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 import { lackOfQuorum } from "./quorum";
 
 export interface ReplacementWish {

@@ -3,7 +3,7 @@ import type { MembershipChanges } from "../../cluster/membership";
 import type { Replacement } from "../../cluster/replacement";
 import type { Report } from "../../cluster/report";
 import type { RestoreChanges } from "../../cluster/restore";
-import { errorLine } from "../../workflow/errorLine";
+import { errorLine } from "../../base/errorLine";
 
 /** A member that begins anew from the others, on a host that lives. */
 export interface Replacing {

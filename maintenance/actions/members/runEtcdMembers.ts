@@ -1,9 +1,9 @@
 import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { withHosts } from "../../command/hostsOfCluster";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { etcdFacts } from "../../facts/gatherFacts";
-import { openEtcd } from "../../ports/etcd/etcdctl";
+import { openEtcd } from "../../adapters/etcd/etcdctl";
 import { dataText } from "../../report/dataText";
 import { memberTable } from "../../report/memberList";
 import { paintFor } from "../../report/paint";

@@ -6,8 +6,8 @@ import { batches } from "../../checks/takeOut/batches";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
-import { oneByOne } from "../../run/oneByOne";
-import { type Planned, type PlanStep } from "../../run/plan";
+import { oneByOne } from "../../engine/oneByOne";
+import { type Planned, type PlanStep } from "../../engine/plan";
 
 /** Who is meant. Empty lists mean all. */
 export interface RebootSelection {

@@ -1,4 +1,4 @@
-import type { Action } from "../../run/action";
+import type { Action } from "../../engine/action";
 import { REBOOT_SEQUENCES } from "./sequences";
 
 /** `quorate reboot`: every host boots anew, without anybody noticing. */

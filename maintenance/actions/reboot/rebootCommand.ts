@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { ActionCommand } from "../../command/actionCommand";
 import { addClusterOptions } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { addHostArguments, RUN_OPTIONS } from "../../command/runOptions";
 import { REBOOT_OPTIONS, type RebootOptions } from "./rebootOptions";
 

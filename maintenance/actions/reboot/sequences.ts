@@ -20,7 +20,7 @@ import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
-import type { Sequences, Steps } from "../../run/sequence";
+import type { Sequences, Steps } from "../../engine/sequence";
 
 const before = gate("gate");
 const again = gate("gate-again", { afterDrain: true });

@@ -1,5 +1,5 @@
 import type { LogEntry, MemberData } from "../../cluster/recovery";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 
 /** What is left of etcd on a host with a member. */
 export interface Remnant {

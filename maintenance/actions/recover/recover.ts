@@ -2,9 +2,9 @@ import type { BalancerChanges } from "../../cluster/balancers";
 import type { Recovery } from "../../cluster/recovery";
 import type { Report } from "../../cluster/report";
 import type { RestoreChanges, RestoreReadings } from "../../cluster/restore";
-import { errorLine } from "../../workflow/errorLine";
+import { errorLine } from "../../base/errorLine";
 import { exchange, hasNewData } from "../restore/exchange";
-import { together } from "../restore/together";
+import { together } from "../../base/onAllHosts";
 import type { RecoveryPlan } from "./planRecovery";
 
 export interface Recovering extends RecoveryPlan {

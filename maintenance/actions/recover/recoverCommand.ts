@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { addClusterOptions, howItBegins, inGroup, takeOver } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { listOption } from "../../command/optionValues";
 import type { MemberOptions } from "../members/etcdMembersCommand";
 

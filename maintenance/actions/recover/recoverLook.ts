@@ -4,14 +4,14 @@ import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../.
 import type { EtcdReadings } from "../../cluster/etcd";
 import type { MemberRemains, Recovery } from "../../cluster/recovery";
 import type { RestoreReadings, RestoreTraces } from "../../cluster/restore";
-import type { Etcd } from "../../ports/etcd/etcdctl";
-import { inventoryHost } from "../../ports/ssh/inventoryHost";
-import { HostKeyError, UnreachableError } from "../../ports/ssh/remote";
-import { systemClock, type Clock } from "../../workflow/clock";
-import { ageOf, readClock } from "../../workflow/clockReading";
-import { errorLine } from "../../workflow/errorLine";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError, until } from "../../workflow/until";
+import type { Etcd } from "../../adapters/etcd/etcdctl";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { systemClock, type Clock } from "../../base/clock";
+import { ageOf, readClock } from "../../base/clockReading";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
 import type { Remnant } from "./planRecovery";
 
 /** An election takes less. */

@@ -2,7 +2,7 @@ import type { BalancerChanges } from "../../cluster/balancers";
 import type { Recovery } from "../../cluster/recovery";
 import type { Report } from "../../cluster/report";
 import type { RestoreChanges, RestoreClaim } from "../../cluster/restore";
-import { together } from "../restore/together";
+import { together } from "../../base/onAllHosts";
 
 /** A recovery that broke off before the new cluster began, when the old one has quorum again. */
 export interface TakingBack {

@@ -1,7 +1,7 @@
 import type { Report } from "../../cluster/report";
 import type { RestoreChanges, RestoreReadings, RestoreTraces } from "../../cluster/restore";
-import { errorLine } from "../../workflow/errorLine";
-import { together } from "./together";
+import { errorLine } from "../../base/errorLine";
+import { together } from "../../base/onAllHosts";
 
 /** Hosts whose etcd members change their data at the same time. */
 export interface Exchange {

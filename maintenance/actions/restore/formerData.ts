@@ -1,7 +1,7 @@
 import type { RestoreTraces } from "../../cluster/restore";
 import { missingKeyError } from "../../command/ageKeyFile";
-import { withProgress } from "../../command/progressLine";
-import { RefusedError } from "../../workflow/refusedError";
+import { withProgress } from "../../report/progressLine";
+import { RefusedError } from "../../base/refusedError";
 import type { Restoring } from "./restoring";
 
 /**

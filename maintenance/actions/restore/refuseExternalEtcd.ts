@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 
 /**
  * For what exchanges a member's data as only a control plane with a member of its own does it. Comes before anything is touched.

@@ -1,5 +1,5 @@
 import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 
 /**
  * Members on no host of the inventory keep their data in a restore. If they are most of all, they go on serving the old cluster beside the

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { addClusterOptions, howItBegins, inGroup, takeOver, type ClusterOptions } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 
 export interface RestoreOptions extends ClusterOptions {
     readonly key?: string;

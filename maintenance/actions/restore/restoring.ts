@@ -1,12 +1,12 @@
 import type { RestoreClaim } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
-import type { Io } from "../../command/io";
-import type { Remote, Tunnels } from "../../ports/ssh/remote";
-import { systemClock } from "../../workflow/clock";
-import { holderText } from "../../workflow/lockHolder";
-import { machineName } from "../../workflow/machineName";
-import { operatorName } from "../../workflow/operator";
-import type { SnapshotCluster } from "../snapshot/snapshotCluster";
+import type { Io } from "../../base/io";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import { systemClock } from "../../base/clock";
+import { holderText } from "../../cluster/lockHolder";
+import { machineName } from "../../base/machineName";
+import { operatorName } from "../../base/operator";
+import type { SnapshotCluster } from "../../cluster/findSnapshot";
 import type { RestoreOptions } from "./restoreCommand";
 import type { RestorePorts } from "./restoringCluster";
 

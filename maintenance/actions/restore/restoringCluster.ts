@@ -3,20 +3,20 @@ import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../..
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { RestoreChanges, RestoreReadings, RestoreTraces } from "../../cluster/restore";
 import { underLock } from "../../command/execution";
-import type { Io } from "../../command/io";
-import { takeLock } from "../../command/runLockOf";
-import { unreadyApiServer } from "../../ports/host/apiServerOnHost";
-import { openAccessOverSsh } from "../../ports/kubernetes/accessOverSsh";
-import { openApiCaller } from "../../ports/kubernetes/apiCaller";
-import { openRunLease } from "../../ports/kubernetes/runRecords";
-import type { Remote, Tunnels } from "../../ports/ssh/remote";
-import { bestEffortLease } from "../../workflow/bestEffortLease";
-import { errorLine } from "../../workflow/errorLine";
-import { LockHeldError } from "../../workflow/lockErrors";
-import { RefusedError } from "../../workflow/refusedError";
-import { makeRunsFolder, runsFolder } from "../../workflow/runFolder";
-import { StopRequest } from "../../workflow/stopRequest";
-import { refuseUnreadableLock } from "./claims";
+import type { Io } from "../../base/io";
+import { takeLock } from "../../engine/lock/runLockOf";
+import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
+import { openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { openRunLease } from "../../adapters/kubernetes/runRecords";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import { bestEffortLease } from "../../engine/lock/bestEffortLease";
+import { errorLine } from "../../base/errorLine";
+import { LockHeldError } from "../../base/lockErrors";
+import { RefusedError } from "../../base/refusedError";
+import { makeRunsFolder, runsFolder } from "../../engine/journal/runFolder";
+import { StopRequest } from "../../base/stopRequest";
+import { refuseUnreadableLock } from "../../engine/lock/hostLock";
 
 const API_TIMEOUT = Duration.seconds(10);
 

@@ -1,14 +1,14 @@
 import type { RestoreClaim, RestoreTraces } from "../../cluster/restore";
 import { askToBegin } from "../../command/agreement";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { finishAtSignal } from "../../command/finishAtSignal";
-import { isDeadHere } from "../../command/runLockOf";
-import { RefusedError } from "../../workflow/refusedError";
-import { claimAll, commandOf, refuseAfterOther, refuseBeside } from "./claims";
+import { isDeadHere } from "../../engine/lock/runLockOf";
+import { RefusedError } from "../../base/refusedError";
+import { claimAll, commandOf, refuseAfterOther, refuseBeside } from "../../engine/lock/hostLock";
 import { giveBack, hasNewData } from "./exchange";
 import { newClaim, runOf, UNDO, type Restoring } from "./restoring";
 import { besideNoRun, servingHosts } from "./restoringCluster";
-import { together } from "./together";
+import { together } from "../../base/onAllHosts";
 
 /**
  * Gives etcd the data that it had before a restore that broke off; returns the exit status.

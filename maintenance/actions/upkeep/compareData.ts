@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { MemberHash } from "../../cluster/etcdUpkeep";
-import { errorLine } from "../../workflow/errorLine";
-import { until } from "../../workflow/until";
+import { errorLine } from "../../base/errorLine";
+import { until } from "../../base/until";
 import type { Keeping } from "./keeping";
 
 /** A compaction reaches all members within a moment; the next one comes minutes later. */

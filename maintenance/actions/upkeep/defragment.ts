@@ -1,9 +1,9 @@
 import { Duration } from "../../../model/duration";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
-import { errorLine } from "../../workflow/errorLine";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError, until } from "../../workflow/until";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
 import type { Keeping } from "./keeping";
 import { withoutRequests } from "./withoutRequests";
 

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Duration } from "../../../model/duration";
 import { addClusterOptions, inGroup, type ClusterOptions } from "../../command/commonOptions";
 import { examples } from "../../command/examples";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { durationOption } from "../../command/optionValues";
 
 /** Options of every command that changes etcd's data. */

@@ -3,7 +3,7 @@ import type { BalancerControl } from "../../cluster/balancers";
 import type { EtcdControl } from "../../cluster/etcd";
 import type { EtcdUpkeep } from "../../cluster/etcdUpkeep";
 import type { Report } from "../../cluster/report";
-import type { Clock } from "../../workflow/clock";
+import type { Clock } from "../../base/clock";
 
 /** A cluster whose etcd is looked after. */
 export interface Keeping {

@@ -4,8 +4,8 @@ import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../../cluster/et
 import type { KindSize } from "../../cluster/etcdUpkeep";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
-import { RefusedError } from "../../workflow/refusedError";
-import { until } from "../../workflow/until";
+import { RefusedError } from "../../base/refusedError";
+import { until } from "../../base/until";
 import { defragment, leaderLast, type Defragmented } from "./defragment";
 import type { Keeping } from "./keeping";
 

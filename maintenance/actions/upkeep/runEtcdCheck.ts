@@ -1,8 +1,8 @@
 import { inventoryMembers } from "../../../model/inventory";
 import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { dataText } from "../../report/dataText";
 import { compareData, type Comparison } from "./compareData";
 import { openKeeping } from "./keepingEtcd";

@@ -1,11 +1,11 @@
 import { mebibytes } from "../../../model/mebibytes";
 import type { EtcdView } from "../../cluster/etcd";
 import { dataFormat } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { dataText } from "../../report/dataText";
-import { RefusedError } from "../../workflow/refusedError";
+import { RefusedError } from "../../base/refusedError";
 import type { CompactOptions } from "./etcdUpkeepCommands";
 import { changeEtcd } from "./keepingEtcd";
 

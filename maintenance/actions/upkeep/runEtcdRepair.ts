@@ -1,7 +1,7 @@
 import { dataFormat } from "../../command/commonOptions";
-import { EXIT } from "../../command/exitCodes";
+import { EXIT } from "../../base/exitCodes";
 import { withHosts, type HostsOfCluster } from "../../command/hostsOfCluster";
-import type { Io } from "../../command/io";
+import type { Io } from "../../base/io";
 import { dataText } from "../../report/dataText";
 import type { EtcdUpkeepOptions } from "./etcdUpkeepCommands";
 import { changeEtcd } from "./keepingEtcd";

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { HostCertificates } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { errorLine } from "../../workflow/errorLine";
+import { errorLine } from "../../base/errorLine";
 
 /** Hosts that are asked at the same time. */
 const PARALLEL = 20;

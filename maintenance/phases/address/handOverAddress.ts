@@ -1,10 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { onlyOwner } from "../../cluster/address";
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../ports/keepalived/addressMover";
-import type { Phase } from "../../workflow/phase";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError } from "../../workflow/until";
+import { HAND_OVER_DEADLINE } from "../../adapters/keepalived/addressMover";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { runsBalancer } from "../traffic/balancerBack";
 

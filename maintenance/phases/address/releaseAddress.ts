@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../ports/keepalived/addressMover";
-import type { Phase } from "../../workflow/phase";
+import { HAND_OVER_DEADLINE } from "../../adapters/keepalived/addressMover";
+import type { Phase } from "../../base/phase";
 import { HAD_ADDRESS, mayHaveAddress } from "./handOverAddress";
 
 /** A balancer that did not boot goes on leaving the virtual address to others until it is told that it may have it again. */

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../ports/keepalived/addressMover";
-import type { Phase } from "../../workflow/phase";
+import { HAND_OVER_DEADLINE } from "../../adapters/keepalived/addressMover";
+import type { Phase } from "../../base/phase";
 import { HAD_ADDRESS } from "./handOverAddress";
 
 /** Gives a balancer the virtual address back, where the run is told to; otherwise it stays where it is (TRAPS 30). */

@@ -1,5 +1,5 @@
 import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../steps/apiServer/apiServerScripts";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 
 /**

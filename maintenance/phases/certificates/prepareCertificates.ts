@@ -1,8 +1,8 @@
 import { isNode } from "../../../model/hosts";
-import { errorLine } from "../../workflow/errorLine";
-import { LockLostError } from "../../workflow/lockErrors";
-import type { Phase } from "../../workflow/phase";
-import { RefusedError } from "../../workflow/refusedError";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
 import type { HostScope } from "../hostScope";
 import { isKubeletRenewed } from "./renewedNotes";
 

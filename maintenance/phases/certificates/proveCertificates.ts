@@ -1,4 +1,4 @@
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
 import { unrenewed } from "./renewedNotes";

@@ -1,6 +1,6 @@
 import { isNode } from "../../../model/hosts";
 import { RENEWAL_DEADLINE } from "../../../steps/certificates/certificateScripts";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 import { isRenewed, renewKubeletOnce, renewOnce } from "./renewedNotes";

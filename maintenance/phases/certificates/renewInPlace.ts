@@ -1,5 +1,5 @@
 import { IN_PLACE_DEADLINE } from "../../../steps/certificates/certificateScripts";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 import { isRenewed, renewOnce } from "./renewedNotes";
 

@@ -1,4 +1,4 @@
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 
 /** Until it was reset, the other balancers told it who has the virtual address: it would have taken that otherwise. */

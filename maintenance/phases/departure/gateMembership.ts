@@ -1,11 +1,11 @@
 import { Duration } from "../../../model/duration";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
-import { readClock } from "../../workflow/clockReading";
-import { errorLine } from "../../workflow/errorLine";
-import type { Phase } from "../../workflow/phase";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError, until } from "../../workflow/until";
+import { readClock } from "../../base/clockReading";
+import { errorLine } from "../../base/errorLine";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
 import type { HostScope } from "../hostScope";
 
 /** Members that have just changed need a moment to settle; what stays wrong longer is a reason to refuse. */

@@ -1,9 +1,9 @@
 import { Duration } from "../../../model/duration";
 import { holderHost } from "../../checks/leases";
 import type { LeaseFacts } from "../../cluster/leaders";
-import { errorLine } from "../../workflow/errorLine";
-import type { Phase } from "../../workflow/phase";
-import { until } from "../../workflow/until";
+import { errorLine } from "../../base/errorLine";
+import type { Phase } from "../../base/phase";
+import { until } from "../../base/until";
 import type { HostScope } from "../hostScope";
 
 /** For the others to notice that a lease is free, which they ask every few seconds, on machines that are busy. */

@@ -1,4 +1,4 @@
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 

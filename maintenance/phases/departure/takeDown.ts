@@ -1,4 +1,4 @@
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 
 /** A running kubelet could register the deleted node again. */

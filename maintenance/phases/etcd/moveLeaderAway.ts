@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError } from "../../workflow/until";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
 /** One question to etcd, asked through a control plane that has just booted, may have no answer. */

@@ -1,12 +1,12 @@
 import { Duration } from "../../../model/duration";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
 import { noteOwnWork, ownWorkToNote } from "../node/ownWorkNote";
-import { BlockedError } from "../../workflow/blockedError";
-import { ageOf, readClock, type ClockReading } from "../../workflow/clockReading";
-import { errorLine } from "../../workflow/errorLine";
-import type { Phase } from "../../workflow/phase";
-import { RefusedError } from "../../workflow/refusedError";
-import { DeadlineError, until } from "../../workflow/until";
+import { BlockedError } from "../../base/blockedError";
+import { ageOf, readClock, type ClockReading } from "../../base/clockReading";
+import { errorLine } from "../../base/errorLine";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { sharedHosts, upAtWork } from "../../facts/upAtWork";
 import { GATE } from "../../checks/checks";

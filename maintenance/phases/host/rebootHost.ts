@@ -1,9 +1,9 @@
 import { Duration } from "../../../model/duration";
 import type { HostScope } from "../hostScope";
-import { HostKeyError, RemoteError } from "../../ports/ssh/remote";
-import { errorLine } from "../../workflow/errorLine";
-import type { Phase } from "../../workflow/phase";
-import { DeadlineError, until } from "../../workflow/until";
+import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
+import type { Phase } from "../../base/phase";
+import { DeadlineError, until } from "../../base/until";
 import { apiBehindBalancers, behindBalancers } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 

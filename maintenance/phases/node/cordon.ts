@@ -1,6 +1,6 @@
-import { BlockedError } from "../../workflow/blockedError";
-import type { Phase } from "../../workflow/phase";
-import { DeadlineError } from "../../workflow/until";
+import { BlockedError } from "../../base/blockedError";
+import type { Phase } from "../../base/phase";
+import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
 import { untilTaken } from "../untilTaken";
 import { uncordon } from "./uncordon";

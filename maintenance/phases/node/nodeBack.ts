@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { memberMissing } from "../etcd/memberBack";
 import { notedOwnWork } from "./ownWorkNote";

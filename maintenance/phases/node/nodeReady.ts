@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
 /** The node has come up in the host's present boot. Ready alone may be a memory of before (TRAPS 42). */

@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitProof } from "../awaitProof";
 
 /** Pods of other nodes and the cluster's DNS answer the host, several times in a row (TRAPS 63, 64). */

@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { untilTaken } from "../untilTaken";
 
 /** Opens the node to new pods, if it was this run that has closed it (TRAPS 36). */

@@ -1,10 +1,10 @@
 import type { EvictablePod, EvictionResult } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { ApiError } from "../../ports/kubernetes/apiCaller";
-import { errorLine } from "../../workflow/errorLine";
-import { LockLostError } from "../../workflow/lockErrors";
-import { RefusedError } from "../../workflow/refusedError";
-import { AFTER_SLEEP } from "../../workflow/until";
+import { ApiError } from "../../adapters/kubernetes/apiCaller";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { RefusedError } from "../../base/refusedError";
+import { AFTER_SLEEP } from "../../base/until";
 
 /** A budget frees itself when a replacement is ready; asking often costs little, waiting costs the host's time. */
 const FIRST_PAUSE_MILLISECONDS = 250;

@@ -1,7 +1,7 @@
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { BlockedError } from "../../workflow/blockedError";
-import { DeadlineError } from "../../workflow/until";
+import { BlockedError } from "../../base/blockedError";
+import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictInTurn } from "./evictInTurn";

@@ -1,6 +1,6 @@
 import type { EvictablePod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { evictedBefore } from "./evictedPods";
 import { evictPods, orBlocked } from "./evictPods";

@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { evictPods } from "./evictPods";
 
 /** Evicts pods with volumes, and those that ask for it, while the rest of the node still runs (TRAPS 37). */

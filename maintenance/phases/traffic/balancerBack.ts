@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
 /** Whether the host runs a load balancer of the cluster, by itself or beside other things. */

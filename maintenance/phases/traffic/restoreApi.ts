@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
+import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 
 /** Lets the balancers send API connections to the host again; they have seen its API server ready before. */

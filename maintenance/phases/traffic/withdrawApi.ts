@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
-import { END_API_CONNECTIONS_DEADLINE } from "../../ports/haproxy/balancerControl";
-import type { Phase } from "../../workflow/phase";
+import { END_API_CONNECTIONS_DEADLINE } from "../../adapters/haproxy/balancerControl";
+import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 
 /**

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
-import type { Phase } from "../../workflow/phase";
-import { DeadlineError } from "../../workflow/until";
+import type { Phase } from "../../base/phase";
+import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { awaitProof } from "../awaitProof";
 import { behindBalancers } from "./behindBalancers";

@@ -1,5 +1,5 @@
 import type { PhaseSpan } from "../../probe/spans";
-import type { Purpose } from "../../workflow/phase";
+import type { Purpose } from "../../base/phase";
 
 interface Look {
     readonly words: string;

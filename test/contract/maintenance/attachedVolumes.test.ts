@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openNodeControl } from "../../../maintenance/ports/kubernetes/nodeControl";
+import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, refusal, startRebootApi, type RebootApi } from "./rebootApi";
 
 const attachment = (volume: string, nodeName: string) => ({

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { applyBody } from "../../../maintenance/ports/kubernetes/apiRead";
-import { freshReads } from "../../../maintenance/ports/kubernetes/clusterReads";
+import { applyBody } from "../../../maintenance/adapters/kubernetes/apiRead";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { DEPLOYMENT_SPEC, DEPLOYMENT_STATUS } from "../../fakes/sampleDeployment";
 import type { KubeApiServer } from "./kubeApiServer";
 

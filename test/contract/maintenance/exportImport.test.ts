@@ -3,12 +3,12 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
-import type { ExportOptions } from "../../../maintenance/cli/exportCommand";
-import type { ImportOptions } from "../../../maintenance/cli/importCommand";
+import type { ExportOptions } from "../../../maintenance/cli/commands/exportCommand";
+import type { ImportOptions } from "../../../maintenance/cli/commands/importCommand";
 import { run } from "../../../maintenance/cli/main";
-import { exportCluster } from "../../../maintenance/cli/runExport";
-import { importInto } from "../../../maintenance/cli/runImport";
-import { EXIT } from "../../../maintenance/command/exitCodes";
+import { exportCluster } from "../../../maintenance/cli/commands/runExport";
+import { importInto } from "../../../maintenance/cli/commands/runImport";
+import { EXIT } from "../../../maintenance/base/exitCodes";
 import type { ApiObject } from "../../../maintenance/objects/apiObject";
 import { declared } from "../../../maintenance/objects/declared";
 import { readObjects } from "../../../maintenance/objects/readObjects";

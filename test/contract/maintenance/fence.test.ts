@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { openNodeControl } from "../../../maintenance/ports/kubernetes/nodeControl";
-import { openRunLease } from "../../../maintenance/ports/kubernetes/runRecords";
-import { LockLostError } from "../../../maintenance/workflow/lockErrors";
-import { RunLock } from "../../../maintenance/workflow/runLock";
+import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
+import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecords";
+import { LockLostError } from "../../../maintenance/base/lockErrors";
+import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { fakeClock } from "../../fakes/fakeClock";
 import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
 

@@ -8,7 +8,7 @@ const ROOT = join(__dirname, "../../..");
 const HEAVY = ["@kubernetes/client-node", "@pulumi/", "ssh2", "cli-table3", "p-limit"];
 
 /** Of our own what commands load when they run. */
-const WORK = ["phases", "ports", "run"].map((folder) => join(ROOT, "maintenance", folder));
+const WORK = ["phases", "adapters", "engine"].map((folder) => join(ROOT, "maintenance", folder));
 
 /** Everything that the command line loads, found in a process of its own: files of packages without the folder of all packages. */
 function loadedFiles(args: readonly string[]): string[] {

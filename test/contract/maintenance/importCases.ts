@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
-import { EXIT } from "../../../maintenance/command/exitCodes";
+import { EXIT } from "../../../maintenance/base/exitCodes";
 import { awkwardSpec, canonicalJson } from "./awkwardValues";
 import type { KubeApiServer } from "./kubeApiServer";
 import { quorate, quorateExiting, type RoundTrip } from "./roundTrip";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { freshReads } from "../../../maintenance/ports/kubernetes/clusterReads";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
 
 /** A list of the objects with these names, and how to ask for what comes after them. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { openNodeControl } from "../../../maintenance/ports/kubernetes/nodeControl";
-import { openPodControl } from "../../../maintenance/ports/kubernetes/podControl";
+import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
+import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, startRebootApi, type Asked, type RebootApi } from "./rebootApi";
 
 const controlledBy = (kind: string, name: string) => ({

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import type { HostsOfCluster } from "../../../maintenance/command/hostsOfCluster";
-import { UnreachableError, type Remote } from "../../../maintenance/ports/ssh/remote";
+import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../model/inventory";
 import { DetachedHost } from "../../fakes/detachedHost";
 import { sampleInventory } from "../../fakes/sampleCluster";

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../lab/wait";
-import { runsFolder } from "../../../maintenance/workflow/runFolder";
+import { runsFolder } from "../../../maintenance/engine/journal/runFolder";
 import type { EndState } from "./simulatedReboot";
 import { TYPESCRIPT } from "../../runner/typescript";
 

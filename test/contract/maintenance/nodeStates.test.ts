@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodeStates } from "../../../maintenance/ports/kubernetes/nodeStates";
+import { nodeStates } from "../../../maintenance/adapters/kubernetes/nodeStates";
 import { refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
 
 const TABLE: Answer = {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ApiObject } from "../../../maintenance/objects/apiObject";
 import { declared } from "../../../maintenance/objects/declared";
-import { collectionPath, type ApiResource } from "../../../maintenance/ports/kubernetes/apiResources";
+import { collectionPath, type ApiResource } from "../../../maintenance/adapters/kubernetes/apiResources";
 import { parse } from "yaml";
 import { canonicalJson } from "./awkwardValues";
 import { refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";

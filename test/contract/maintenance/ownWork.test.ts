@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { NodeControl, OwnWork } from "../../../maintenance/cluster/nodes";
-import { openNodeControl } from "../../../maintenance/ports/kubernetes/nodeControl";
+import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 
 const MIRROR = { annotations: { "kubernetes.io/config.mirror": "" } };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openPodControl } from "../../../maintenance/ports/kubernetes/podControl";
+import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { CASES, node, onlyFirst, type Answers } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openPodControl } from "../../../maintenance/ports/kubernetes/podControl";
+import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
 
 const owned = (kind: string, name: string, apiVersion = "apps/v1") => ({

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { applyBody } from "../../../maintenance/ports/kubernetes/apiRead";
-import { freshReads } from "../../../maintenance/ports/kubernetes/clusterReads";
+import { applyBody } from "../../../maintenance/adapters/kubernetes/apiRead";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import type { KubeApiServer } from "./kubeApiServer";
 
 const requirement = { key: "disk", operator: "In", values: ["ssd", "nvme"] };

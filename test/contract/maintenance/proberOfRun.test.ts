@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Prober, startProber } from "../../../maintenance/command/proberProcess";
-import { readStackOutputs } from "../../../maintenance/ports/pulumi/stackOutputs";
+import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { Duration } from "../../../model/duration";
 import { testAuthority, type TestAuthority } from "../../fakes/testCertificates";
 import { pause, ProbedCluster } from "./probedCluster";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { freshReads } from "../../../maintenance/ports/kubernetes/clusterReads";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { protobufAnswer, protobufList, protobufOf } from "../../fakes/kubernetesProtobuf";
 import { list, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
 

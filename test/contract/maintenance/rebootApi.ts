@@ -3,8 +3,8 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../model/duration";
-import { openApiCaller, type ApiCaller } from "../../../maintenance/ports/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../maintenance/ports/kubernetes/kubeconfig";
+import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { testAuthority } from "../../fakes/testCertificates";
 
 /** A request as the server has read it. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
-import { AVOIDED_TAINT, CORDONED_BY, openNodeControl } from "../../../maintenance/ports/kubernetes/nodeControl";
+import { AVOIDED_TAINT, CORDONED_BY, openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
 
 interface TestNode {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { EvictablePod } from "../../../maintenance/cluster/pods";
 import { Duration } from "../../../model/duration";
-import { openPodControl } from "../../../maintenance/ports/kubernetes/podControl";
-import { openRunLease, openRunMirror } from "../../../maintenance/ports/kubernetes/runRecords";
+import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
+import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
 
 const owner = (kind: string, name: string) => [

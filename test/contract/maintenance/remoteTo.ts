@@ -1,4 +1,4 @@
-import { UnreachableError, type Remote } from "../../../maintenance/ports/ssh/remote";
+import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { BashHost } from "../../unit/steps/bashHost";
 
 /** SSH to a host that is here; nobody else answers. @param sent gets everything that is sent there */

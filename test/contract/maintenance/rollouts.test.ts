@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { EvictablePod } from "../../../maintenance/cluster/pods";
-import { openRolloutControl } from "../../../maintenance/ports/kubernetes/rolloutControl";
+import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
 import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
 
 const requests = { cpu: 100, memory: 2 ** 20 };

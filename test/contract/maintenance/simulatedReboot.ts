@@ -2,13 +2,13 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rebootCluster } from "../../../maintenance/actions/reboot/runReboot";
 import { runProcess } from "../../../maintenance/cli/processIo";
-import { exitCodeOf, messageOf } from "../../../maintenance/command/exitCodes";
+import { exitCodeOf, messageOf } from "../../../maintenance/base/exitCodes";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { simCluster } from "../../unit/maintenance/command/simExecution";
-import { random } from "../../unit/maintenance/run/simulation/random";
-import { simPorts } from "../../unit/maintenance/run/simulation/simPorts";
-import { quietWorld } from "../../unit/maintenance/run/simulation/world";
+import { random } from "../../unit/maintenance/engine/simulation/random";
+import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
+import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
 
 /** What the process writes into `state.json` when its run has ended. */
 export interface EndState {

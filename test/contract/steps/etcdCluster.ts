@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { openMembers } from "../../../maintenance/actions/members/membersOfCluster";
-import type { Remote } from "../../../maintenance/ports/ssh/remote";
-import { UnreachableError } from "../../../maintenance/ports/ssh/remote";
+import type { Remote } from "../../../maintenance/adapters/ssh/remote";
+import { UnreachableError } from "../../../maintenance/adapters/ssh/remote";
 import { parseInventory, type ClusterInventory } from "../../../model/inventory";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type ClusterConfig, type HostConfig, etcdHosts } from "../../../model/clusterConfig";
-import type { Remote } from "../../../maintenance/ports/ssh/remote";
+import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../model/inventory";
 import { memberOn } from "../../../steps/cluster/inventory";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";

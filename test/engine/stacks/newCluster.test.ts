@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { runInit } from "../../../maintenance/cli/runInit";
+import { runInit } from "../../../maintenance/cli/commands/runInit";
 import { fakeIo } from "../../fakes/fakeIo";
 import { testKey } from "../../fakes/sshServer";
 import { hostKeyOf } from "../../unit/model/sampleConfig";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parseJournal, type JournalEntry } from "../../../maintenance/workflow/journal";
+import { parseJournal, type JournalEntry } from "../../../maintenance/engine/journal/journal";
 import type { ClusterLab } from "../clusterLab";
 
 /** Ids of all runs on this machine, the newest last. */

@@ -1,4 +1,4 @@
-import type { Notice } from "../../../maintenance/workflow/notify";
+import type { Notice } from "../../../maintenance/engine/notify";
 import type { ClusterLab } from "../clusterLab";
 import { Beside } from "./beside";
 

@@ -1,7 +1,7 @@
 import type { EventLog } from "../../../bench/reboot/eventLog";
 import type { HandPorts } from "../../../bench/reboot/handPorts";
 import type { PhaseEvent } from "../../../maintenance/probe/maintenanceEvents";
-import type { Clock } from "../../../maintenance/workflow/clock";
+import type { Clock } from "../../../maintenance/base/clock";
 
 interface Behaviour {
     /** From the order to reboot until the host answers again. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { commands } from "../../../docs/generate/commandLine";
-import { EXIT } from "../../../maintenance/command/exitCodes";
+import { EXIT } from "../../../maintenance/base/exitCodes";
 import { codeRows, fenced, read, sources } from "./manualText";
 
 function optionsOf(name: string): string[] {

@@ -6,11 +6,11 @@ import { preProcessFile } from "typescript";
 import { commandLinePage } from "../../../../docs/generate/commandLine";
 import { phasesPage } from "../../../../docs/generate/phases";
 import { loadActions } from "../../../../maintenance/actions/actions";
-import type { Action } from "../../../../maintenance/run/action";
+import type { Action } from "../../../../maintenance/engine/action";
 
 const ROOT = path.resolve(__dirname, "../../../..");
 const FOLDER = path.join(ROOT, "maintenance/actions");
-const SIMULATIONS = path.join(ROOT, "test/unit/maintenance/run/simulation");
+const SIMULATIONS = path.join(ROOT, "test/unit/maintenance/engine/simulation");
 const load = createRequire(__filename);
 
 function sourcesIn(folder: string): string[] {

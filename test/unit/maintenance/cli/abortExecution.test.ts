@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { carryOut } from "../../../../maintenance/command/carryOut";
-import { EXIT, exitCodeOf } from "../../../../maintenance/command/exitCodes";
-import type { RunPlan } from "../../../../maintenance/run/plan";
-import { takeBack } from "../../../../maintenance/cli/runAbort";
-import { holderText } from "../../../../maintenance/workflow/lockHolder";
+import { EXIT, exitCodeOf } from "../../../../maintenance/base/exitCodes";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { takeBack } from "../../../../maintenance/cli/commands/runAbort";
+import { holderText } from "../../../../maintenance/cluster/lockHolder";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { simExecution } from "../command/simExecution";
-import { assertNothingLeft } from "../run/simulation/invariants";
-import { quietWorld, type World } from "../run/simulation/world";
+import { assertNothingLeft } from "../engine/simulation/invariants";
+import { quietWorld, type World } from "../engine/simulation/world";
 
 const PLAN: RunPlan = {
     steps: [

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Command } from "commander";
 import { parse } from "yaml";
 import { program, run } from "../../../../maintenance/cli/main";
-import { EXIT } from "../../../../maintenance/command/exitCodes";
+import { EXIT } from "../../../../maintenance/base/exitCodes";
 import { dataLine, dataText } from "../../../../maintenance/report/dataText";
 import { fakeIo } from "../../../fakes/fakeIo";
 

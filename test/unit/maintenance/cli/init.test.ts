@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
-import { initCommand, type InitOptions } from "../../../../maintenance/cli/initCommand";
-import { runInit } from "../../../../maintenance/cli/runInit";
-import { InterruptedError } from "../../../../maintenance/workflow/interruptedError";
-import { RefusedError } from "../../../../maintenance/workflow/refusedError";
+import { initCommand, type InitOptions } from "../../../../maintenance/cli/commands/initCommand";
+import { runInit } from "../../../../maintenance/cli/commands/runInit";
+import { InterruptedError } from "../../../../maintenance/base/interruptedError";
+import { RefusedError } from "../../../../maintenance/base/refusedError";
 import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConfig";
 import { ConfigError } from "../../../../model/configError";
 import { fakeIo } from "../../../fakes/fakeIo";

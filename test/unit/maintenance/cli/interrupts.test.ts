@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Interrupts } from "../../../../maintenance/cli/interrupts";
 import { leftBehind } from "../../../../maintenance/command/leftBehind";
-import type { JournalEntry } from "../../../../maintenance/workflow/journal";
+import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
 
 describe("signals to a command", () => {
     function setUp() {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { run } from "../../../../maintenance/cli/main";
 import { safeOutput } from "../../../../maintenance/cli/safeOutput";
-import { progressLine } from "../../../../maintenance/command/progressLine";
+import { progressLine } from "../../../../maintenance/report/progressLine";
 import { colours } from "../../../../maintenance/report/paint";
 import { fakeIo } from "../../../fakes/fakeIo";
 

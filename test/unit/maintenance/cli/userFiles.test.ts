@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { run } from "../../../../maintenance/cli/main";
 import { accessTo } from "../../../../maintenance/command/clusterAccess";
 import { sshIdentity } from "../../../../maintenance/command/clusterSource";
-import { readStackOutputs } from "../../../../maintenance/ports/pulumi/stackOutputs";
+import { readStackOutputs } from "../../../../maintenance/adapters/pulumi/stackOutputs";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";

@@ -5,15 +5,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { carryOut } from "../../../../maintenance/command/carryOut";
-import type { RunPlan } from "../../../../maintenance/run/plan";
-import { readSettings, writeSettings } from "../../../../maintenance/run/settings";
-import { plannedHosts } from "../../../../maintenance/run/plan";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { readSettings, writeSettings } from "../../../../maintenance/engine/settings";
+import { plannedHosts } from "../../../../maintenance/engine/plan";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { sampleInventory } from "../../../fakes/sampleCluster";
-import { assertNothingLeft } from "../run/simulation/invariants";
-import { blindLaneSources } from "../observe/simLaneSources";
-import { SETTINGS } from "../run/simulation/simSession";
-import { quietWorld, type World } from "../run/simulation/world";
+import { assertNothingLeft } from "../engine/simulation/invariants";
+import { blindLaneSources } from "../probe/observe/simLaneSources";
+import { SETTINGS } from "../engine/simulation/simSession";
+import { quietWorld, type World } from "../engine/simulation/world";
 import { simExecution, type Change } from "./simExecution";
 
 const PLAN: RunPlan = {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { messageOf } from "../../../../maintenance/command/exitCodes";
+import { messageOf } from "../../../../maintenance/base/exitCodes";
 
 describe("what a person is told about an error", () => {
     it("moves no cursor and clears no window, whatever a host or a webhook has said", () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/sequences";
 import { openDisplay } from "../../../../maintenance/command/runDisplay";
-import type { RunPlan } from "../../../../maintenance/run/plan";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { fakeIo } from "../../../fakes/fakeIo";
 
 describe("a run on a terminal", () => {

@@ -2,18 +2,18 @@ import { join } from "node:path";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import type { Execution } from "../../../../maintenance/command/execution";
 import type { MaintenanceCluster } from "../../../../maintenance/command/maintenanceCluster";
-import type { RunPlan } from "../../../../maintenance/run/plan";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
-import { openJournalFile } from "../../../../maintenance/workflow/journalFile";
-import { RunLock } from "../../../../maintenance/workflow/runLock";
-import { StopRequest } from "../../../../maintenance/workflow/stopRequest";
+import { openJournalFile } from "../../../../maintenance/engine/journal/journalFile";
+import { RunLock } from "../../../../maintenance/engine/lock/runLock";
+import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
-import { random } from "../run/simulation/random";
-import { simPorts } from "../run/simulation/simPorts";
-import { SETTINGS } from "../run/simulation/simSession";
-import type { World } from "../run/simulation/world";
-import { simLaneSources } from "../observe/simLaneSources";
+import { random } from "../engine/simulation/random";
+import { simPorts } from "../engine/simulation/simPorts";
+import { SETTINGS } from "../engine/simulation/simSession";
+import type { World } from "../engine/simulation/world";
+import { simLaneSources } from "../probe/observe/simLaneSources";
 
 export interface Change {
     readonly interrupt?: true;

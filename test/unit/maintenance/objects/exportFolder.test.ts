@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fillAside } from "../../../../maintenance/objects/exportFolder";
-import { RefusedError } from "../../../../maintenance/workflow/refusedError";
+import { RefusedError } from "../../../../maintenance/base/refusedError";
 
 describe("an export's folder", () => {
     let parent: string;

@@ -7,8 +7,8 @@ import type { EvictablePod, EvictionResult } from "../../../../maintenance/clust
 import type { StopOptions } from "../../../../maintenance/cluster/hosts";
 import type { Report } from "../../../../maintenance/cluster/report";
 import type { DrainPolicy, HostScope } from "../../../../maintenance/phases/hostScope";
-import { UnreachableError } from "../../../../maintenance/ports/ssh/remote";
-import type { Clock } from "../../../../maintenance/workflow/clock";
+import { UnreachableError } from "../../../../maintenance/adapters/ssh/remote";
+import type { Clock } from "../../../../maintenance/base/clock";
 import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { sampleInventory } from "../../../fakes/sampleCluster";

@@ -3,8 +3,8 @@ import { noColours } from "../../../../maintenance/report/paint";
 import { liveReporter } from "../../../../maintenance/report/runReporters";
 import { runTable } from "../../../../maintenance/report/runTable";
 import { emptyView, withEnd, withEvent, withNote, type RunView } from "../../../../maintenance/report/runView";
-import { textWidth } from "../../../../maintenance/report/textWidth";
-import type { RunEvent } from "../../../../maintenance/workflow/runReporter";
+import { textWidth } from "../../../../maintenance/base/textWidth";
+import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { fakeClock } from "../../../fakes/fakeClock";
 
 const START = Date.parse("2026-11-21T12:00:00Z");

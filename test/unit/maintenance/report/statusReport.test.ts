@@ -4,7 +4,7 @@ import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { colours, noColours, paintFor } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";
-import type { BackupSchedule } from "../../../../maintenance/ports/kubernetes/backupSchedules";
+import type { BackupSchedule } from "../../../../maintenance/adapters/kubernetes/backupSchedules";
 import { NOW, observation, sampleBackups, sampleMember, sampleServer } from "../../../fakes/sampleFacts";
 import { kubeconfig, kubernetes } from "../checks/changes";
 

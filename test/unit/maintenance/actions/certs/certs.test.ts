@@ -6,17 +6,17 @@ import type { CertsOptions } from "../../../../../maintenance/actions/certs/cert
 import { listCerts } from "../../../../../maintenance/actions/certs/runCertsList";
 import { renewCerts } from "../../../../../maintenance/actions/certs/runCertsRenew";
 import { run } from "../../../../../maintenance/cli/main";
-import { EXIT } from "../../../../../maintenance/command/exitCodes";
-import { ownCertificates } from "../../../../../maintenance/ports/kubernetes/ownCertificates";
+import { EXIT } from "../../../../../maintenance/base/exitCodes";
+import { ownCertificates } from "../../../../../maintenance/adapters/kubernetes/ownCertificates";
 import type { CertificateList } from "../../../../../maintenance/report/certificateList";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { simCluster } from "../../command/simExecution";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const limit = Duration.seconds(60);
 const OPTIONS: CertsOptions = {

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import type { CertsOptions } from "../../../../../maintenance/actions/certs/certsCommand";
 import { renewEnded } from "../../../../../maintenance/actions/certs/renewEnded";
-import { EXIT } from "../../../../../maintenance/command/exitCodes";
-import { ApiError, NoAnswerError } from "../../../../../maintenance/ports/kubernetes/apiCaller";
-import { InterruptedError } from "../../../../../maintenance/workflow/interruptedError";
+import { EXIT } from "../../../../../maintenance/base/exitCodes";
+import { ApiError, NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { InterruptedError } from "../../../../../maintenance/base/interruptedError";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../command/simExecution";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const limit = Duration.seconds(60);
 const OPTIONS: CertsOptions = {

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { type ChangeLooks, admitChange } from "../../../../../maintenance/actions/leave/admitChange";
-import { LockHeldError } from "../../../../../maintenance/workflow/lockErrors";
-import { RefusedError } from "../../../../../maintenance/workflow/refusedError";
-import type { RunLease } from "../../../../../maintenance/workflow/runStore";
-import { StopRequest } from "../../../../../maintenance/workflow/stopRequest";
+import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
+import { RefusedError } from "../../../../../maintenance/base/refusedError";
+import type { RunLease } from "../../../../../maintenance/cluster/runStore";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 /** Above the greatest process id that Linux gives. */

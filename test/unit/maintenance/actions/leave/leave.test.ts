@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { departureOf, type Remains } from "../../../../../maintenance/actions/leave/departure";
-import { HostKeyError } from "../../../../../maintenance/ports/ssh/remote";
-import { RefusedError } from "../../../../../maintenance/workflow/refusedError";
+import { HostKeyError } from "../../../../../maintenance/adapters/ssh/remote";
+import { RefusedError } from "../../../../../maintenance/base/refusedError";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { leaving } from "../../../../fakes/leaving";
 

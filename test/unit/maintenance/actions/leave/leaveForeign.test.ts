@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { HostTraces } from "../../../../../maintenance/ports/host/hostTraces";
+import type { HostTraces } from "../../../../../maintenance/adapters/host/hostTraces";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { leaving } from "../../../../fakes/leaving";
 

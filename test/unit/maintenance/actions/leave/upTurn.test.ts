@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { takeTurn } from "../../../../../maintenance/actions/leave/upTurn";
-import { LockHeldError } from "../../../../../maintenance/workflow/lockErrors";
-import { StopRequest } from "../../../../../maintenance/workflow/stopRequest";
-import { departureRun } from "../../../../../maintenance/workflow/upRun";
+import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { departureRun } from "../../../../../maintenance/cluster/upRun";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const ALIVE = process.ppid;
 /** Above the greatest process id that Linux gives. */

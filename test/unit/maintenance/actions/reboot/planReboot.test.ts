@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { oneIngress } from "../../../../../maintenance/checks/takeOut/ingress";
 import { planReboot, type PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
-import { plannedHosts, type RunPlan } from "../../../../../maintenance/run/plan";
+import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { TakeOutFacts } from "../../../../../maintenance/facts/takeOut/takeOutFacts";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
 import { sampleNode, samplePod, sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";

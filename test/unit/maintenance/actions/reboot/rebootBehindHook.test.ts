@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rebootCluster } from "../../../../../maintenance/actions/reboot/runReboot";
-import { EXIT, exitCodeOf } from "../../../../../maintenance/command/exitCodes";
-import { openHookControl } from "../../../../../maintenance/ports/ownBalancer/hookControl";
+import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
+import { openHookControl } from "../../../../../maintenance/adapters/ownBalancer/hookControl";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../command/simExecution";
-import { FakeHook } from "../../ports/ownBalancer/fakeHook";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { FakeHook } from "../../adapters/ownBalancer/fakeHook";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 
 describe("a reboot behind a balancer of the user's own", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { run } from "../../../../../maintenance/cli/main";
-import { EXIT, exitCodeOf } from "../../../../../maintenance/command/exitCodes";
+import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { commandLine } from "../../../../../maintenance/command/proberProcess";
 import type { RunOptions } from "../../../../../maintenance/command/runOptions";
-import { LockHeldError, LockLostError } from "../../../../../maintenance/workflow/lockErrors";
+import { LockHeldError, LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 

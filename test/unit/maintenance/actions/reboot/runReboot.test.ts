@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import type { RebootOptions } from "../../../../../maintenance/actions/reboot/rebootOptions";
 import { rebootCluster } from "../../../../../maintenance/actions/reboot/runReboot";
-import { EXIT, exitCodeOf } from "../../../../../maintenance/command/exitCodes";
-import type { Io } from "../../../../../maintenance/command/io";
-import { runIds, runsFolder } from "../../../../../maintenance/workflow/runFolder";
+import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
+import type { Io } from "../../../../../maintenance/base/io";
+import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../command/simExecution";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 
 describe("a reboot from its first request on", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { agreedPlan, hasQuorum, isLed } from "../../../../../maintenance/actions/recover/recoverLook";
-import { RefusedError } from "../../../../../maintenance/workflow/refusedError";
+import { RefusedError } from "../../../../../maintenance/base/refusedError";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleStatus } from "../../../../fakes/sampleFacts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { exchange, giveBack, PutBackError } from "../../../../../maintenance/actions/restore/exchange";
-import { together } from "../../../../../maintenance/actions/restore/together";
+import { together } from "../../../../../maintenance/base/onAllHosts";
 
 const HOSTS = ["cp1", "cp2", "cp3"];
 const ID = "0a";

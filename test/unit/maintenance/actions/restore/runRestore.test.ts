@@ -4,7 +4,7 @@ import type { RestorePorts } from "../../../../../maintenance/actions/restore/re
 import { restore } from "../../../../../maintenance/actions/restore/runRestore";
 import type { RestoreClaim } from "../../../../../maintenance/cluster/restore";
 import type { SnapshotManifest, Snapshots } from "../../../../../maintenance/cluster/snapshots";
-import { RemoteError, UnreachableError } from "../../../../../maintenance/ports/ssh/remote";
+import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { FakeRemote } from "../../../../fakes/fakeRemote";

@@ -3,9 +3,9 @@ import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gat
 import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleTakeOutFacts } from "./sampleTakeOutFacts";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const DOUBT = "a proxy without routes could not be told from one that serves";
 

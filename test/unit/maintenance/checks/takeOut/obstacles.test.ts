@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
-import type { Planned } from "../../../../../maintenance/run/plan";
-import { plannedHosts } from "../../../../../maintenance/run/plan";
+import type { Planned } from "../../../../../maintenance/engine/plan";
+import { plannedHosts } from "../../../../../maintenance/engine/plan";
 import type { TakeOutFacts } from "../../../../../maintenance/facts/takeOut/takeOutFacts";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { EvictablePod, EvictionResult } from "../../../../../maintenance/cluster/pods";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { planReboot, type PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
-import { planText } from "../../../../../maintenance/run/planText";
-import { planSchema } from "../../../../../maintenance/run/plan";
+import { planText } from "../../../../../maintenance/engine/planText";
+import { planSchema } from "../../../../../maintenance/engine/plan";
 import type { SinglePod } from "../../../../../maintenance/cluster/rollouts";
 import { samplePod, sampleTakeOutFacts } from "./sampleTakeOutFacts";
 

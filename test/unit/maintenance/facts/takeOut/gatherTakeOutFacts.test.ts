@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
 
 const NOTHING = { drained: [], sentinelOf: [], underWay: [] };
 

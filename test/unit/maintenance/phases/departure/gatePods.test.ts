@@ -5,10 +5,10 @@ import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { gatePods } from "../../../../../maintenance/phases/departure/gatePods";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { samplePod } from "../../checks/takeOut/sampleTakeOutFacts";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { SETTINGS } from "../../run/simulation/simSession";
-import { ALLOCATABLE, quietWorld } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { SETTINGS } from "../../engine/simulation/simSession";
+import { ALLOCATABLE, quietWorld } from "../../engine/simulation/world";
 import { RebootingHost } from "../rebootingHost";
 
 const REMAINS = { role: "worker", onHost: true, node: true, nodeReady: true, member: false, balances: false } as const;

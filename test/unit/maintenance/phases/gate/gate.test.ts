@@ -5,10 +5,10 @@ import { OwnerTurns } from "../../../../../maintenance/cluster/ownerTurns";
 import type { DrainPolicy, HostScope } from "../../../../../maintenance/phases/hostScope";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { samplePod } from "../../checks/takeOut/sampleTakeOutFacts";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { RUN_ID, SETTINGS } from "../../run/simulation/simSession";
-import { quietWorld, type SimPod } from "../../run/simulation/world";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
+import { quietWorld, type SimPod } from "../../engine/simulation/world";
 
 /** A host whose turn it is, in a cluster that is well. */
 function setUp(name: string, policy: DrainPolicy = "block") {

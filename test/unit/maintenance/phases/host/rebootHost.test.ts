@@ -13,8 +13,8 @@ import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
 import { stopApiServer } from "../../../../../maintenance/phases/apiServer/stopApiServer";
 import { takeAddressBack } from "../../../../../maintenance/phases/address/takeAddressBack";
 import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
-import { RemoteError } from "../../../../../maintenance/ports/ssh/remote";
-import { LockLostError } from "../../../../../maintenance/workflow/lockErrors";
+import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { RebootingHost } from "../rebootingHost";
 
 describe("rebooting a host", () => {

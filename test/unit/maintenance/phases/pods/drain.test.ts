@@ -5,9 +5,9 @@ import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
 import { volumesDetached } from "../../../../../maintenance/phases/pods/volumesDetached";
-import { ApiError } from "../../../../../maintenance/ports/kubernetes/apiCaller";
-import { InterruptedError } from "../../../../../maintenance/workflow/interruptedError";
-import { LockLostError } from "../../../../../maintenance/workflow/lockErrors";
+import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { InterruptedError } from "../../../../../maintenance/base/interruptedError";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { RebootingHost } from "../rebootingHost";
 

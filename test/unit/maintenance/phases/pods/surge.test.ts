@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
-import { ApiError } from "../../../../../maintenance/ports/kubernetes/apiCaller";
-import { LockLostError } from "../../../../../maintenance/workflow/lockErrors";
+import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { random } from "../../run/simulation/random";
-import { simPorts } from "../../run/simulation/simPorts";
-import { RUN_ID, SETTINGS } from "../../run/simulation/simSession";
-import { quietWorld, type World } from "../../run/simulation/world";
-import { healthyPods } from "../../run/simulation/worldRules";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
+import { quietWorld, type World } from "../../engine/simulation/world";
+import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
 
 /** w1 is cordoned and has the only pod of a Deployment. Remembers how few pods of it were ready at any time. */

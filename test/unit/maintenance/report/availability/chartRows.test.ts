@@ -7,8 +7,8 @@ import { purposeOf, purposes, stateLook } from "../../../../../maintenance/repor
 import { mergeLanes, type ValueSpan } from "../../../../../maintenance/report/availability/mergeLanes";
 import { sideBySide } from "../../../../../maintenance/report/availability/sideBySide";
 import { probeReport } from "../../../../../maintenance/probe/probeReport";
-import { ABSENT, NO_ANSWER, nodeValues, serverValues } from "../../../../../maintenance/observe/laneWords";
-import { PURPOSES } from "../../../../../maintenance/workflow/phase";
+import { ABSENT, NO_ANSWER, nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneWords";
+import { PURPOSES } from "../../../../../maintenance/base/phase";
 import { Duration } from "../../../../../model/duration";
 import { rebootedRun } from "../../../../fakes/rebootedRun";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

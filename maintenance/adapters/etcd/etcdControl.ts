@@ -1,0 +1,66 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { EtcdControl } from "../../cluster/etcd";
+import type { Clock } from "../../base/clock";
+import { errorLine } from "../../base/errorLine";
+import { until } from "../../base/until";
+import { EtcdViews, hostOfMember } from "./etcdViews";
+import type { Etcd } from "./etcdctl";
+import { leadElsewhere } from "./leadership";
+
+/** The other members write it down at once. */
+const REMOVAL_DEADLINE = Duration.seconds(10);
+const POLL = Duration.milliseconds(250);
+
+/** etcd as a whole, asked at any control plane that answers. */
+export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: Clock): EtcdControl {
+    const views = new EtcdViews(etcd, inventory);
+    return {
+        async view() {
+            const { members, leader, alarms } = await views.view();
+            return { members, leader, alarms };
+        },
+        moveLeaderAway: (host) => leadElsewhere(host, { etcd, inventory, clock }),
+        async removeMember(host) {
+            const { on, members } = await views.list(host);
+            const going = members.find((member) => hostOfMember(inventory, member) === host);
+            if (going === undefined) return clearOrphanedAlarms(etcd, views, host);
+            if (on.name === host) throw new Error(`no other etcd member than that of ${host} answers`);
+            await removeById({ etcd, views, clock }, going.id, host);
+        },
+    };
+}
+
+/** Whom a removal asks. */
+export interface Removing {
+    readonly etcd: Etcd;
+    readonly views: EtcdViews;
+    readonly clock: Clock;
+}
+
+/** Removes a member and reads back through consensus that it is. @param host whose member it is; empty for none of ours */
+export async function removeById({ etcd, views, clock }: Removing, id: string, host: string): Promise<void> {
+    const { on } = await views.list(host);
+    await etcd.removeMember(on, id);
+    await until({
+        what: `etcd to be without the member of ${host || `unknown host (${id})`}`,
+        deadline: REMOVAL_DEADLINE,
+        interval: POLL,
+        clock,
+        observe: () => views.list(host).then((now) => now.members.some((member) => member.id === id), errorLine),
+        satisfied: (isThere) => isThere === false,
+        describe: (isThere) => (isThere === true ? "it is still listed" : String(isThere)),
+    });
+    await clearOrphanedAlarms(etcd, views, host);
+}
+
+/**
+ * Alarms outlive their members. They can only be cleared all at once, so they stay while a remaining member may be corrupt. A member that is
+ * full raises NOSPACE again at its next write.
+ */
+async function clearOrphanedAlarms(etcd: Etcd, views: EtcdViews, askLast: string): Promise<void> {
+    const { on, members } = await views.list(askLast);
+    const alarms = await etcd.alarms(on);
+    const current = alarms.filter(({ memberId }) => memberId === "0" || members.some(({ id }) => id === memberId));
+    if (current.length < alarms.length && current.every(({ alarm }) => alarm === "NOSPACE")) await etcd.disarm(on);
+}

@@ -1,0 +1,76 @@
+import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import type { EtcdMemberView, EtcdView } from "../../cluster/etcd";
+import { errorLine } from "../../base/errorLine";
+import type { EtcdHealth, EtcdMember } from "./etcdOutput";
+import type { Etcd } from "./etcdctl";
+
+/** Control plane that answered. */
+interface Asked {
+    readonly on: InventoryHost;
+}
+
+/** Looks at etcd as a whole, at any control plane that answers through consensus. */
+export class EtcdViews {
+    constructor(
+        private readonly etcd: Etcd,
+        private readonly inventory: ClusterInventory,
+    ) {}
+
+    /** The member list. @param askLast host that is asked only when no other one answers @throws when none does */
+    async list(askLast?: string): Promise<Asked & { readonly members: readonly EtcdMember[] }> {
+        const controlPlanes = inventoryMembers(this.inventory);
+        const failures: string[] = [];
+        for (const on of [...controlPlanes].sort((a, b) => Number(a.name === askLast) - Number(b.name === askLast))) {
+            try {
+                return { on, members: await this.etcd.members(on, { consistent: true }) };
+            } catch (error) {
+                failures.push(errorLine(error));
+            }
+        }
+        throw new Error(`no etcd member answers through consensus: ${failures.join("; ")}`);
+    }
+
+    /** The same, with what each member says when it is asked itself. */
+    async view(askLast?: string): Promise<Asked & EtcdView> {
+        const { on, members } = await this.list(askLast);
+        const [views, { leaderId }, alarms] = await Promise.all([
+            this.memberViews(on, members),
+            this.etcd.status(on),
+            this.etcd.alarms(on),
+        ]);
+        const nameOf = (id: string) => views.find((member) => member.id === id)?.host || `member ${id}`;
+        return {
+            on,
+            members: views,
+            leader: leaderId === undefined ? undefined : nameOf(leaderId),
+            alarms: alarms.map(({ memberId, alarm }) => ({ host: nameOf(memberId), alarm })),
+        };
+    }
+
+    /** Asks each member itself, at its own address: answers of others prove nothing about it. */
+    private async memberViews(on: InventoryHost, members: readonly EtcdMember[]): Promise<EtcdMemberView[]> {
+        const addresses = members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+        const answers = await this.etcd.healthAt(on, addresses).catch(errorLine);
+        return members.map((member) => ({
+            host: hostOfMember(this.inventory, member),
+            id: member.id,
+            started: member.started,
+            learner: member.learner,
+            unhealthy: whyUnhealthy(member, answers),
+        }));
+    }
+}
+
+/** Host in the inventory at whose address a member is; empty for a member that is on none of them. */
+export function hostOfMember(inventory: ClusterInventory, { peerUrls }: EtcdMember): string {
+    const at = (address: string) => peerUrls.some((url) => new URL(url).hostname === address);
+    return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
+}
+
+/** @param answers a text says why there are none */
+function whyUnhealthy({ clientUrls: [url] }: EtcdMember, answers: ReadonlyMap<string, EtcdHealth> | string): string {
+    if (url === undefined) return "it has no client address";
+    if (typeof answers === "string") return answers;
+    const answer = answers.get(url);
+    return answer?.healthy ? "" : answer?.reason || "no linearizable read";
+}

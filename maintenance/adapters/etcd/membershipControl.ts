@@ -1,0 +1,69 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { MembershipChanges, MembershipReadings } from "../../cluster/membership";
+import type { Clock } from "../../base/clock";
+import { errorLine } from "../../base/errorLine";
+import { until } from "../../base/until";
+import { removeById } from "./etcdControl";
+import { EtcdViews, hostOfMember } from "./etcdViews";
+import type { Etcd } from "./etcdctl";
+import { leadAt, leadershipOf, voices } from "./leadership";
+
+/** After a change etcd wants all voters to have been connected for 5 s (its HealthInterval). */
+const ADD_DEADLINE = Duration.seconds(30);
+/** A whole database goes to the new member first. */
+const SYNC_DEADLINE = Duration.parse("15m");
+
+/** etcd's membership, changed through any control plane that answers. */
+export function openMembership(
+    etcd: Etcd,
+    inventory: ClusterInventory,
+    clock: Clock,
+): MembershipReadings & MembershipChanges {
+    const views = new EtcdViews(etcd, inventory);
+    const ownOf = async (host: string) => {
+        const { on, members } = await views.list(host);
+        return { on, members, own: members.find((member) => hostOfMember(inventory, member) === host) };
+    };
+    return {
+        leadership: async () => leadershipOf(await voices(etcd, inventory)),
+        moveLeaderTo: (host) => leadAt(host, { etcd, inventory, clock }),
+        remove: ({ id, host }) => removeById({ etcd, views, clock }, id, host),
+        async expect(host) {
+            const declared = inventory.etcd.members.find((member) => member.host === host);
+            if (declared === undefined) throw new Error(`${host} has no etcd member in the inventory`);
+            const { members } = await until({
+                what: `etcd to expect a new member on ${host}`,
+                deadline: ADD_DEADLINE,
+                clock,
+                async observe() {
+                    const { on, members, own } = await ownOf(host);
+                    if (own !== undefined) return { members, why: "" };
+                    const why = await etcd.addLearner(on, declared).then(() => "it was added", errorLine);
+                    return { members, why };
+                },
+                satisfied: ({ why }) => why === "",
+                describe: ({ why }) => why,
+            });
+            // Whoever has not started yet has no name.
+            return members.map(({ name, peerUrls: [url] }) => `${name || declared.name}=${url}`).join(",");
+        },
+        async promote(host, report) {
+            await until({
+                what: `the new etcd member of ${host} to have all data`,
+                deadline: SYNC_DEADLINE,
+                clock,
+                async observe() {
+                    const { on, own } = await ownOf(host);
+                    if (own === undefined) throw new Error(`etcd has no member on ${host} any more; run again`);
+                    if (!own.learner && own.started) return "";
+                    if (!own.started) return "it has not started yet";
+                    return etcd.promote(on, own.id).then(() => "it gets its vote", errorLine);
+                },
+                satisfied: (why) => why === "",
+                describe: (why) => why,
+                report,
+            });
+        },
+    };
+}

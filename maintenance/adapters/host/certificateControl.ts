@@ -1,0 +1,97 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { CertificateControl } from "../../cluster/certificates";
+import type { Report } from "../../cluster/report";
+import type { Clock } from "../../base/clock";
+import type { ApiCaller } from "../kubernetes/apiCaller";
+import { signKubeletRequest } from "../kubernetes/kubeletSigning";
+import { runDetached, type DetachedStep } from "../ssh/detachedStep";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk, type Remote } from "../ssh/remote";
+import { prepareBalancer } from "./balancerCertificates";
+import { openCertificates } from "./certificateFiles";
+import { BALANCER_DEADLINE, installBalancerScript } from "../../../steps/certificates/balancerScripts";
+import {
+    IN_PLACE_DEADLINE,
+    INSTALL_DEADLINE,
+    installKubeletScript,
+    keepCertificateScript,
+    kubeletRequestScript,
+    RENEWAL_DEADLINE,
+    renewControlPlaneScript,
+    renewInPlaceScript,
+    renewMemberScript,
+    REQUIRE_MEMBER_AUTHORITY,
+    signKubeletScript,
+} from "../../../steps/certificates/certificateScripts";
+
+const SHORT = Duration.seconds(15);
+
+const RENEWAL: Omit<DetachedStep, "script"> = {
+    unit: "quorate-renew-certificates",
+    what: "renewing its certificates",
+    deadline: RENEWAL_DEADLINE,
+};
+
+/** Certificates of hosts, over SSH; the cluster's API signs those of kubelets. */
+export function openCertificateControl(
+    remote: Remote,
+    { inventory, api, clock }: { readonly inventory: ClusterInventory; readonly api: ApiCaller; readonly clock: Clock },
+): CertificateControl {
+    const host = (name: string) => inventoryHost(inventory, name);
+    const change = async (name: string, step: DetachedStep, report?: Report) => {
+        await runDetached(remote, host(name), step, { report });
+    };
+    const isMemberAlone = (name: string) => host(name).role === "etcd";
+    const renewServers = (name: string, report?: Report) => {
+        const script = isMemberAlone(name) ? renewMemberScript(inventory) : renewControlPlaneScript(inventory);
+        return change(name, { ...RENEWAL, script }, report);
+    };
+    return {
+        onHost: (name) => openCertificates(remote).onHost(host(name)),
+        async prepare(name) {
+            const run = (script: string, what: string) => execOk(remote, host(name), script, { timeout: SHORT, what });
+            if (isMemberAlone(name)) {
+                await run(REQUIRE_MEMBER_AUTHORITY, "looking for etcd's authority");
+                return;
+            }
+            if (host(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
+            if (host(name).role === "control-plane") {
+                await run(signKubeletScript(name), "signing a certificate of its kubelet");
+                return;
+            }
+            const request = await run(kubeletRequestScript(name), "asking for a certificate of its kubelet");
+            const certificate = await signKubeletRequest(api, name, request, clock);
+            await run(keepCertificateScript(certificate), "keeping the new certificate of its kubelet");
+        },
+        async renewKubelet(name, report) {
+            const step = {
+                unit: "quorate-renew-kubelet",
+                script: installKubeletScript(name),
+                what: "giving its kubelet a new certificate",
+                deadline: INSTALL_DEADLINE,
+            };
+            await change(name, step, report);
+        },
+        async renewBalancer(name, report) {
+            const step = {
+                unit: "quorate-renew-balancer",
+                script: installBalancerScript(inventory.endpoint),
+                what: "giving Pound and HAProxy new certificates",
+                deadline: BALANCER_DEADLINE,
+            };
+            await change(name, step, report);
+        },
+        renewServers,
+        async renewInPlace(name, report) {
+            if (isMemberAlone(name)) return renewServers(name, report);
+            const step = {
+                unit: "quorate-renew-in-place",
+                script: renewInPlaceScript(name, inventory),
+                what: "renewing its certificates and starting its servers again",
+                deadline: IN_PLACE_DEADLINE,
+            };
+            await change(name, step, report);
+        },
+    };
+}

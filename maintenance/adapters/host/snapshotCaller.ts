@@ -1,0 +1,97 @@
+import { Duration } from "../../../model/duration";
+import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import { shellQuote } from "../../../steps/shellQuote";
+import { PIN_ETCD_PROCESS, SNAPSHOT_PROGRAM } from "../../../steps/snapshot/snapshotScripts";
+import type { Report } from "../../cluster/report";
+import type { Clock } from "../../base/clock";
+import { errorLine } from "../../base/errorLine";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk, RemoteError, UnreachableError, type ExecResult, type Remote } from "../ssh/remote";
+
+export interface SnapshotCallerOptions {
+    readonly inventory: ClusterInventory;
+    readonly clock: Clock;
+    /** Longest wait for a short answer. */
+    readonly timeout: Duration;
+}
+
+/** As long as the program itself gives a transfer, and some more. */
+export const LONG = Duration.parse("4h");
+/** How much of a file is carried at once: SSH carries it as text, which stands in memory. */
+export const PART_BYTES = 16 * 2 ** 20;
+const LOOK_MILLISECONDS = 1000;
+/** As long as the program waits for one store that does not answer, and some more. */
+const STORE_ANSWER = Duration.seconds(150);
+/** What bash says of a program that is not there. */
+const NOT_FOUND = 127;
+
+/** How the program on control planes that takes snapshots is asked. */
+export class SnapshotCaller {
+    constructor(
+        private readonly remote: Remote,
+        private readonly options: SnapshotCallerOptions,
+    ) {}
+
+    /** @throws RemoteError with what the program says is wrong */
+    ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
+        return execOk(this.remote, this.host(host), line(words), { timeout, what: `snapshot ${words[0]}` });
+    }
+
+    /** The same for a long one, and tells how far it is. */
+    async watch(host: string, words: readonly string[], report: Report): Promise<string> {
+        const work = this.ask(host, words, LONG);
+        let ended = false;
+        const end = () => void (ended = true);
+        const over = work.then(end, end);
+        for (;;) {
+            await Promise.race([over, this.options.clock.pause(LOOK_MILLISECONDS)]);
+            if (ended) return work;
+            const said = await this.ask(host, ["progress"]).catch(() => "");
+            if (said.trim() !== "") report(said.trim());
+        }
+    }
+
+    /** Gives the program something to read. */
+    async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
+        await execOk(this.remote, this.host(host), line(words), { timeout: LONG, what: `snapshot ${words[0]}`, stdin });
+    }
+
+    /** What the program says of a part of a file, in bytes. */
+    async bytes(host: string, words: readonly string[]): Promise<Buffer> {
+        const command = `set -o pipefail; ${line(words)} | base64 -w0`;
+        const options = { timeout: LONG, what: `snapshot ${words[0]}` };
+        return Buffer.from(await execOk(this.remote, this.host(host), command, options), "base64");
+    }
+
+    /** What all stores say, as it is: one that fails, or is slow, does not make the others' answers worthless. */
+    async answer(host: string, words: readonly string[]): Promise<ExecResult> {
+        const stores = this.options.inventory.snapshotPolicy?.stores ?? [];
+        const timeout = this.options.timeout.plus(STORE_ANSWER.times(stores.length));
+        const result = await this.remote.exec(this.host(host), line(words), { timeout });
+        if (result.code !== NOT_FOUND) return result;
+        throw new RemoteError(host, "it takes no snapshots yet; run pulumi up", result.code);
+    }
+
+    /** Asks the first control plane that can be reached. */
+    async any<T>(question: (host: string) => Promise<T>): Promise<T> {
+        const failures: string[] = [];
+        for (const { name } of inventoryHosts(this.options.inventory, "control-plane")) {
+            try {
+                return await question(name);
+            } catch (error) {
+                if (!(error instanceof UnreachableError)) throw error;
+                failures.push(errorLine(error));
+            }
+        }
+        throw new Error(`no control plane can be reached: ${failures.join("; ")}`);
+    }
+
+    private host(name: string): InventoryHost {
+        return inventoryHost(this.options.inventory, name);
+    }
+}
+
+function line(words: readonly string[]): string {
+    const command = [SNAPSHOT_PROGRAM, ...words.map(shellQuote)].join(" ");
+    return words[0] === "inspected" ? `${PIN_ETCD_PROCESS}\n${command}` : command;
+}

@@ -1,0 +1,81 @@
+import { inventoryHosts } from "../../../model/inventory";
+import {
+    bundleOf,
+    type PlaceContents,
+    type SnapshotManifest,
+    type SnapshotPlace,
+    type Snapshots,
+} from "../../cluster/snapshots";
+import { errorLine } from "../../base/errorLine";
+import { RemoteError, tail, type Remote } from "../ssh/remote";
+import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
+import { headerFor } from "./snapshotHeader";
+import { parseJudgements, parseOpened, parseStores } from "./snapshotOutput";
+
+/** Snapshots through the program on control planes that takes them, over SSH. */
+export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): Snapshots {
+    const { clusterName, snapshotPolicy } = options.inventory;
+    const caller = new SnapshotCaller(remote, options);
+    const hasStores = (snapshotPolicy?.stores ?? []).length > 0;
+
+    const contentsBy = async (host: string, wanted: string): Promise<PlaceContents[]> => {
+        const { code, stdout, stderr } = await caller.answer(host, ["list", wanted]);
+        const stores = parseStores(stdout, stderr);
+        if (stores.length === 0) throw new RemoteError(host, "snapshot list says nothing", code, tail(stderr));
+        return stores.map(({ store, snapshots, ...rest }) => ({
+            place: { name: hasStores ? store : host, host, store },
+            snapshots: snapshots.filter(({ cluster }) => cluster === wanted),
+            ...rest,
+        }));
+    };
+    const ownDisk = (host: string, wanted: string) =>
+        contentsBy(host, wanted).catch((error: unknown): PlaceContents[] => [
+            { place: { name: host, host, store: "" }, snapshots: [], why: errorLine(error) },
+        ]);
+
+    return {
+        async contents(wanted = clusterName) {
+            if (hasStores) return caller.any((host) => contentsBy(host, wanted));
+            const hosts = inventoryHosts(options.inventory, "control-plane");
+            return (await Promise.all(hosts.map(({ name }) => ownDisk(name, wanted)))).flat();
+        },
+        async create(host, report) {
+            const take = (name: string) => caller.watch(name, ["create"], report);
+            return (await (host === undefined ? caller.any(take) : take(host))).trim();
+        },
+        async checksum({ host, store }, snapshot, report) {
+            return (await caller.watch(host, ["checksum", store, bundleOf(snapshot)], report)).trim();
+        },
+        async judged({ host, store }: SnapshotPlace) {
+            return parseJudgements(await caller.ask(host, ["judged", store]));
+        },
+        async prune({ host, store }) {
+            await caller.ask(host, ["prune", store], LONG);
+        },
+        async open({ host, store }, snapshot, { identities, deep }, report) {
+            const { name, database } = snapshot;
+            const key = await openingKey(caller, { host, store }, snapshot, identities);
+            const words = ["inspected", store, name, String(database.totalSize), ...key];
+            return parseOpened(await caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report));
+        },
+        slice({ host, store }, snapshot, { offset, bytes }) {
+            return caller.bytes(host, ["slice", store, bundleOf(snapshot), String(offset), String(bytes)]);
+        },
+    };
+}
+
+/**
+ * Words for the program that let a host open one snapshot, and nothing else that the identities open.
+ * @param identities secret keys as `age-keygen` writes them
+ */
+export async function openingKey(
+    caller: SnapshotCaller,
+    { host, store }: Pick<SnapshotPlace, "host" | "store">,
+    { name }: SnapshotManifest,
+    identities: string,
+): Promise<readonly string[]> {
+    // The key that the host makes for this, and the beginning of the file.
+    const [recipient = "", beginning = ""] = (await caller.ask(host, ["header", store, name])).split("\n");
+    const { header, ownLength } = await headerFor(Buffer.from(beginning, "base64"), identities, recipient);
+    return [recipient, String(ownLength), header.toString("base64")];
+}

@@ -1,0 +1,14 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { RefusedError } from "../../base/refusedError";
+import { whyNotRunnable } from "./hookProgram";
+
+/** Comes before anything is changed that balancers are set for. @throws RefusedError when this machine cannot run the hook */
+export function refuseMissingHook(command: string, { balancerHook }: Pick<ClusterInventory, "balancerHook">): void {
+    const why = balancerHook && whyNotRunnable(balancerHook);
+    if (!why) return;
+    throw new RefusedError(
+        command,
+        [`the balancer hook ${balancerHook.program} ${why} on this machine`],
+        "put an executable program there, or take endpoint.balancerHook out and run `pulumi up`",
+    );
+}

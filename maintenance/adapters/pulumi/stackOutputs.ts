@@ -1,0 +1,126 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { z } from "zod";
+import { ConfigError } from "../../../model/configError";
+import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS } from "../../../model/stateBackend";
+import { parseInventory, type ClusterInventory } from "../../../model/inventory";
+import { readTextFile } from "../../base/textFile";
+
+/** What a stack hands to `quorate`. */
+export interface StackOutputs {
+    readonly inventory: ClusterInventory;
+    /** The admin kubeconfig, when it was made with `--show-secrets`. */
+    readonly kubeconfig: string | undefined;
+    /** Why Pulumi did not show its secrets although it was asked to, with what to do. */
+    readonly whyHidden?: string;
+}
+
+/** Where the outputs come from. */
+export type OutputsSource =
+    | { readonly kind: "file"; readonly path: string }
+    | { readonly kind: "stack"; readonly stack: string; readonly cwd: string; readonly showSecrets: boolean };
+
+/** What Pulumi writes in place of a secret. */
+const MASKED = "[secret]";
+
+/** Lenient, because the stack's other outputs are not ours to judge. */
+const OUTPUTS_FILE = {
+    source: "--outputs",
+    maxMiB: 64,
+    lenient: true,
+    remedy: "create it with `pulumi stack output --json`",
+};
+
+const outputsSchema = z.object({ inventory: z.unknown().optional(), kubeconfig: z.string().optional() });
+
+/** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
+export async function readStackOutputs(source: OutputsSource): Promise<StackOutputs> {
+    if (source.kind === "file")
+        return parseOutputs(readTextFile(source.path, OUTPUTS_FILE), `--outputs ${source.path}`);
+    const { text, whyHidden } = await askPulumi(source);
+    const outputs = parseOutputs(text, `outputs of stack ${source.stack}`);
+    return whyHidden === undefined ? outputs : { ...outputs, whyHidden };
+}
+
+/** Reads what `pulumi stack output --json` prints. @throws ConfigError */
+export function parseOutputs(text: string, subject: string): StackOutputs {
+    const { inventory, kubeconfig } = readJson(text, subject);
+    if (inventory === undefined) {
+        throw configError(
+            subject,
+            "inventory",
+            "is missing; expected the outputs of a quorate cluster stack that is up; run `pulumi up`, or name the cluster's stack",
+        );
+    }
+    if (JSON.stringify(inventory).includes("\uFFFD")) {
+        throw configError(subject, "inventory", "is not valid UTF-8; save the outputs as UTF-8 or UTF-16");
+    }
+    return {
+        inventory: parseInventory(inventory, subject),
+        kubeconfig: kubeconfig === undefined || kubeconfig === MASKED || kubeconfig === "" ? undefined : kubeconfig,
+    };
+}
+
+function readJson(text: string, subject: string): z.output<typeof outputsSchema> {
+    try {
+        return outputsSchema.parse(JSON.parse(text));
+    } catch {
+        throw configError(subject, "(whole)", whyNotJson(text.trim()));
+    }
+}
+
+/** Without the parser's message, which quotes the text, and the text may hold the kubeconfig. */
+function whyNotJson(text: string): string {
+    const command = "`pulumi stack output --json`";
+    if (text === "") return `is empty; check that ${command} succeeds, and save its output again`;
+    if (text.startsWith("Current stack outputs")) return "is the table of `pulumi stack output`; add --json";
+    if (text.startsWith("{")) return `is truncated or damaged; save the output of ${command} again`;
+    if (/^\{/m.test(text)) return `has other text before the JSON; save only the standard output of ${command}`;
+    return `is not the JSON that ${command} prints; save the output of that command`;
+}
+
+type StackSource = Extract<OutputsSource, { kind: "stack" }>;
+
+/** With a wrong passphrase the outputs still come, with the kubeconfig masked; with none Pulumi shows nothing. */
+async function askPulumi(source: StackSource): Promise<{ readonly text: string; readonly whyHidden?: string }> {
+    if (source.showSecrets) {
+        try {
+            return { text: await stackOutput(source, ["--show-secrets"]) };
+        } catch (error) {
+            return { ...(await askPulumi({ ...source, showSecrets: false })), whyHidden: whatPulumiSays(error) };
+        }
+    }
+    try {
+        return { text: await stackOutput(source, []) };
+    } catch (error) {
+        throw configError(`--stack ${source.stack}`, "--cwd", `pulumi in ${source.cwd} says: ${whatPulumiSays(error)}`);
+    }
+}
+
+/** What to do about what Pulumi says most often, and about Pulumi that is not there (ENOENT). */
+const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
+    [/passphrase/i, "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it"],
+    [/ENOENT/, "install Pulumi 3 and put it on the PATH, or write --outputs FILE"],
+    [/must be set for login/, "run `pulumi login` with the backend that keeps the stack"],
+    [EMPTY_SIDECAR, `a pulumi was killed while it wrote; in the backend's folder, run: ${REMOVE_EMPTY_SIDECARS}`],
+    [/no stack named/, "`pulumi stack ls` prints those that there are"],
+    [/chdir|fully qualified name/, "write the folder of the Pulumi project after --cwd"],
+];
+
+/** Its first error; warnings of newer versions may stand before, usage after it. */
+function whatPulumiSays(error: unknown): string {
+    const { stderr, message } = error as Error & { stderr?: string };
+    const lines = (stderr || message).split("\n").filter((line) => line.trim() !== "");
+    const first = (lines.find((line) => line.startsWith("error:")) ?? lines[0] ?? "nothing").trim();
+    const [, next] = REMEDIES.find(([says]) => says.test(first)) ?? [];
+    return next === undefined ? first : `${first}; ${next}`;
+}
+
+async function stackOutput({ stack, cwd }: StackSource, flags: readonly string[]): Promise<string> {
+    const args = ["stack", "output", "--json", "--non-interactive", "--stack", stack, "--cwd", cwd, ...flags];
+    return (await promisify(execFile)("pulumi", args, { maxBuffer: 64 * 1024 * 1024 })).stdout;
+}
+
+function configError(subject: string, path: string, message: string): ConfigError {
+    return new ConfigError(subject, [{ path, message }]);
+}

@@ -1,0 +1,39 @@
+import { Command, Option } from "commander";
+import { addClusterOptions, inGroup, takeKubeconfigAlone, type ClusterOptions } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import type { Io } from "../../base/io";
+import { namespaceOption } from "../../command/optionValues";
+
+export interface ExportOptions extends ClusterOptions {
+    readonly namespace: readonly string[];
+    readonly selector?: string;
+    readonly secrets: boolean;
+}
+
+/** `quorate export`: what people have declared, as files. */
+export function exportCommand(io: Io): Command {
+    const command = new Command("export")
+        .summary("write the cluster's objects as YAML files")
+        .description(
+            "Writes one manifest per object, in one directory per namespace. Objects and fields that the cluster generates are left out, and the summary lists them. An earlier export in the same directory is replaced once the new export is complete, so `git diff` shows what changed.\nExits with 4 if part of the API is unavailable. With only --kubeconfig, it works on any Kubernetes cluster.",
+        )
+        .argument("[directory]", "a new or empty directory, or an earlier export", "objects");
+    addClusterOptions(command, { meaning: "timeout for each API request", value: "30s" });
+    takeKubeconfigAlone(command);
+    inGroup("Which objects:", [
+        namespaceOption("export only this namespace (repeatable)"),
+        new Option("-l, --selector <labels>", "export only objects that match this label selector, such as app=web"),
+        new Option("--secrets", "include Secrets, unencrypted").default(false),
+    ]).forEach((option) => command.addOption(option));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--stack prod", "export all namespaces to ./objects"],
+            ["--kubeconfig old.conf --namespace shop --secrets", "export one namespace of any cluster for a migration"],
+        ]),
+    );
+    return command.action(async (folder: string, options: ExportOptions) => {
+        const { runExport } = require("./runExport") as typeof import("./runExport");
+        io.exit(await runExport(folder, options, io));
+    });
+}

@@ -1,0 +1,69 @@
+import { stringify } from "yaml";
+import { STORED_FORMATS } from "../../../model/storedFormat";
+import { openClusterApi } from "../../command/clusterApi";
+import { dataFormat } from "../../command/commonOptions";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { withProgress } from "../../report/progressLine";
+import { fillAside } from "../../objects/exportFolder";
+import { exportObjects, type ExportChoice } from "../../objects/exportObjects";
+import { SECRETS } from "../../objects/leftOut";
+import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { dataText } from "../../report/dataText";
+import { exportText } from "../../report/objectsText";
+import { paintFor } from "../../report/paint";
+import { RefusedError } from "../../base/refusedError";
+import { StopRequest } from "../../base/stopRequest";
+import type { ExportOptions } from "./exportCommand";
+
+/** Writes the cluster's objects into a folder and returns the exit status. @throws ConfigError, RefusedError */
+export async function runExport(folder: string, options: ExportOptions, io: Io): Promise<number> {
+    return exportCluster(await openClusterApi(options, io), folder, options, io);
+}
+
+/** The same with an API that is open. */
+export async function exportCluster(api: ApiCaller, folder: string, options: ExportOptions, io: Io): Promise<number> {
+    const { secrets, selector } = options;
+    const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };
+    const stop = new StopRequest();
+    io.onInterrupt?.(() => stop.ask("a signal; nothing was written"));
+    const summary = await withProgress(io, (tell) =>
+        fillAside({ folder, marker: marker(choice) }, async (write, isReplacing) => {
+            const found = await exportObjects(api, choice, write, (kind) => {
+                stop.check();
+                tell(`exporting objects: ${kind}`);
+            });
+            if (isReplacing && found.silent.length > 0) throw incomplete(folder, found.silent);
+            return found;
+        }),
+    );
+    const format = dataFormat(options);
+    const text = () => `${exportText(folder, summary, paintFor(io.stdout, io.environment))}\n`;
+    io.stdout.write(format === undefined ? text() : dataText({ folder, ...summary }, format));
+    const open = Object.keys(SECRETS).reduce((sum, kind) => sum + (summary.written[kind] ?? 0), 0);
+    if (open > 0)
+        io.stderr.write(
+            `quorate: ${folder} contains unencrypted Secrets (${open}). Their files have mode 0600, which git does not preserve: encrypt them before you commit or copy them\n`,
+        );
+    return summary.silent.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+function marker({ namespaces, selector, secrets }: ExportChoice): string {
+    const chosen = {
+        formatVersion: STORED_FORMATS.export.version,
+        ...(namespaces.length > 0 && { namespaces }),
+        selector,
+        secrets,
+    };
+    return `# Made by quorate export, which replaces the whole folder the next time.\n${stringify(chosen)}`;
+}
+
+/** The missing objects would look as if they had been deleted. */
+function incomplete(folder: string, silent: readonly { readonly what: string; readonly why: string }[]): RefusedError {
+    const seen = silent.map(({ what, why }) => `cannot list ${what}: ${why}`);
+    return new RefusedError(
+        `export to ${folder}`,
+        seen,
+        "the earlier export was kept; fix the API, or write a partial export to another directory",
+    );
+}

@@ -1,0 +1,80 @@
+import { ConfigError } from "../../../model/configError";
+import { openClusterApi, type ClusterApi } from "../../command/clusterApi";
+import { dataFormat } from "../../command/commonOptions";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { withProgress } from "../../report/progressLine";
+import type { ApiObject } from "../../objects/apiObject";
+import { importObjects } from "../../objects/importObjects";
+import { readObjects } from "../../objects/readObjects";
+import { selectObjects } from "../../objects/selectObjects";
+import { readApis } from "../../adapters/kubernetes/apiResources";
+import { dataText } from "../../report/dataText";
+import { importText } from "../../report/objectsText";
+import { paintFor } from "../../report/paint";
+import { printable } from "../../base/textWidth";
+import { systemClock } from "../../base/clock";
+import { StopRequest } from "../../base/stopRequest";
+import type { ImportOptions } from "./importCommand";
+
+/** Imports files and directories. Returns the exit status: 1 after a failure or a conflict. @throws ConfigError */
+export async function runImport(sources: readonly string[], options: ImportOptions, io: Io): Promise<number> {
+    const found = [];
+    for (const source of sources) found.push(await readObjects(source, warner(io)));
+    const objects = found.flat();
+    if (objects.length === 0)
+        throw nothingToImport(sources.join(", "), "no objects found; expected YAML or JSON manifests");
+    return importInto(await openClusterApi(options, io), objects, options, io);
+}
+
+/** The same with an API that is open. */
+export async function importInto(
+    api: ClusterApi,
+    given: readonly ApiObject[],
+    options: ImportOptions,
+    io: Io,
+): Promise<number> {
+    const { dryRun, forceConflicts: force, namespace: namespaces } = options;
+    const { defaultNamespace = "default" } = api;
+    const selection = { namespaces, defaultNamespace, likeKubectl: options.filename !== undefined };
+    const objects = selectObjects(given, (await readApis(api)).resources, selection, warner(io));
+    if (objects.length === 0 && namespaces.length > 0)
+        throw nothingToImport("--namespace", `no objects found in ${namespaces.join(" or ")}`);
+    const stop = new StopRequest();
+    io.onInterrupt?.(() => stop.ask("a signal; the import is incomplete, run the same command again to resume"));
+    const imported = await withProgress(io, (tell) =>
+        importObjects(
+            api,
+            objects,
+            { dryRun, force },
+            {
+                clock: systemClock,
+                begin(object) {
+                    stop.check();
+                    tell(`${dryRun ? "validating" : "applying"} objects: ${object}`);
+                },
+            },
+        ),
+    );
+    const format = dataFormat(options);
+    const text = () => `${importText(imported, dryRun, paintFor(io.stdout, io.environment))}\n`;
+    io.stdout.write(format === undefined ? text() : dataText({ dryRun, objects: imported }, format));
+    const isWhole = imported.every(({ result }) => result !== "failed" && result !== "conflict");
+    if (format === undefined && imported.some(({ result }) => result === "conflict"))
+        io.stderr.write("quorate: objects with conflicts were skipped; overwrite the fields with --force-conflicts\n");
+    return isWhole ? EXIT.ok : EXIT.failed;
+}
+
+const MAX_WARNINGS = 20;
+
+function warner({ stderr }: Io): (message: string) => void {
+    let count = 0;
+    return (message) => {
+        if (++count <= MAX_WARNINGS) stderr.write(`quorate: ${printable(message)}\n`);
+        else if (count === MAX_WARNINGS + 1) stderr.write("quorate: further warnings are not shown\n");
+    };
+}
+
+function nothingToImport(path: string, message: string): ConfigError {
+    return new ConfigError("command line", [{ path, message }]);
+}

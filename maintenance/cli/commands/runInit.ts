@@ -1,0 +1,115 @@
+import { existsSync, mkdirSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { parseClusterConfig } from "../../../model/clusterConfig";
+import { ConfigError } from "../../../model/configError";
+import { Duration } from "../../../model/duration";
+import { saysYes, type Io } from "../../base/io";
+import { clusterOf, hostsOf, type Answers } from "../../init/answers";
+import { HostKeysRefusedError, keysText, withKeys, type KeyedHost, type KeySources } from "../../init/hostKeys";
+import { nextSteps, ownBalancerNotice } from "../../init/nextSteps";
+import { HOST_LISTS, problemsOf } from "../../init/problems";
+import { missingProject, readProject } from "../../init/project";
+import { answersTo, NONE, type Round } from "../../init/questions";
+import { StackFile } from "../../init/stackFile";
+import { scanHostKey } from "../../adapters/ssh/scanHostKey";
+import { InterruptedError } from "../../base/interruptedError";
+import { RefusedError } from "../../base/refusedError";
+import { replaceFile } from "../../base/replaceFile";
+import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
+import type { InitOptions } from "./initCommand";
+import { PACKAGE_FOLDER } from "../packageFolder";
+
+const SCAN_TIMEOUT = Duration.seconds(10);
+const STACK_FILE = { source: "stack file", maxMiB: 16 };
+
+/** Keys from the hosts themselves, and the known hosts of who runs this. */
+function usualSources(): KeySources {
+    const path = join(homedir(), ".ssh/known_hosts");
+    return {
+        scan: (address, port) => scanHostKey(address, port, SCAN_TIMEOUT),
+        knownHosts: existsSync(path) ? readTextFile(path, { source: "known hosts", maxMiB: 256, lenient: true }) : "",
+    };
+}
+
+/**
+ * Writes the stack file of a new cluster, and the files of a project where there is none.
+ * @throws ConfigError with everything that is wrong; RefusedError for hosts whose keys cannot be taken, and where nobody can
+ * be asked; InterruptedError when the person says no. Nothing is written then.
+ */
+export async function runInit(
+    { cwd, yes, replace, ...given }: InitOptions,
+    io: Io,
+    sources: KeySources = usualSources(),
+): Promise<void> {
+    const ask = yes ? undefined : io.ask;
+    const projectFiles = missingProject(cwd, PACKAGE_FOLDER);
+    const project = readProject(cwd);
+    if (project.warning !== undefined) io.stderr.write(`quorate: warning: ${project.warning}\n`);
+    const { answers, hosts } = await rightAnswers(given, io, ask, sources);
+    const fileName = project.stackFile(answers.stack);
+    const path = join(cwd, fileName);
+    const saved = existsSync(path) ? readBytes(path, STACK_FILE) : Buffer.alloc(0);
+    const file = new StackFile(fileName, decodeText(saved, path, STACK_FILE));
+    if (file.hasCluster && !replace) {
+        const seen = `${fileName} has a cluster already`;
+        if (ask === undefined) throw new RefusedError("init", [seen], "write --replace to replace it");
+        await agree(`${seen}. Replace it?`, ask);
+    }
+
+    io.stdout.write(`\n${keysText(hosts)}\n`);
+    if (!yes) {
+        const next = "if the fingerprints are those of your hosts, write --yes";
+        if (ask === undefined) throw new RefusedError("init", ["nobody has confirmed the keys"], next);
+        await agree("Are these the keys of your hosts?", ask);
+    }
+
+    const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
+    const { endpoint } = parseClusterConfig(cluster, fileName);
+    const schema = relative(dirname(path), join(PACKAGE_FOLDER, "docs/reference/stack.schema.json"));
+    const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema)) };
+    mkdirSync(dirname(path), { recursive: true });
+    for (const [name, text] of Object.entries(files)) replaceFile(join(cwd, name), text);
+    if (endpoint.kind === "external") io.stdout.write(`${ownBalancerNotice(answers.endpoint, endpoint.port)}\n\n`);
+    io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
+}
+
+/** Asks until nothing is wrong any more, or the same answers fail twice: a host may have been started in between. */
+async function rightAnswers(
+    given: Partial<Answers>,
+    io: Io,
+    ask: Io["ask"],
+    sources: KeySources,
+): Promise<{ answers: Answers; hosts: readonly KeyedHost[] }> {
+    let earlier: Round | undefined;
+    for (;;) {
+        const answers = await answersTo(earlier === undefined ? given : {}, ask, earlier);
+        const problems = problemsOf(answers);
+        try {
+            if (problems.length > 0) throw new ConfigError("the new cluster", problems);
+            const named = hostsOf(answers);
+            io.stderr.write(`quorate: asking ${named.length} hosts for their SSH keys\n`);
+            return { answers, hosts: await withKeys(named, Number(answers.sshPort), sources) };
+        } catch (error) {
+            if (!(error instanceof ConfigError || error instanceof HostKeysRefusedError)) throw error;
+            if (ask === undefined || isDeepStrictEqual(answers, earlier?.answers)) throw error;
+            io.stdout.write(
+                `\n${error.message}\n\nCorrect it below. Enter keeps the value in brackets, and \`${NONE}\` clears it.\n`,
+            );
+            earlier = {
+                answers,
+                wrong: error instanceof ConfigError ? problems.flatMap(({ keys }) => keys) : answersBehind(error),
+            };
+        }
+    }
+}
+
+function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): Round["wrong"] {
+    return [...hosts.map(({ role }) => HOST_LISTS[role]), ...(noneReachable ? (["sshPort"] as const) : [])];
+}
+
+async function agree(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
+    const answer = await ask(`${question} Only "yes" goes on: `);
+    if (!saysYes(answer)) throw new InterruptedError("nothing was written");
+}

@@ -1,0 +1,139 @@
+import { randomInt } from "node:crypto";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ConfigError } from "../../../model/configError";
+import { accessTo } from "../../command/clusterAccess";
+import { outputsSource } from "../../command/clusterSource";
+import { dataFormat } from "../../command/commonOptions";
+import { messageOf } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
+import { parseEvents, type MaintenanceEvents } from "../../probe/maintenanceEvents";
+import { probe } from "../../probe/probe";
+import { probeReport } from "../../probe/probeReport";
+import type { ProbeReport } from "../../probe/reportShape";
+import { openSampleLog } from "../../probe/sampleLog";
+import type { Target } from "../../probe/target";
+import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
+import { availabilityPage } from "../../report/availabilityPage";
+import { availabilityTable } from "../../report/availabilityTable";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { printable } from "../../base/textWidth";
+import { readTextFile } from "../../base/textFile";
+import type { ProbeOptions } from "./probeCommand";
+
+/** Exit statuses of `quorate probe`: other than elsewhere, a run that failed for any reason proves nothing and is a 2. */
+const EXIT_OF: Readonly<Record<ProbeReport["verdict"], number>> = {
+    "within budget": 0,
+    "over budget": 1,
+    invalid: 2,
+};
+
+/** Probes, prints the summary, writes the report and returns the exit status. @throws ConfigError */
+export async function runProbe(options: ProbeOptions, io: Io): Promise<number> {
+    try {
+        const report = await measure(options, io);
+        const format = dataFormat(options);
+        const table = () => `${availabilityTable(report, paintFor(io.stdout, io.environment))}\n`;
+        io.stdout.write(format === undefined ? table() : dataText(report, format));
+        return EXIT_OF[report.verdict];
+    } catch (error) {
+        if (error instanceof ConfigError) throw error;
+        io.stderr.write(`${messageOf(error) ?? ""}\n`);
+        return EXIT_OF.invalid;
+    }
+}
+
+async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
+    io.goFirst?.();
+    const outputs = await readStackOutputs(outputsSource(options));
+    const plan = planOf(options, outputs);
+    const access = options.api ? accessTo(outputs, options, io.environment) : undefined;
+    const { out, events } = options;
+    if (out !== undefined) makeFolder(out);
+    const stop = new AbortController();
+    if (options.untilInputEnds) endWithInput(stop, io);
+    else io.onInterrupt?.(() => stop.abort());
+    const log = openSampleLog(out === undefined ? undefined : join(out, "samples.ndjson"));
+    const measured = await probe({
+        inventory: outputs.inventory,
+        access,
+        plan,
+        namespace: options.namespace,
+        seed: options.seed ?? randomInt(2 ** 31),
+        duration: options.duration,
+        deadline: options.timeout,
+        latest: options.maxStall,
+        maxInFlight: options.maxInFlight,
+        log,
+        stop: stop.signal,
+        started: (targets) => io.stderr.write(`quorate: ${startLine(targets, options)}\n`),
+        warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
+    }).finally(() => log.close());
+    const report = probeReport({ ...measured, events: readEvents(events) }, budgetOf(options));
+    if (out !== undefined) writeReport(out, report);
+    return report;
+}
+
+/**
+ * A signal to everything at once, from a terminal or a service manager, is for the program that has started this one: it goes
+ * on with its work, and that is to be measured to its end.
+ */
+function endWithInput(stop: AbortController, io: Io): void {
+    const end = () => stop.abort();
+    void io.readStdin().then(end, end);
+    const leaveIt = () => undefined;
+    io.onInterrupt?.(leaveIt, leaveIt);
+}
+
+function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
+    const plan = {
+        ingressUrl: options.ingressUrl,
+        ingressHost: options.ingressHostHeader,
+        ingressServed: options.expectStatus,
+        ingressRate: options.rate,
+        apiRate: options.api ? options.apiRate : 0,
+        backendRate: options.backendRate,
+    };
+    if (ingressTargets(inventory, plan).length === 0 && !options.api) {
+        throw new ConfigError("command line", [
+            { path: "--ingress-url", message: "is missing and --no-api is given: nothing is left to probe; write one" },
+        ]);
+    }
+    return plan;
+}
+
+function budgetOf({ budgetFailed, budgetOutage, minRate, maxStall }: ProbeOptions) {
+    return { failed: budgetFailed, outage: budgetOutage, minRate, maxStall };
+}
+
+function startLine(targets: readonly Target[], { duration }: ProbeOptions): string {
+    const rate = Math.round(targets.reduce((sum, target) => sum + target.rate, 0));
+    const end = duration === undefined ? "until stopped (SIGINT or SIGTERM)" : `for ${duration}`;
+    return `probing ${targets.length} targets, ${rate} requests a second, ${end}`;
+}
+
+/** The file may be written by another process meanwhile, or come to nothing when nothing was done. */
+function readEvents(path: string | undefined): MaintenanceEvents {
+    if (path === undefined || !existsSync(path)) return parseEvents("");
+    return parseEvents(readTextFile(path, { source: "--events", maxMiB: 256, lenient: true }));
+}
+
+function makeFolder(path: string): void {
+    try {
+        mkdirSync(path, { recursive: true });
+    } catch (error) {
+        throw new ConfigError("command line", [
+            {
+                path: `--out ${path}`,
+                message: `cannot be made: ${(error as Error).message}; write a folder of your own`,
+            },
+        ]);
+    }
+}
+
+function writeReport(out: string, report: ProbeReport): void {
+    writeFileSync(join(out, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
+    writeFileSync(join(out, "report.html"), availabilityPage(report));
+}

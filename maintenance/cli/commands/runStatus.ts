@@ -1,0 +1,70 @@
+import { accessTo } from "../../command/clusterAccess";
+import { outputsSource, sshIdentity } from "../../command/clusterSource";
+import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { openEtcd } from "../../adapters/etcd/etcdctl";
+import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
+import { KUBECONFIG } from "../../cluster/certificates";
+import { answered } from "../../facts/answer";
+import type { ObservationPorts } from "../../facts/observationPorts";
+import { gatherFacts } from "../../facts/gatherFacts";
+import { openApiServers } from "../../adapters/kubernetes/apiServer";
+import { openCertificates } from "../../adapters/host/certificateFiles";
+import { openMemberDisks } from "../../adapters/etcd/memberDisks";
+import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
+import { openKubernetes } from "../../adapters/kubernetes/kubernetes";
+import { openAllBalancers } from "../../adapters/pound/loadBalancers";
+import { openOwnBalancer } from "../../adapters/ownBalancer/ownBalancer";
+import type { Remote } from "../../adapters/ssh/remote";
+import { openSsh } from "../../adapters/ssh/ssh";
+import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
+import { openSnapshotLooks } from "../../adapters/host/snapshotLooks";
+import { openSystemd } from "../../adapters/host/systemd";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { statusReport } from "../../report/statusReport";
+import { statusTable } from "../../report/statusTable";
+import type { Duration } from "../../../model/duration";
+import { systemClock } from "../../base/clock";
+
+/** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
+const DIAL_SHARE = 0.7;
+
+/** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
+export async function runStatus(options: ClusterOptions, io: Io): Promise<number> {
+    const outputs = await readStackOutputs(outputsSource(options));
+    const access = accessTo(outputs, options, io.environment);
+    const remote = openSsh({
+        identity: sshIdentity(options, io.environment),
+        proxy: outputs.inventory.proxy,
+        dialTimeout: options.timeout.times(DIAL_SHARE),
+    });
+    try {
+        const { inventory } = outputs;
+        const ports = openPorts(remote, access, options.timeout);
+        const facts = await gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock });
+        const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access)) };
+        const report = statusReport({ inventory, facts: { ...facts, certificates } });
+        const format = dataFormat(options);
+        const table = () => `${statusTable(report, paintFor(io.stdout, io.environment))}\n`;
+        io.stdout.write(format === undefined ? table() : dataText(report, format));
+        return report.healthy ? EXIT.ok : EXIT.unhealthy;
+    } finally {
+        remote.close();
+    }
+}
+
+function openPorts(remote: Remote, access: ClusterAccess, timeout: Duration): ObservationPorts {
+    return {
+        systemd: openSystemd(remote),
+        certificates: openCertificates(remote),
+        etcd: openEtcd(remote),
+        memberDisks: openMemberDisks(remote),
+        loadBalancers: openAllBalancers(remote),
+        ownBalancer: openOwnBalancer(),
+        apiServers: openApiServers(access.certificateAuthority, timeout),
+        kubernetes: openKubernetes(access, timeout),
+        snapshots: openSnapshotLooks(remote),
+    };
+}

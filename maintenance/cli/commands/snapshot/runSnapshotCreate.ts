@@ -1,0 +1,32 @@
+import { ConfigError } from "../../../../model/configError";
+import { inventoryHosts } from "../../../../model/inventory";
+import { dataFormat } from "../../../command/commonOptions";
+import { EXIT } from "../../../base/exitCodes";
+import type { Io } from "../../../base/io";
+import { withProgress } from "../../../report/progressLine";
+import { dataText } from "../../../report/dataText";
+import type { SnapshotCluster } from "../../../cluster/findSnapshot";
+import { withSnapshots } from "../../../command/hostsOfCluster";
+import type { CreateSnapshotOptions } from "./snapshotCommand";
+
+/** Has a control plane take a snapshot, and prints its name. @throws ConfigError, RemoteError with why there is none */
+export function runSnapshotCreate(options: CreateSnapshotOptions, io: Io): Promise<number> {
+    return withSnapshots(options, io, (cluster) => createSnapshot(cluster, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function createSnapshot(
+    { inventory, snapshots }: SnapshotCluster,
+    options: CreateSnapshotOptions,
+    io: Io,
+): Promise<number> {
+    const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
+    if (options.host !== undefined && !names.includes(options.host)) {
+        const message = `is no control plane; write one of ${names.join(", ")}`;
+        throw new ConfigError("command line", [{ path: `--host ${options.host}`, message }]);
+    }
+    const name = await withProgress(io, (tell) => snapshots.create(options.host, tell));
+    const format = dataFormat(options);
+    io.stdout.write(format === undefined ? `${name}\n` : dataText({ name }, format));
+    return EXIT.ok;
+}

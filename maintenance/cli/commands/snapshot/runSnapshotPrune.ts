@@ -1,0 +1,48 @@
+import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
+import { dataFormat } from "../../../command/commonOptions";
+import { EXIT } from "../../../base/exitCodes";
+import type { Io } from "../../../base/io";
+import { dataText } from "../../../report/dataText";
+import type { SnapshotCluster } from "../../../cluster/findSnapshot";
+import { withSnapshots } from "../../../command/hostsOfCluster";
+import type { PruneSnapshotsOptions } from "./snapshotCommand";
+
+/** Removes what the policy does not keep; returns the exit status, 4 when a place could not be asked. @throws ConfigError */
+export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {
+    return withSnapshots(options, io, (cluster) => pruneSnapshots(cluster, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function pruneSnapshots(
+    { snapshots }: SnapshotCluster,
+    options: PruneSnapshotsOptions,
+    io: Io,
+): Promise<number> {
+    const contents = await snapshots.contents();
+    const unread = contents
+        .filter((found) => !mayPrune(found))
+        .flatMap((found) => unreadIn(found).map((why) => `${found.place.name}: ${why}`));
+    const judged = [];
+    for (const { place } of contents.filter(mayPrune)) {
+        const judgements = await snapshots.judged(place);
+        if (!options.dryRun) await snapshots.prune(place);
+        judged.push(...judgements.map((judgement) => ({ place: place.name, ...judgement })));
+    }
+    const remove = options.dryRun ? "would remove" : "removed";
+    const lines = judged
+        .filter(({ decision }) => options.dryRun || decision === "remove")
+        .map(
+            ({ place, decision, name, why }) =>
+                `${decision === "keep" ? "keep" : remove} ${name} in ${place}: ${why}\n`,
+        );
+    const format = dataFormat(options);
+    const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
+    io.stdout.write(format === undefined ? text : dataText({ snapshots: judged, unread }, format));
+    unread.forEach((line) => io.stderr.write(`quorate: not asked: ${line}\n`));
+    return unread.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** Retention goes by file names, which may mean something else in a newer format. */
+function mayPrune({ why, unreadable = [] }: PlaceContents): boolean {
+    return why === undefined && !unreadable.some(({ isNewer }) => isNewer);
+}

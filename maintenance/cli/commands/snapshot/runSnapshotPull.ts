@@ -1,0 +1,84 @@
+import { createHash } from "node:crypto";
+import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../cluster/snapshots";
+import { dataFormat } from "../../../command/commonOptions";
+import { EXIT } from "../../../base/exitCodes";
+import type { Io } from "../../../base/io";
+import { withProgress, type ProgressLine } from "../../../report/progressLine";
+import { dataText } from "../../../report/dataText";
+import { systemClock } from "../../../base/clock";
+import { findSnapshot, type SnapshotCluster } from "../../../cluster/findSnapshot";
+import { withSnapshots } from "../../../command/hostsOfCluster";
+import type { PullSnapshotOptions } from "./snapshotCommand";
+
+const MEBI = 2 ** 20;
+/** Fetched at once: SSH carries it as text, which stands in memory. */
+const PART_BYTES = 16 * MEBI;
+
+/** Fetches a snapshot and prints where it lies. @throws ConfigError, or Error when what came is not what was taken */
+export function runSnapshotPull(name: string | undefined, options: PullSnapshotOptions, io: Io): Promise<number> {
+    return withSnapshots(options, io, (cluster) => pullSnapshot(cluster, name, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function pullSnapshot(
+    { inventory, snapshots }: SnapshotCluster,
+    name: string | undefined,
+    options: PullSnapshotOptions,
+    io: Io,
+): Promise<number> {
+    const { snapshot, places } = findSnapshot(await snapshots.contents(), inventory, name);
+    const [place] = places;
+    if (place === undefined) throw new Error(`${snapshot.name} lies nowhere`);
+    const file = path.join(options.to, bundleOf(snapshot));
+    const partial = `${file}.part`;
+    await mkdir(options.to, { recursive: true });
+    try {
+        await withProgress(io, (tell) => fetch(snapshots, place, snapshot, { partial, tell }));
+        // The manifest first: whoever finds the other one finds it whole.
+        await writeFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
+        await rename(partial, file);
+    } finally {
+        await rm(partial, { force: true });
+    }
+    const format = dataFormat(options);
+    io.stdout.write(format === undefined ? `${file}\n` : dataText({ name: snapshot.name, file }, format));
+    return EXIT.ok;
+}
+
+interface Target {
+    readonly partial: string;
+    readonly tell: ProgressLine["tell"];
+}
+
+async function fetch(
+    snapshots: Snapshots,
+    place: SnapshotPlace,
+    snapshot: SnapshotManifest,
+    { partial, tell }: Target,
+): Promise<void> {
+    const begun = systemClock.monotonic();
+    const hash = createHash("sha256");
+    // Whoever reads it can do nothing with it, but need not know how big the cluster is.
+    const handle = await open(partial, "w", 0o600);
+    try {
+        for (let offset = 0; offset < snapshot.bytes; offset += PART_BYTES) {
+            const bytes = Math.min(PART_BYTES, snapshot.bytes - offset);
+            const part = await snapshots.slice(place, snapshot, { offset, bytes });
+            hash.update(part);
+            await handle.writeFile(part);
+            const seconds = Math.max(systemClock.monotonic() - begun, 1) / 1000;
+            const [done, whole] = [(offset + bytes) / MEBI, snapshot.bytes / MEBI];
+            tell(`fetching it: ${done.toFixed(1)} of ${whole.toFixed(1)} MiB, ${(done / seconds).toFixed(1)} MiB/s`);
+        }
+        await handle.sync();
+    } finally {
+        await handle.close();
+    }
+    const found = hash.digest("hex");
+    if (found === snapshot.sha256) return;
+    throw new Error(
+        `${snapshot.name} from ${place.name} is damaged: its sha256 is ${found}, expected ${snapshot.sha256}; run quorate snapshot verify`,
+    );
+}

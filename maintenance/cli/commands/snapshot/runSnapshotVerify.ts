@@ -1,0 +1,83 @@
+import { ConfigError } from "../../../../model/configError";
+import type { SnapshotManifest, SnapshotPlace } from "../../../cluster/snapshots";
+import { readAgeKeyFile } from "../../../command/ageKeyFile";
+import { dataFormat } from "../../../command/commonOptions";
+import { EXIT } from "../../../base/exitCodes";
+import type { Io } from "../../../base/io";
+import { withProgress } from "../../../report/progressLine";
+import { dataText } from "../../../report/dataText";
+import { snapshotProof, type Copy, type Opened } from "../../../report/snapshotProof";
+import { errorLine } from "../../../base/errorLine";
+import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../../cluster/findSnapshot";
+import { withSnapshots } from "../../../command/hostsOfCluster";
+import type { VerifySnapshotOptions } from "./snapshotCommand";
+
+/** Reads all copies of a snapshot and returns the exit status: 4 when one is damaged. @throws ConfigError */
+export function runSnapshotVerify(name: string | undefined, options: VerifySnapshotOptions, io: Io): Promise<number> {
+    const identities = readIdentities(options);
+    return withSnapshots(options, io, (cluster) => verifySnapshot(cluster, name, options, io, identities));
+}
+
+/** The same on a cluster that is open. */
+export async function verifySnapshot(
+    cluster: SnapshotCluster,
+    name: string | undefined,
+    options: VerifySnapshotOptions,
+    io: Io,
+    identities: string | undefined = readIdentities(options),
+): Promise<number> {
+    const { snapshot, places } = findSnapshot(await cluster.snapshots.contents(), cluster.inventory, name);
+    const copies: Copy[] = [];
+    for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
+    const whole = places.find((_, index) => copies[index]?.problem === undefined);
+    const opened =
+        identities === undefined || whole === undefined
+            ? undefined
+            : await open(cluster, whole, snapshot, { identities, deep: options.deep }, io);
+    const proof = { name: snapshot.name, sha256: snapshot.sha256, copies, ...(opened && { opened }) };
+    const format = dataFormat(options);
+    io.stdout.write(format === undefined ? snapshotProof(proof) : dataText(proof, format));
+    const problems = [...copies, ...(opened ? [opened] : [])].filter(({ problem }) => problem !== undefined);
+    return problems.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** @throws ConfigError for a file that holds no key, and for `--deep` without one */
+function readIdentities({ key, deep }: VerifySnapshotOptions): string | undefined {
+    if (key !== undefined) return readAgeKeyFile(key);
+    if (!deep) return undefined;
+    const message = "needs the key that opens the snapshot; write --key FILE, too";
+    throw new ConfigError("command line", [{ path: "--deep", message }]);
+}
+
+async function readCopy(
+    { snapshots }: SnapshotCluster,
+    place: SnapshotPlace,
+    snapshot: SnapshotManifest,
+    io: Io,
+): Promise<Copy> {
+    try {
+        const found = await withProgress(io, (tell) => snapshots.checksum(place, snapshot, tell));
+        if (found === snapshot.sha256) return { place: place.name };
+        const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new one, and look at the disks there`;
+        return { place: place.name, problem };
+    } catch (error) {
+        return { place: place.name, problem: `cannot be read: ${errorLine(error)}` };
+    }
+}
+
+async function open(
+    { snapshots }: SnapshotCluster,
+    place: SnapshotPlace,
+    snapshot: SnapshotManifest,
+    how: { readonly identities: string; readonly deep: boolean },
+    io: Io,
+): Promise<Opened> {
+    try {
+        const opened = await withProgress(io, (tell) => snapshots.open(place, snapshot, how, tell));
+        const { objects } = opened;
+        const wrong = whatIsWrong(opened, snapshot);
+        return { objects, ...(wrong.length > 0 && { problem: wrong.join("; ") }) };
+    } catch (error) {
+        return { objects: {}, problem: `it cannot be opened: ${errorLine(error)}` };
+    }
+}

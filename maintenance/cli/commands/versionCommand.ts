@@ -1,0 +1,15 @@
+import { Command } from "commander";
+import { addFormatOptions, dataFormat, type ClusterOptions } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import type { Io } from "../../base/io";
+
+/** `quorate version`: the same as `quorate --version`, also as data. */
+export function versionCommand(io: Io, version: string): Command {
+    const command = new Command("version").summary("print the version").description("Prints the version of quorate.");
+    command.addHelpText("after", examples(command, [["-o json", "for scripts"]]));
+    return addFormatOptions(command).action((options: Pick<ClusterOptions, "format" | "json">) => {
+        const { dataText } = require("../../report/dataText") as typeof import("../../report/dataText");
+        const format = dataFormat(options);
+        io.stdout.write(format === undefined ? `${version}\n` : dataText({ version }, format));
+    });
+}

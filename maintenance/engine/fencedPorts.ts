@@ -1,0 +1,78 @@
+import type { AddressReadings } from "../cluster/address";
+import type { BalancerReadings } from "../cluster/balancers";
+import type { CertificateReadings } from "../cluster/certificates";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { EtcdReadings } from "../cluster/etcd";
+import type { HostReadings } from "../cluster/hosts";
+import type { LeaderReadings } from "../cluster/leaders";
+import type { NodeReadings } from "../cluster/nodes";
+import type { PodReadings } from "../cluster/pods";
+import type { RolloutReadings } from "../cluster/rollouts";
+import type { RunMirror } from "../cluster/runStore";
+
+/** Every reading of each port. The compiler asks for each of them; whatever else a port can do changes something. */
+interface Readings {
+    readonly balancers: Names<BalancerReadings>;
+    readonly virtualAddress: Names<AddressReadings>;
+    readonly nodes: Names<NodeReadings>;
+    readonly pods: Names<PodReadings>;
+    readonly rollouts: Names<RolloutReadings>;
+    readonly leaders: Names<LeaderReadings>;
+    readonly etcd: Names<EtcdReadings>;
+    readonly hosts: Names<HostReadings>;
+    readonly certificates: Names<CertificateReadings>;
+    readonly mirror: Names<Pick<RunMirror, "read">>;
+}
+type Names<Port> = Readonly<Record<keyof Port, true>>;
+
+/** A new port does not compile until it has its line. */
+const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "survey">> = {
+    balancers: { observe: true, ingressServers: true },
+    virtualAddress: { owners: true },
+    nodes: { list: true, node: true, volumesAttached: true, ownWork: true, unreadyWork: true, absentWork: true },
+    pods: {
+        evictable: true,
+        budgets: true,
+        evictionsAreWatched: true,
+        obstacles: true,
+        lacking: true,
+        unsettled: true,
+    },
+    rollouts: { singles: true, unfinished: true },
+    leaders: { leases: true },
+    etcd: { view: true },
+    hosts: {
+        bootId: true,
+        rebootRequired: true,
+        stepUnderWay: true,
+        unreadyApiServer: true,
+        unservedByBalancer: true,
+        podNetworkProof: true,
+        ingressProof: true,
+        ingressDoubt: true,
+    },
+    certificates: { onHost: true },
+    mirror: { read: true },
+};
+
+type Guard = <T>(change: () => Promise<T>) => Promise<T>;
+type Method = (...args: unknown[]) => Promise<unknown>;
+
+/** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */
+export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
+    const { survey } = ports;
+    return { ...guarded(ports, guard), ...(survey && { survey: () => guarded(survey(), guard) }) };
+}
+
+function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
+    const fenced = Object.entries(READINGS).flatMap(([name, readings]: [string, Readonly<Record<string, true>>]) => {
+        const port = ports[name as keyof Readings] as unknown as Readonly<Record<string, Method>> | undefined;
+        if (port === undefined) return [];
+        const methods = Object.entries(port).map(([method, work]) => {
+            const change: Method = (...args) => guard(() => work.apply(port, args));
+            return [method, method in readings ? work : change] as const;
+        });
+        return [[name, Object.fromEntries(methods)] as const];
+    });
+    return { ...ports, ...Object.fromEntries(fenced) };
+}

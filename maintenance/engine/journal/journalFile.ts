@@ -1,0 +1,46 @@
+import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
+import { STORED_FORMATS } from "../../../model/storedFormat";
+import type { Clock } from "../../base/clock";
+import { parseJournal, type Journal, type JournalEntry } from "./journal";
+import { LockLostError } from "../../base/lockErrors";
+
+/**
+ * A journal in a file, which is made or continued. Every entry is flushed to the disk before the next step. Once another process
+ * has written to it, `append` throws LockLostError: a driver that has stood still must not write over what was done meanwhile.
+ */
+export interface JournalFile extends Journal {
+    close(): void;
+}
+
+/** For the one process that may write to it: a line without its end is taken off. @throws Error when the file is no journal */
+export function openJournalFile(path: string, clock: Clock): JournalFile {
+    const file = openSync(path, "a+", 0o600);
+    const text = readFileSync(path, "utf8");
+    const entries: JournalEntry[] = parseJournal(text, path);
+    let bytes = Buffer.byteLength(text.slice(0, text.lastIndexOf("\n") + 1));
+    ftruncateSync(file, bytes);
+    flushFolder(dirname(path));
+    return {
+        entries,
+        append(entry) {
+            if (fstatSync(file).size !== bytes) {
+                return Promise.reject(new LockLostError("another process has gone on with this run meanwhile"));
+            }
+            const version = entry.kind === "run" && { formatVersion: STORED_FORMATS.journal.version };
+            const stamped = { time: clock.now().toISOString(), ...version, ...entry } as JournalEntry;
+            bytes += writeSync(file, `${JSON.stringify(stamped)}\n`);
+            fsyncSync(file);
+            entries.push(stamped);
+            return Promise.resolve();
+        },
+        close: () => closeSync(file),
+    };
+}
+
+/** A new file's name is on disk only when its folder is. */
+function flushFolder(path: string): void {
+    const folder = openSync(path, "r");
+    fsyncSync(folder);
+    closeSync(folder);
+}

@@ -1,0 +1,57 @@
+import { randomBytes } from "node:crypto";
+import { accessSync, constants, mkdirSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { ConfigError } from "../../../model/configError";
+import type { Clock } from "../../base/clock";
+import { operatorHome } from "../../base/operator";
+
+/**
+ * Where runs of a cluster are kept: `$XDG_STATE_HOME/quorate/<cluster>/runs`, `~/.local/state/...` without it.
+ * @throws ConfigError when the user has no home
+ */
+export function runsFolder(cluster: string, environment: NodeJS.ProcessEnv): string {
+    return join(environment.XDG_STATE_HOME || join(operatorHome(), ".local/state"), "quorate", cluster, "runs");
+}
+
+/** Sorts by time: `20261121-220000-9f3a`. */
+export function newRunId(clock: Clock): string {
+    const [date = "", time = ""] = clock.now().toISOString().split(/[T.]/);
+    return `${date.replaceAll("-", "")}-${time.replaceAll(":", "")}-${randomBytes(2).toString("hex")}`;
+}
+
+/** Makes the folder of all runs, readable by its owner only. @throws ConfigError when nothing can be kept there */
+export function makeRunsFolder(runs: string): void {
+    try {
+        mkdirSync(runs, { recursive: true, mode: 0o700 });
+        accessSync(runs, constants.W_OK);
+    } catch (error) {
+        throw new ConfigError("environment", [
+            {
+                path: runs,
+                message: `no run can be kept there: ${(error as Error).message}; set XDG_STATE_HOME to a folder of your own that stays`,
+            },
+        ]);
+    }
+}
+
+/** Makes the folder of a run, readable by its owner only. */
+export function makeRunFolder(runs: string, runId: string): string {
+    const folder = join(runs, runId);
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    return folder;
+}
+
+/** Where a run's journal is. */
+export function journalPath(runs: string, runId: string): string {
+    return join(runs, runId, "journal.ndjson");
+}
+
+/** Ids of all runs on this machine, newest first. */
+export function runIds(runs: string): string[] {
+    try {
+        return readdirSync(runs).sort().reverse();
+    } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+        throw error;
+    }
+}

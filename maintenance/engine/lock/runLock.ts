@@ -1,0 +1,182 @@
+import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
+import { fenced } from "../../base/fence";
+import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
+import { LockLostError } from "../../base/lockErrors";
+import { holderText, planningText, type LockHolder } from "../../cluster/lockHolder";
+import { ageOf, readClock, type ClockReading } from "../../base/clockReading";
+import type { LeaseRecord } from "../../cluster/runStore";
+
+/** Longer than a control plane's reboot keeps the API away; the lock outlives its renewer by no more than this (F46). */
+const LIFETIME = Duration.seconds(60);
+/** A renewal this old is no longer proof that the lock is ours. */
+const TRUSTED = LIFETIME.times(0.5);
+/** How long a mutation waits for an API server that can say whose the lock is. */
+const PATIENCE = LIFETIME.times(3);
+/** How long a release is tried. A lock that stays is free once its run has ended and it was silent for as long again. */
+const RELEASE_PATIENCE = LIFETIME;
+const RETRY_MILLISECONDS = 1000;
+
+/**
+ * The one run that may change the cluster: a Lease with our name, renewed. It fails closed: a holder that has gone silent
+ * keeps the lock until its own run is resumed, aborted or unlocked (TRAPS 47), unless the Lease itself says that nothing was
+ * changed yet.
+ */
+export class RunLock {
+    private lost: LockLostError | undefined;
+    private isGivenUp = false;
+    private confirming: Promise<void> | undefined;
+    private confirmed: ClockReading;
+
+    private constructor(
+        private readonly options: LockOptions,
+        /** As the Lease has to name it. */
+        private holder: string,
+        private record: LeaseRecord,
+        asked: ClockReading,
+    ) {
+        this.confirmed = asked;
+    }
+
+    /**
+     * Takes the lock when nobody has it, or when a dead process has it: of the run of the same id, of one that has ended, or
+     * of one that had changed nothing yet. Whether a process of another machine is dead is watched for up to the lock's lifetime.
+     * @throws LockHeldError naming the holder
+     */
+    static async acquire(options: LockOptions): Promise<RunLock> {
+        const found = await options.store.read();
+        if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
+        const asked = readClock(options.clock);
+        const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
+        const taken = await (found === undefined
+            ? options.store.create(wanted)
+            : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
+        if (taken !== undefined) return new RunLock(options, wanted.holder, taken, asked);
+        // Somebody was faster, and may be through with it by now.
+        return RunLock.acquire(options);
+    }
+
+    /**
+     * Runs one change, provided that the lock is ours now. A long one goes on for as long only: before each of its commands
+     * the lock is looked at again, also before those that would put something back.
+     * @throws LockLostError before anything more is changed
+     */
+    async guard<T>(change: () => Promise<T>): Promise<T> {
+        // Other hosts have their turn between the end of a look and this line.
+        do await this.look();
+        while (!this.isTrusted());
+        try {
+            return await fenced(() => this.look(), change);
+        } catch (error) {
+            // Whatever the change has made of a command that was refused.
+            throw this.lost ?? error;
+        }
+    }
+
+    /** Renews. @throws LockLostError when it is not ours any more; any other error leaves open whose it is */
+    renew(): Promise<void> {
+        this.confirming ??= this.confirm().finally(() => (this.confirming = undefined));
+        return this.confirming;
+    }
+
+    /**
+     * Gives it up, or back to the run that has lent it; from the call on nothing more is changed under it. It is tried until it is
+     * known to be done: a renewal in the background may be faster, and requests or their answers may be lost.
+     * @param patience how long it is tried while no API server answers
+     * @throws LockLostError when it was not ours any more
+     */
+    async release(patience = RELEASE_PATIENCE): Promise<void> {
+        const { store, clock } = this.options;
+        const end = clock.monotonic() + patience.milliseconds;
+        this.isGivenUp = true;
+        for (let isSent = false; ;) {
+            const isLast = clock.monotonic() >= end;
+            try {
+                await this.renew();
+                isSent = true;
+                const { lender } = this.record;
+                if ((await store.replace({ ...this.record, holder: lender, lender: "" })) !== undefined) return;
+            } catch (error) {
+                // Only the answer was lost: whoever has it now could take it because it was free.
+                if (error instanceof LockLostError && isSent) return;
+                if (error instanceof LockLostError) throw error;
+                if (isLast) throw unreleased(this.options.holder, patience, error);
+                await clock.pause(RETRY_MILLISECONDS);
+            }
+        }
+    }
+
+    /** @throws LockLostError when nothing may be changed */
+    private async look(): Promise<void> {
+        this.refuseWhenGone();
+        this.holder = holderText(this.options.holder);
+        // The answer to a renewal may be old when it is read: the driver has stood still since it asked.
+        while (!this.isTrusted() || this.record.holder !== this.holder) await this.confirmPatiently();
+        this.refuseWhenGone();
+    }
+
+    private isTrusted(): boolean {
+        return ageOf(this.confirmed, this.options.clock) < TRUSTED.milliseconds;
+    }
+
+    private refuseWhenGone(): void {
+        if (this.lost) throw this.lost;
+        if (this.isGivenUp) throw new LockLostError("this run has given it up");
+    }
+
+    private async confirmPatiently(): Promise<void> {
+        const { clock } = this.options;
+        const end = clock.monotonic() + PATIENCE.milliseconds;
+        for (;;) {
+            const isLast = clock.monotonic() > end;
+            try {
+                return await this.renew();
+            } catch (error) {
+                if (error instanceof LockLostError) throw error;
+                if (isLast) {
+                    throw this.lose(`no API server confirms it for ${PATIENCE} (${errorLine(error)})`);
+                }
+                await clock.pause(RETRY_MILLISECONDS);
+            }
+        }
+    }
+
+    private async confirm(): Promise<void> {
+        if (this.lost) throw this.lost;
+        const { store, clock, holder } = this.options;
+        const asked = readClock(clock);
+        const renewed = await store.replace({ ...this.record, holder: this.holder, renewedAt: clock.now() });
+        if (renewed !== undefined) {
+            [this.record, this.confirmed] = [renewed, asked];
+            return;
+        }
+        // The answer to an earlier renewal of ours may have been lost on its way.
+        const found = await store.read();
+        if (found === undefined) throw this.lose("it was deleted");
+        if (![holderText(holder), planningText(holder)].includes(found.holder))
+            throw this.lose(`${found.holder || "nobody"} has it now`);
+        // A renewal keeps the time of the claim. Who was silent, and gets it back, knows nothing of what was done meanwhile.
+        if (found.acquiredAt.getTime() !== this.record.acquiredAt.getTime())
+            throw this.lose("another run has had it meanwhile");
+        // Whoever watches the Lease has seen it silent since then: only a write is a renewal.
+        this.record = found;
+        return this.confirm();
+    }
+
+    private lose(what: string): LockLostError {
+        this.lost = new LockLostError(what);
+        return this.lost;
+    }
+}
+
+function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "resourceVersion"> {
+    const now = options.clock.now();
+    const holder = options.isPlanning === true ? planningText(options.holder) : holderText(options.holder);
+    return { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
+}
+
+function unreleased({ runId }: LockHolder, patience: Duration, error: unknown): Error {
+    return new Error(
+        `the lock could not be given up within ${patience}: ${errorLine(error)}; expected an API server to answer; run \`quorate unlock --run ${runId}\` when one does`,
+    );
+}

@@ -1,0 +1,48 @@
+import type { Clock } from "../../base/clock";
+import { parseHolder } from "../../cluster/lockHolder";
+import { RefusedError } from "../../base/refusedError";
+import type { RunLease } from "../../cluster/runStore";
+import { staysSilent } from "./silence";
+
+export interface UnlockOptions {
+    readonly store: RunLease;
+    readonly clock: Clock;
+    /** The run that is meant: naming it is the confirmation. */
+    readonly runId: string;
+    /** Whether a holder's process on this machine is dead; false for those of other machines. */
+    isDead(holder: { readonly machine: string; readonly pid: number }): boolean;
+    /** Told what is waited for. */
+    report(line: string): void;
+}
+
+/**
+ * Takes the lock from a run that has gone silent, and says who had it; undefined when nobody has. Unless its process is known
+ * to be dead, it is watched for the lock's lifetime. What a run has borrowed goes back to the one that lent it.
+ * @throws RefusedError when another run has it, or this one or who has borrowed it from this one is alive
+ */
+export async function unlock({ store, clock, runId, isDead, report }: UnlockOptions): Promise<string | undefined> {
+    const record = await store.read();
+    if (record === undefined || record.holder === "") return undefined;
+    const holder = parseHolder(record.holder);
+    const isLender = parseHolder(record.lender)?.runId === runId;
+    const refused = (seen: string, next: string) => new RefusedError("unlock", [seen], next);
+    if (holder !== undefined && holder.runId !== runId && !isLender) {
+        throw refused(
+            `the lock is held by ${record.holder}, not by run ${runId}`,
+            `look whether it is alive, then run \`quorate unlock --run ${holder.runId}\``,
+        );
+    }
+    const isSilent = (holder !== undefined && isDead(holder)) || (await staysSilent(record, { store, clock, report }));
+    if (!isSilent) {
+        throw refused(
+            `${record.holder} has renewed the lock or given it up just now`,
+            "stop that run first: interrupt it and let it put its host back",
+        );
+    }
+    const next = isLender ? "" : record.lender;
+    if ((await store.replace({ ...record, holder: next, lender: "" })) === undefined) {
+        throw refused("the lock has just changed", "run again to see who has it");
+    }
+    if (next !== "") report(`${next} has the lock again, which it had lent`);
+    return isLender ? record.lender : record.holder;
+}

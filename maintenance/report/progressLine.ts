@@ -1,0 +1,39 @@
+import { isCapable } from "./paint";
+import { cutTo, printable } from "../base/textWidth";
+import type { Io } from "../base/io";
+
+/** Says how far something is: in one line that changes on a terminal, elsewhere once for each thing that is done. */
+export interface ProgressLine {
+    /** `what is done: how far`, or without the second half. */
+    tell(text: string): void;
+    /** Takes the line away before something else is printed. */
+    end(): void;
+}
+
+export function progressLine({ stderr, environment }: Io): ProgressLine {
+    if (isCapable(stderr, environment)) {
+        // A line that wraps would leave its first half behind.
+        const fitting = (text: string) => cutTo(printable(text), (stderr.columns || 80) - 1);
+        const draw = (text: string) => (stderr.draw ?? stderr.write).call(stderr, `\r\u001b[K${text}`);
+        return { tell: (text) => draw(fitting(text)), end: () => draw("") };
+    }
+    let last = "";
+    return {
+        tell(text) {
+            const [what = ""] = text.split(": ", 1);
+            if (what !== last) stderr.write(`quorate: ${what}\n`);
+            last = what;
+        },
+        end: () => undefined,
+    };
+}
+
+/** For as long as the work lasts. */
+export async function withProgress<T>(io: Io, work: (tell: ProgressLine["tell"]) => Promise<T>): Promise<T> {
+    const line = progressLine(io);
+    try {
+        return await work((text) => line.tell(text));
+    } finally {
+        line.end();
+    }
+}

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { leadershipOf, voices } from "../../../../../maintenance/adapters/etcd/leadership";
+import type { EtcdStatus } from "../../../../../maintenance/adapters/etcd/etcdOutput";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+
+const said = (id: string, leaderId: string | undefined, raftIndex: number, learner = false): EtcdStatus => ({
+    ...{ id, leaderId, raftIndex, learner, revision: 1, version: "3.6.10", errors: [] },
+    ...{ databaseBytes: 0, databaseBytesInUse: 0, databaseQuotaBytes: 0 },
+});
+
+/** Who leads by what each host says; one without an answer is silent. */
+async function leadership(answers: Readonly<Record<string, EtcdStatus>>) {
+    const status = ({ name }: { name: string }) => {
+        const answer = answers[name];
+        return answer === undefined ? Promise.reject(new Error("context deadline exceeded")) : Promise.resolve(answer);
+    };
+    return leadershipOf(await voices({ status }, sampleInventory()));
+}
+
+describe("who leads etcd, by what its members say of themselves", () => {
+    it("names those that could lead, the one with the newest data first", async () => {
+        assert.deepEqual(await leadership({ cp1: said("a", "a", 9), cp2: said("b", "a", 7), cp3: said("c", "a", 8) }), {
+            leader: "cp1",
+            successors: ["cp3", "cp2"],
+        });
+    });
+
+    it("lets none lead that is silent, has no vote or follows nobody", async () => {
+        const two = { cp1: said("a", "a", 9), cp2: said("b", "a", 9, true) };
+        assert.deepEqual(await leadership(two), { leader: "cp1", successors: [] });
+        const cutOff = { cp1: said("a", "a", 9), cp2: said("b", undefined, 9) };
+        assert.deepEqual(await leadership(cutOff), { leader: "cp1", successors: [] });
+    });
+
+    it("has no leader while nobody says that it leads", async () => {
+        assert.equal((await leadership({ cp2: said("b", "a", 9) })).leader, undefined);
+    });
+});

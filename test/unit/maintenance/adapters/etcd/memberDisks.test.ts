@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { parseDisk } from "../../../../../maintenance/adapters/etcd/memberDisks";
+
+const metrics = (buckets: readonly number[], sum: number) =>
+    [
+        ...[0.008, 0.016, 0.032].map(
+            (limit, index) => `etcd_disk_wal_fsync_duration_seconds_bucket{le="${limit}"} ${buckets[index] ?? 0}`,
+        ),
+        `etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} ${buckets.at(-1) ?? 0}`,
+        `etcd_disk_wal_fsync_duration_seconds_sum ${sum}`,
+        `etcd_disk_wal_fsync_duration_seconds_count ${buckets.at(-1) ?? 0}`,
+    ].join("\n");
+const answer = (...looks: readonly string[]) => ["room  1000 4000", ...looks].join("\nlook\n");
+
+describe("the disk of an etcd member", () => {
+    it("is told by its room, by what writes usually take, and by those of now", () => {
+        const disk = parseDisk(answer(metrics([980, 998, 998], 4), metrics([980, 1000, 1000], 5)));
+        assert.deepEqual(disk, { freeBytes: 1000, totalBytes: 4000, usualSeconds: 0.012, nowSeconds: 0.5 });
+    });
+
+    it("has no speed that anybody knows while nothing is written, after few writes, or when the member is down", () => {
+        const idle = metrics([1000, 1000, 1000], 2);
+        assert.equal(parseDisk(answer(idle, idle)).nowSeconds, undefined);
+        assert.equal(parseDisk(answer(idle, idle)).usualSeconds, 0.00792);
+        const young = metrics([100, 900, 999], 2);
+        assert.equal(parseDisk(answer(young, young)).usualSeconds, undefined);
+        const down = parseDisk(answer("", ""));
+        assert.deepEqual([down.usualSeconds, down.nowSeconds], [undefined, undefined]);
+    });
+
+    it("is named when df has no answer", () => {
+        assert.throws(() => parseDisk("room \nlook\nlook\n"), /df says nothing of etcd's data/);
+    });
+});

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { openCertificateControl } from "../../../../../maintenance/adapters/host/certificateControl";
+import { CERTIFICATE_FILES, CERTIFICATE_FOLDER } from "../../../../../steps/loadBalancer/behindPound";
+import { DetachedHost } from "../../../../fakes/detachedHost";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { inventoryWithPound } from "../../../../fakes/sampleCluster";
+import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { bashHost } from "../../../steps/bashHost";
+import { bashRemote } from "../bashRemote";
+
+const PKI = "/etc/kubernetes/pki";
+const IN_A_YEAR = new Date(Date.now() + 365 * 86_400_000);
+
+/** One folder stands for the control plane that signs and for the load balancer. */
+describe("new certificates of a load balancer that ends TLS", () => {
+    const host = bashHost();
+    let authorities: Readonly<Record<"ca" | "front-proxy-ca", TestAuthority>>;
+    const open = () => {
+        const api = { call: () => Promise.reject(new Error("nobody asks the API")) };
+        const options = { inventory: inventoryWithPound(), api, clock: fakeClock() };
+        return openCertificateControl(new DetachedHost(bashRemote(host)), options);
+    };
+    const files = () => [host().read(CERTIFICATE_FILES.endpoint), host().read(CERTIFICATE_FILES.frontProxyClient)];
+
+    beforeEach(() => {
+        authorities = { ca: testAuthority(), "front-proxy-ca": testAuthority() };
+        for (const [name, { pem, key }] of Object.entries(authorities)) {
+            host().write(`${PKI}/${name}.crt`, pem);
+            host().write(`${PKI}/${name}.key`, key);
+        }
+        host().write(`${PKI}/apiserver.crt`, authorities.ca.issue("10.89.0.10", IN_A_YEAR).cert);
+        host().write(CERTIFICATE_FILES.endpoint, "old endpoint");
+        host().write(CERTIFICATE_FILES.frontProxyClient, "old client");
+        for (const name of ["systemctl", "curl", "sleep"]) host().fake(name);
+    });
+
+    it("are signed by a control plane for keys made there, and loaded by Pound and HAProxy", async () => {
+        await open().prepare("lb1");
+        assert.deepEqual(files(), ["old endpoint", "old client"]);
+        assert.deepEqual(host().calls(), []);
+        await open().renewBalancer("lb1");
+        const [endpoint = "", client = ""] = files();
+        for (const [text, authority] of [
+            [endpoint, authorities.ca],
+            [client, authorities["front-proxy-ca"]],
+        ] as const) {
+            const certificate = new X509Certificate(text);
+            assert.ok(certificate.verify(new X509Certificate(authority.pem).publicKey));
+            assert.ok(certificate.checkPrivateKey(createPrivateKey(text)));
+        }
+        assert.equal(new X509Certificate(endpoint).checkIP("10.89.0.10"), "10.89.0.10");
+        // API servers take no other name from a front proxy (kubeadm's --requestheader-allowed-names).
+        assert.equal(new X509Certificate(client).subject, "CN=front-proxy-client");
+        assert.equal(host().mode(CERTIFICATE_FILES.endpoint), "0600");
+        assert.deepEqual(
+            host()
+                .calls()
+                .filter((call) => call.startsWith("systemctl")),
+            ["systemctl restart pound", "systemctl reload haproxy"],
+        );
+        assert.equal(host().run(`ls ${CERTIFICATE_FOLDER}`).stdout, "endpoint.pem\nfront-proxy-client.pem\n");
+    });
+
+    it("are listed with their end, and no key", async () => {
+        await open().prepare("lb1");
+        await open().renewBalancer("lb1");
+        const paths = (await open().onHost("lb1")).map(({ path }) => path);
+        assert.deepEqual(paths.slice(-2), [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient]);
+    });
+
+    it("give way to the old ones when the API is not served with them", async () => {
+        host().fake("curl", "exit 7");
+        // Time passes at every look at the clock.
+        host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
+        await open().prepare("lb1");
+        await assert.rejects(open().renewBalancer("lb1"), /does not serve .* with its new certificates within 60 s/);
+        assert.deepEqual(files(), ["old endpoint", "old client"]);
+    });
+
+    it("are not made where an outside authority signs", async () => {
+        host().run(`rm ${PKI}/front-proxy-ca.key`);
+        await assert.rejects(open().prepare("lb1"), /no \/etc\/kubernetes\/pki\/front-proxy-ca\.key: an outside/);
+        assert.deepEqual(files(), ["old endpoint", "old client"]);
+    });
+});

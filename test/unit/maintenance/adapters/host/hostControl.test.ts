@@ -1,0 +1,211 @@
+import assert from "node:assert/strict";
+import type { V1Container, V1ContainerPort, V1Pod } from "@kubernetes/client-node";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { dnsQuery } from "../../../../../steps/proofs/dnsQuery";
+import { openHostControl } from "../../../../../maintenance/adapters/host/hostControl";
+import { ingressTargets } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { networkTargets } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
+import { requestsOf } from "../../../../../maintenance/adapters/kubernetes/podView";
+import {
+    HostKeyError,
+    RemoteError,
+    UnreachableError,
+    type Remote,
+} from "../../../../../maintenance/adapters/ssh/remote";
+import { DetachedHost } from "../../../../fakes/detachedHost";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { bashHost } from "../../../steps/bashHost";
+import { bashRemote } from "../bashRemote";
+
+const inventory = sampleInventory();
+/** An API whose only answer is the list of these pods. */
+const apiWith = (pods: readonly V1Pod[]) =>
+    ({ call: () => Promise.resolve(Buffer.from(JSON.stringify({ items: pods }))) }) as unknown as ApiCaller;
+const open = (remote: Remote, pods: readonly V1Pod[] = []) =>
+    openHostControl(remote, { inventory, route: undefined, api: apiWith(pods) });
+const scripted = (script: Script) => open(new FakeRemote(script));
+
+describe("hosts over SSH", () => {
+    it("reads the boot id", async () => {
+        assert.equal(await scripted({ boot_id: { stdout: "6f1c-1\n" } }).bootId("w1"), "6f1c-1");
+    });
+
+    it("tells whether a host needs a reboot, as far as the host can", async () => {
+        const answers = ["yes\n", "no\n", "unknown\n"].map((stdout) =>
+            scripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
+        );
+        assert.deepEqual(await Promise.all(answers), [true, false, undefined]);
+    });
+
+    it("asks an API server on its own host whether it is ready", async () => {
+        const answers = {
+            "ok\n200": "",
+            "\n401": "",
+            "[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n500":
+                "/readyz says 500: etcd failed: reason withheld",
+        };
+        for (const [stdout, unready] of Object.entries(answers))
+            assert.equal(await scripted({ "127.0.0.1:6443/readyz": { stdout } }).unreadyApiServer("cp1"), unready);
+        const refused = { code: 7, stdout: "\n000", stderr: "curl: (7) Failed to connect to 127.0.0.1 port 6443" };
+        await assert.rejects(scripted({ readyz: refused }).unreadyApiServer("cp1"), /Failed to connect to 127/);
+    });
+
+    it("orders a reboot that does not need the connection", async () => {
+        const remote = new FakeRemote({ "systemctl reboot": {} });
+        assert.equal(await open(remote).reboot("w1"), true);
+        assert.match(remote.asked[0]?.command ?? "", /^systemd-run .*--no-block .* systemctl reboot$/m);
+    });
+
+    it("takes a connection that breaks under the order for what may be the reboot, and nothing else", async () => {
+        const failing = (error: Error): Remote => ({ exec: () => Promise.reject(error), close: () => undefined });
+        assert.equal(await open(failing(new RemoteError("w1", "the connection broke during: x"))).reboot("w1"), false);
+        await assert.rejects(open(failing(new UnreachableError("w1", "no SSH"))).reboot("w1"), /no SSH/);
+        await assert.rejects(open(failing(new HostKeyError("w1", "another key"))).reboot("w1"), /another key/);
+        await assert.rejects(scripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);
+    });
+
+    it("stops and starts the API server in units of the host, once, also over a connection that breaks", async () => {
+        const inner = new FakeRemote({ "end_servers kube-apiserver": {}, readyz: {} });
+        const detached = new DetachedHost(inner, { clock: fakeClock(), faults: ["answer", "during"] });
+        await open(detached).stopApiServer("cp1", { withIngress: true });
+        await open(detached).startApiServer("cp1");
+        assert.deepEqual(detached.units, ["quorate-stop-api-server", "quorate-start-api-server"]);
+        assert.equal(inner.asked.length, 2);
+    });
+
+    it("tells what it sees when the host dies while its API server is stopped or started", async () => {
+        const inner = new FakeRemote({ "end_servers kube-apiserver": {}, readyz: {} });
+        const dying = () => open(new DetachedHost(inner, { clock: fakeClock(), faults: ["unreachable"] }));
+        const reports: string[] = [];
+        const report = (line: string) => void reports.push(line);
+        await dying().stopApiServer("cp1", { withIngress: true, report });
+        await dying().startApiServer("cp1", report);
+        assert.deepEqual(reports, [
+            "stopping the API server: no SSH at 10.89.0.21:22; asking again",
+            "starting the API server: no SSH at 10.89.0.21:22; asking again",
+        ]);
+    });
+
+    it("tells the pods behind the balancers' ingress servers to end with the API server, and no others", async () => {
+        const pod = (uid: string, spec: Partial<V1Pod["spec"]>): V1Pod => ({
+            metadata: { uid },
+            spec: { nodeName: "cp1", containers: [], ...spec },
+        });
+        const container = (port: object): V1Container[] => [{ name: "a", ports: [port as V1ContainerPort] }];
+        const inner = new FakeRemote({ "end_servers kube-apiserver": {} });
+        const pods = [
+            pod("by-host-port", { containers: container({ hostPort: 80, containerPort: 9999 }) }),
+            pod("in-host-network", { hostNetwork: true, containers: container({ containerPort: 80 }) }),
+            pod("elsewhere", { containers: container({ containerPort: 80 }) }),
+            pod("other-port", { hostNetwork: true, containers: container({ containerPort: 10249 }) }),
+        ];
+        await open(new DetachedHost(inner), pods).stopApiServer("cp1", { withIngress: true });
+        assert.match(inner.asked[0]?.command ?? "", /^ingress_pods=\(by-host-port in-host-network\)$/m);
+    });
+
+    it("knows no host that is not in the inventory", async () => {
+        await assert.rejects(scripted({}).bootId("w9"), /no host w9 in the inventory; expected one of lb1, lb2/);
+    });
+});
+
+describe("the start and the stop of an API server", () => {
+    const host = bashHost();
+
+    it("end each other first: an abort after a killed driver finds it under way", async () => {
+        const programs = { systemctl: "", "systemd-run": "", pkill: "", pgrep: "exit 1", curl: "echo 200" };
+        for (const [name, says] of Object.entries(programs)) host().fake(name, says);
+        const hosts = open(new DetachedHost(bashRemote(host)));
+        await hosts.stopApiServer("cp1", { withIngress: true });
+        await hosts.startApiServer("cp1");
+        const calls = host()
+            .calls()
+            .filter((call) => call.startsWith("systemctl"));
+        assert.deepEqual(calls, [
+            "systemctl stop quorate-start-api-server.service",
+            "systemctl stop quorate-kubelet-return.timer",
+            "systemctl stop kubelet",
+            "systemctl stop quorate-stop-api-server.service",
+            "systemctl stop quorate-kubelet-return.timer",
+            "systemctl start kubelet",
+        ]);
+    });
+});
+
+describe("what a host is asked to prove", () => {
+    it("asks one ready pod on each other node, one with a port if there is one", () => {
+        const pod = (
+            name: string,
+            node: string,
+            change: { port?: number; ready?: boolean; host?: boolean } = {},
+        ): V1Pod => ({
+            metadata: { namespace: "a", name },
+            spec: {
+                nodeName: node,
+                hostNetwork: change.host ?? false,
+                containers: [{ name: "c", ports: change.port === undefined ? [] : [{ containerPort: change.port }] }],
+            },
+            status: {
+                podIP: `10.244.0.${name.length}`,
+                conditions: [{ type: "Ready", status: change.ready === false ? "False" : "True" }],
+            },
+        });
+        const targets = networkTargets(
+            [
+                pod("x", "w2"),
+                pod("xx", "w2", { port: 8080 }),
+                pod("xxx", "w3", { ready: false }),
+                pod("xxxx", "w3", { host: true }),
+                pod("xxxxx", "w1", { port: 80 }),
+                pod("xxxxxx", "cp1"),
+            ],
+            "w1",
+        );
+        assert.deepEqual(targets, [
+            { pod: "a/xx", address: "10.244.0.2", port: 8080 },
+            { pod: "a/xxxxxx", address: "10.244.0.6", port: 1 },
+        ]);
+    });
+
+    it("asks the ingress of this very host, and another one what the answer should be", () => {
+        const route = { hostHeader: "web.lab.test", path: "/hostname" };
+        assert.deepEqual(ingressTargets(inventory, "cp2", [route], false), [
+            {
+                through: "10.89.0.22:80",
+                reference: "10.89.0.21:80",
+                nobody: "http://nobody.quorate.invalid/",
+                urls: ["http://web.lab.test/hostname"],
+            },
+        ]);
+        assert.equal(ingressTargets(inventory, "cp2", [route], true)[0]?.reference, undefined);
+        assert.deepEqual(ingressTargets(inventory, "cp2", [], false)[0]?.urls, ["http://10.89.0.22:80/"]);
+        assert.deepEqual(ingressTargets(inventory, "w1", [route], true), []);
+    });
+
+    it("asks DNS in its own format", () => {
+        const expected = "717501000001000000000000" + "0a6b756265726e65746573" + "056c6f63616c" + "00" + "00010001";
+        assert.equal(dnsQuery("kubernetes.local").toString("hex"), expected);
+    });
+});
+
+describe("the requests of a pod", () => {
+    it("are what the scheduler counts: sidecars run on, init containers one after the other", () => {
+        const container = (cpu: string, restartPolicy?: string) => ({
+            name: "c",
+            resources: { requests: { cpu, memory: "1Mi" } },
+            ...(restartPolicy === undefined ? {} : { restartPolicy }),
+        });
+        const pod = (initContainers: V1Container[]): V1Pod => ({
+            spec: { containers: [container("100m"), container("100m")], initContainers, overhead: { cpu: "10m" } },
+        });
+        assert.equal(requestsOf(pod([container("50m", "Always")])).cpu, 260);
+        assert.equal(requestsOf(pod([container("50m", "Always"), container("1")])).cpu, 1060);
+    });
+
+    it("are those of the pod as a whole where it says them, beside what its runtime takes", () => {
+        const containers = [{ name: "c", resources: { requests: { cpu: "100m", memory: "1Mi" } } }];
+        const spec = { containers, resources: { requests: { cpu: "2" } }, overhead: { cpu: "10m" } };
+        assert.deepEqual(requestsOf({ spec }), { cpu: 2010, memory: 2 ** 20 });
+    });
+});

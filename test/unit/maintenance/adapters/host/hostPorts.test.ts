@@ -1,0 +1,195 @@
+import assert from "node:assert/strict";
+import { openEtcd } from "../../../../../maintenance/adapters/etcd/etcdctl";
+import { openCertificates } from "../../../../../maintenance/adapters/host/certificateFiles";
+import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
+import { openLoadBalancers } from "../../../../../maintenance/adapters/haproxy/loadBalancer";
+import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
+import { openSystemd } from "../../../../../maintenance/adapters/host/systemd";
+import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { FIND_API_SERVERS } from "../../../../../steps/apiServer/pauseCommands";
+import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
+import { testAuthority } from "../../../../fakes/testCertificates";
+import { LeaveCluster } from "../../../../fakes/leaveCluster";
+
+const sample = new LeaveCluster();
+const cp1 = sample.host("cp1");
+const w3 = sample.host("w3");
+const lb1 = sample.host("lb1");
+
+function remote(script: Script) {
+    return new FakeRemote(script);
+}
+
+describe("etcd over SSH", () => {
+    it("asks the member on its own host, with bounded time and the probes' certificate", async () => {
+        const hosts = remote({ "member list": { stdout: `{"members":[]}` } });
+        await openEtcd(hosts).members(cp1, { consistent: true });
+        assert.equal(
+            hosts.asked[0]?.command,
+            "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt " +
+                "--cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key " +
+                "--dial-timeout=2s --command-timeout=3s member list -w json --consistency=l",
+        );
+    });
+
+    it("reads the health that comes with exit status 1", async () => {
+        const sick = `[{"endpoint":"https://127.0.0.1:2379","health":false,"took":"2s","error":"context deadline exceeded"}]\n`;
+        const health = await openEtcd(
+            remote({ "endpoint health": { code: 1, stdout: sick, stderr: "Error: unhealthy cluster" } }),
+        ).health(cp1);
+        assert.deepEqual(health, { healthy: false, reason: "context deadline exceeded" });
+    });
+
+    it("fails when etcdctl has no answer at all", async () => {
+        const none = openEtcd(remote({ "endpoint health": { code: 127, stderr: "bash: etcdctl: command not found" } }));
+        await assert.rejects(
+            none.health(cp1),
+            /cp1: etcdctl endpoint health has no answer:\nbash: etcdctl: command not found/,
+        );
+    });
+
+    it("takes the removal of a member that is gone for success", async () => {
+        const gone = remote({ "member remove": { code: 1, stderr: "Error: etcdserver: member not found" } });
+        await openEtcd(gone).removeMember(cp1, "c3");
+        const refused = remote({ "member remove": { code: 1, stderr: "Error: etcdserver: unhealthy cluster" } });
+        await assert.rejects(
+            openEtcd(refused).removeMember(cp1, "c3"),
+            /member remove c3 failed:\nError: etcdserver: unhealthy cluster/,
+        );
+    });
+
+    it("moves the leader while API servers are paused, each of which would go on by itself", async () => {
+        const cp2 = sample.host("cp2");
+        const hosts = remote({
+            pgrep: { stdout: "12\n13\n" },
+            "systemd-run": {},
+            "kill -CONT": {},
+            "move-leader b2": {},
+        });
+        await openEtcd(hosts).moveLeader(cp1, {
+            clientUrls: ["https://10.89.0.21:2379"],
+            to: "b2",
+            writers: [cp1, cp2],
+        });
+        const [move] = hosts.asked.splice(4, 1);
+        assert.match(move?.command ?? "", /--endpoints=https:\/\/10\.89\.0\.21:2379 .* move-leader b2$/);
+        const pause =
+            "systemd-run --quiet --collect --property='ExecStartPre=/bin/kill -STOP 12 13' --property='ExecStopPost=/bin/kill -CONT 12 13' sleep 1";
+        assert.deepEqual(
+            hosts.asked.map(({ host, command }) => [host, command]),
+            [FIND_API_SERVERS, pause, "kill -CONT 12 13"].flatMap((command) =>
+                ["cp1", "cp2"].map((host) => [host, command]),
+            ),
+        );
+    });
+
+    it("moves the leader beside hosts that are silent or have no API server, and lets API servers go on when it fails", async () => {
+        const script = { pgrep: { stdout: "12\n" }, "systemd-run": {}, "kill -CONT": {}, "move-leader": { code: 1 } };
+        const hosts = new FakeRemote(script, ["w3"]);
+        const options = { clientUrls: [], to: "b2", writers: [cp1, w3] };
+        await assert.rejects(
+            openEtcd(hosts).moveLeader(cp1, options),
+            /cp1: etcdctl move-leader ended with exit status 1/,
+        );
+        assert.deepEqual([hosts.asked.at(-1)?.host, hosts.asked.at(-1)?.command], ["cp1", "kill -CONT 12"]);
+        const none = remote({ pgrep: { code: 1 }, "move-leader": {} });
+        await openEtcd(none).moveLeader(cp1, { ...options, writers: [cp1] });
+        assert.equal(none.asked.length, 2);
+    });
+});
+
+describe("HAProxy over SSH", () => {
+    it("sends both questions at once to the admin socket's standard input", async () => {
+        const hosts = remote({
+            "show servers state": { stdout: "1\n# be_id be_name\n\n# pxname,svname,\n" },
+        });
+        assert.deepEqual(
+            await openLoadBalancers(hosts).servers({ host: lb1, adminSocket: "/run/haproxy/admin.sock" }),
+            [],
+        );
+        assert.deepEqual(
+            hosts.asked.map(({ command, stdin }) => [command, stdin]),
+            [["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show servers state; show stat\n"]],
+        );
+    });
+});
+
+describe("systemd over SSH", () => {
+    it("reads states although the command exits with 3", async () => {
+        const hosts = remote({ "systemctl is-active": { code: 3, stdout: "active\ninactive\n" } });
+        assert.deepEqual(await openSystemd(hosts).states(cp1, ["containerd", "kubelet"]), {
+            containerd: "active",
+            kubelet: "inactive",
+        });
+    });
+
+    it("says unknown where systemd says nothing", async () => {
+        const hosts = remote({ "systemctl is-active": { code: 127 } });
+        assert.deepEqual(await openSystemd(hosts).states(cp1, ["kubelet"]), { kubelet: "unknown" });
+    });
+});
+
+describe("certificates over SSH", () => {
+    it("come from one command that leaves private keys on the host", async () => {
+        const hosts = remote({
+            "BEGIN CERTIFICATE": { stdout: `file /etc/kubernetes/pki/ca.crt\n${testAuthority().pem}` },
+        });
+        assert.equal((await openCertificates(hosts).onHost(cp1)).length, 1);
+        assert.equal(hosts.asked.length, 1);
+        assert.doesNotMatch(hosts.asked[0]?.command ?? "", /PRIVATE|\bcat\b|client-key-data/);
+    });
+});
+
+describe("the teardown over SSH", () => {
+    const detached = (script: Script, faults: readonly Fault[] = []) =>
+        new DetachedHost(remote(script), { clock: fakeClock(), faults });
+
+    it("knows the mark of a host, its CA and what is there", async () => {
+        const stdout = [
+            ...["mark", "mark cluster=sample", "mark host=w3", "mark founding=0f", "ca sha256:0a"],
+            ...["server 10.89.0.21", "server 10.89.0.22", "joined worker", "found /etc/kubernetes/kubelet.conf", ""],
+        ].join("\n");
+        assert.deepEqual(await openHostTeardown(remote({ "for path": { stdout } })).traces(w3), {
+            mark: { cluster: "sample", host: "w3", founding: "0f" },
+            caHash: "sha256:0a",
+            servers: ["10.89.0.21", "10.89.0.22"],
+            joinedAs: ["worker"],
+            isFormed: false,
+            found: ["/etc/kubernetes/kubelet.conf"],
+        });
+    });
+
+    it("knows a host with nothing on it, and a mark that says nothing", async () => {
+        const traces = (stdout: string) => openHostTeardown(remote({ "for path": { stdout } })).traces(w3);
+        const nothing = { mark: undefined, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [] };
+        assert.deepEqual(await traces(""), nothing);
+        assert.deepEqual((await traces("mark\n")).mark, { cluster: "", host: "", founding: "" });
+    });
+
+    it("fails with the end of what the reset said", async () => {
+        const failing = openHostTeardown(detached({ reset: { code: 1, stderr: "umount: busy\n" } }));
+        await assert.rejects(
+            failing.reset(w3, { name: "sample", foundingId: "0f1e" }),
+            (error: RemoteError) => error.exit === 1 && /umount: busy/.test(error.message),
+        );
+    });
+
+    it("is not repeated, and goes on, when the connection breaks in the middle", async () => {
+        const host = detached({ reset: { stdout: "reset\n" } }, ["during"]);
+        await openHostTeardown(host).reset(w3, { name: "sample", foundingId: "0f1e" });
+        assert.deepEqual([host.ran.length, host.units], [1, ["quorate-leave-reset"]]);
+    });
+
+    it("tells which host does not answer while it waits for it", async () => {
+        const reports: string[] = [];
+        const host = detached({ "unit=kubelet": {}, reset: { stdout: "reset\n" } }, ["during", "unreachable"]);
+        const teardown = openHostTeardown(host, (line) => void reports.push(line));
+        await teardown.stopKubelet(w3);
+        await teardown.reset(w3, { name: "sample", foundingId: "0f1e" });
+        assert.deepEqual(reports, [
+            "w3: stopping kubelet: the connection broke; asking again",
+            "w3: stopping kubelet: no SSH at 10.89.0.21:22; asking again",
+        ]);
+    });
+});

@@ -1,0 +1,13 @@
+import assert from "node:assert/strict";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { readInventoryRecord } from "../../../../../maintenance/adapters/kubernetes/inventoryRecord";
+import { inventoryWithHook } from "../../../../fakes/sampleCluster";
+
+describe("the inventory that is kept in the cluster", () => {
+    it("names no program to run here, whoever has written it", async () => {
+        const { balancerHook, ...inventory } = inventoryWithHook("/tmp/anything");
+        const data = { inventory: JSON.stringify({ ...inventory, balancerHook }) };
+        const api = { call: () => Promise.resolve({ data }) } as unknown as ApiCaller;
+        assert.deepEqual(await readInventoryRecord(api), inventory);
+    });
+});

@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import type { ClusterReads, Where } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
+import { sharedReads } from "../../../../../maintenance/adapters/kubernetes/sharedReads";
+import { fakeClock } from "../../../../fakes/fakeClock";
+
+const pod = (name: string, nodeName: string, namespace = "shop") => ({
+    metadata: { name, namespace },
+    spec: { nodeName },
+});
+
+describe("reads that are shared by many questions", () => {
+    let pods = [pod("a", "w1")];
+    let asked: string[] = [];
+    let failures = 0;
+    const answer = (resource: string, where: Where = {}) => {
+        asked.push([resource, ...Object.values(where)].join(" "));
+        return failures-- > 0 ? Promise.reject(new Error("no answer")) : Promise.resolve(pods);
+    };
+    const fresh = {
+        list: answer,
+        listMetadata: answer,
+        read: (resource: string, name: string) => answer(resource, { name }).then(([first]) => first),
+    } as unknown as ClusterReads;
+
+    beforeEach(() => {
+        pods = [pod("a", "w1"), pod("b", "w1"), pod("b", "w2", "other"), pod("c", "w2")];
+        asked = [];
+        failures = 0;
+    });
+
+    const namesOf = (found: readonly { readonly metadata?: { readonly name?: string } }[]) =>
+        found.map(({ metadata }) => metadata?.name).join(" ");
+
+    it("ask for one list, whatever is chosen of it", async () => {
+        const reads = sharedReads(fresh, fakeClock());
+        const found = await Promise.all([
+            reads.list("v1/pods"),
+            reads.list("v1/pods", { node: "w2" }),
+            reads.list("v1/pods", { namespace: "other" }),
+            reads.list("v1/pods", { namespace: "shop", name: "b" }),
+            reads.list("v1/pods", { node: "w9" }),
+        ]);
+        assert.deepEqual(found.map(namesOf), ["a b b c", "b c", "b", "b", ""]);
+        assert.equal((await reads.read("v1/pods", "b", "other"))?.spec?.nodeName, "w2");
+        assert.equal(await reads.read("v1/pods", "b", "nowhere"), undefined);
+        assert.deepEqual(asked, ["v1/pods"]);
+    });
+
+    it("ask anew when the list is old, or could not be had", async () => {
+        const clock = fakeClock();
+        const reads = sharedReads(fresh, clock);
+        failures = 1;
+        await assert.rejects(reads.list("v1/pods"), /no answer/);
+        assert.equal(namesOf(await reads.list("v1/pods", { node: "w1" })), "a b");
+        pods = [pod("new", "w1")];
+        await clock.pause(5000);
+        assert.equal(namesOf(await reads.list("v1/pods", { node: "w1" })), "a b");
+        await clock.pause(1);
+        assert.equal(namesOf(await reads.list("v1/pods", { node: "w1" })), "new");
+    });
+
+    it("ask for the endpoints of one namespace, which hundreds of nodes share, and of no other", async () => {
+        const reads = sharedReads(fresh, fakeClock());
+        const slices = (namespace: string) => reads.list("discovery.k8s.io/v1/endpointslices", { namespace });
+        const found = await Promise.all([slices("shop"), slices("other"), slices("shop")]);
+        assert.deepEqual(found.map(namesOf), ["a b c", "b", "a b c"]);
+        assert.deepEqual(
+            asked,
+            ["shop", "other"].map((one) => `discovery.k8s.io/v1/endpointslices ${one}`),
+        );
+    });
+
+    it("leave one ReplicaSet among thousands of old ones to be asked for by its name", async () => {
+        await sharedReads(fresh, fakeClock()).read("apps/v1/replicasets", "a", "shop");
+        assert.deepEqual(asked, ["apps/v1/replicasets a"]);
+    });
+});

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import { BrokenConnectionError, HostKeyError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
+import { Duration } from "../../../../../model/duration";
+import { finish, startSshServer, testKey, type TestSshServer } from "../../../../fakes/sshServer";
+import { clientKey, closingRemotes, SHORT } from "./closingRemotes";
+
+describe("the SSH port behind a bastion", () => {
+    let server: TestSshServer;
+    const open = closingRemotes();
+
+    beforeEach(async () => {
+        server = await startSshServer({ clientKey, onCommand: async (_, channel) => finish(channel, {}) });
+    });
+    afterEach(() => server.close());
+
+    it("reaches hosts through a bastion whose key is pinned too", async () => {
+        const bastion = await startSshServer({ clientKey });
+        try {
+            const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
+            const through = open({ proxy });
+            assert.equal((await through.exec(server.asHost("cp1"), "id")).code, 0);
+            assert.equal(bastion.forwarded(), 1);
+            const stranger = open({ proxy: { ...proxy, hostKey: testKey().publicLine } });
+            await assert.rejects(stranger.exec(server.asHost("cp1"), "id"), HostKeyError);
+        } finally {
+            await bastion.close();
+        }
+    });
+
+    it("does not take hosts for unreachable because the bastion is", async () => {
+        const proxy = { host: "127.0.0.1", port: 1, user: "jump", hostKey: testKey().publicLine };
+        await assert.rejects(open({ proxy, dialTimeout: SHORT }).exec(server.asHost("cp1"), "id"), (error: Error) => {
+            assert.ok(error instanceof BrokenConnectionError);
+            assert.match(error.message, /bastion 127\.0\.0\.1: .*ECONNREFUSED.*; no host can be asked/);
+            return true;
+        });
+    });
+
+    it("gives up on a host that is off long before the bastion does, and not on one behind a bastion that is stuck", async () => {
+        const troubles = { "silent target": UnreachableError, stuck: BrokenConnectionError } as const;
+        for (const trouble of ["silent target", "stuck"] as const) {
+            const bastion = await startSshServer({ clientKey, trouble });
+            try {
+                const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
+                const remote = open({ proxy, dialTimeout: Duration.seconds(2) });
+                await assert.rejects(remote.exec(server.asHost("cp1"), "id"), (error: Error) => {
+                    assert.equal(error.constructor, troubles[trouble]);
+                    assert.match(error.message, /through bastion .*: no answer within \S+$|bastion .* answers nothing/);
+                    return true;
+                });
+            } finally {
+                await bastion.close();
+            }
+        }
+    });
+
+    it("does not take a host for unreachable when the bastion's connection breaks while it is dialled", async () => {
+        const bastion = await startSshServer({ clientKey, trouble: "silent target" });
+        try {
+            const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
+            const asked = open({ proxy }).exec(server.asHost("cp1"), "id");
+            await bastion.asked;
+            bastion.dropConnections();
+            await assert.rejects(asked, BrokenConnectionError);
+        } finally {
+            await bastion.close();
+        }
+    });
+
+    it("tells a host that the bastion cannot reach", async () => {
+        const bastion = await startSshServer({ clientKey });
+        try {
+            const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
+            await assert.rejects(
+                open({ proxy, dialTimeout: Duration.seconds(2) }).exec(server.asHost("cp1", { port: 1 }), "id"),
+                UnreachableError,
+            );
+        } finally {
+            await bastion.close();
+        }
+    });
+});

@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import type { ServerChannel } from "ssh2";
+import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
+import { startSshServer, type TestSshServer } from "../../../../fakes/sshServer";
+import { LoginHost, loginShells, REFUSING_SUDO, SUDO } from "../../../steps/shells";
+import { clientKey, closingRemotes } from "./closingRemotes";
+
+/** A login shell of this machine that is handed what it is sent, as sshd does it. */
+function loginShell(host: LoginHost, shell: string) {
+    return (sent: string, channel: ServerChannel) => {
+        const command = host.withPrograms(sent);
+        const child = spawn(shell, ["-c", command], {
+            env: { HOME: host.home, PATH: "/usr/bin:/bin", SSH_CLIENT: "x" },
+        });
+        channel.pipe(child.stdin);
+        child.stdin.on("error", () => undefined);
+        child.stdout.pipe(channel, { end: false });
+        child.stderr.pipe(channel.stderr, { end: false });
+        child.on("close", (code) => {
+            channel.exit(code ?? 255);
+            channel.end();
+        });
+    };
+}
+
+describe("a command over SSH", () => {
+    let host: LoginHost;
+    let server: TestSshServer | undefined;
+    const open = closingRemotes();
+
+    before(function () {
+        if (process.platform !== "linux") this.skip();
+    });
+    beforeEach(() => {
+        host = new LoginHost();
+        host.program("sudo", SUDO);
+    });
+    afterEach(async () => {
+        await server?.close();
+        host.remove();
+    });
+
+    const exec = async (shell: string, user: string, command: string, stdin = "") => {
+        server = await startSshServer({ clientKey, onLogin: loginShell(host, shell) });
+        return open().exec(server.asHost("w1", { user }), command, { stdin });
+    };
+
+    for (const shell of loginShells()) {
+        it(`is bash as root with its own input, and only its own answer comes back, from ${shell} (H5, H7, H8)`, async () => {
+            host.greet("ended 0");
+            const command = "set -o pipefail; [[ $LC_ALL == C ]] && cat; echo careful >&2; exit 3";
+            assert.deepEqual(await exec(shell, "deploy", command, "a secret"), {
+                code: 3,
+                stdout: "a secret",
+                stderr: "careful\n",
+            });
+            assert.ok(host.usedSudo());
+        });
+    }
+
+    it("is an error when sudo refuses, and says what to do", async () => {
+        host.program("sudo", REFUSING_SUDO);
+        await assert.rejects(exec("/bin/sh", "deploy", "echo installed"), (error: RemoteError) => {
+            assert.ok(error instanceof RemoteError);
+            assert.equal(error.exit, 1);
+            assert.match(
+                error.message,
+                /^w1: the login shell of deploy ended with exit status 1 before it began a command:/,
+            );
+            assert.match(error.message, /needs sudo without a password; write into/);
+            return true;
+        });
+    });
+
+    it("is an error when something else ran and succeeded, whatever that printed (H7)", async () => {
+        host.program("forced", "#!/bin/sh\ncat >/dev/null; echo installed\n");
+        await assert.rejects(
+            exec(`${host.home}/forced`, "deploy", "echo"),
+            /exit status 0 before it began a command; look whether sshd forces another command upon this user:\ninstalled$/,
+        );
+    });
+
+    it("that its host kills has said what it has said", async () => {
+        const { code, stdout } = await exec("/bin/bash", "root", "echo half; kill -KILL $$; sleep 1");
+        assert.deepEqual([code, stdout], [255, "half\n"]);
+    });
+});

@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { openLoopbackForward } from "../../../../../maintenance/adapters/ssh/loopbackForward";
+import { openSsh } from "../../../../../maintenance/adapters/ssh/ssh";
+import { startSshServer, testKey, type TestSshServer } from "../../../../fakes/sshServer";
+
+const clientKey = testKey();
+
+/** What is answered on a port of this machine before the connection is closed. */
+async function say(port: number, words: string): Promise<string> {
+    const socket = connect(port, "127.0.0.1");
+    socket.write(words);
+    return (await buffer(socket)).toString();
+}
+
+describe("a port that leads to a host's own loopback", () => {
+    let host: TestSshServer;
+    let service: Server;
+    beforeEach(async () => {
+        host = await startSshServer({ clientKey });
+        service = createServer((socket) => socket.once("data", (words) => socket.end(`heard ${words.toString()}`)));
+        await new Promise<void>((resolve) => service.listen(0, "127.0.0.1", resolve));
+    });
+    afterEach(async () => {
+        service.close();
+        await host.close();
+    });
+
+    const forwardTo = async (port: number) => {
+        const remote = openSsh({ identity: { privateKey: clientKey.privateKey } });
+        const forward = await openLoopbackForward(remote, host.asHost("cp1"), port);
+        return {
+            port: forward.port,
+            close() {
+                forward.close();
+                remote.close();
+            },
+        };
+    };
+
+    it("carries each connection there and back over one SSH connection", async () => {
+        const forward = await forwardTo((service.address() as AddressInfo).port);
+        const answers = await Promise.all(["one", "two", "three"].map((words) => say(forward.port, words)));
+        assert.deepEqual(answers, ["heard one", "heard two", "heard three"]);
+        assert.deepEqual([host.connections(), host.forwarded()], [1, 3]);
+        forward.close();
+    });
+
+    it("closes a connection at once to which nobody listens on the host", async () => {
+        const { port } = service.address() as AddressInfo;
+        await new Promise((resolve) => service.close(resolve));
+        const forward = await forwardTo(port);
+        assert.equal(await say(forward.port, "hello").catch(() => ""), "");
+        forward.close();
+    });
+});

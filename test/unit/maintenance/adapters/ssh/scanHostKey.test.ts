@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { scanHostKey } from "../../../../../maintenance/adapters/ssh/scanHostKey";
+import { Duration } from "../../../../../model/duration";
+import { hostKeySchema } from "../../../../../model/hostKey";
+import { otherTypeKey, startSilentServer, startSshServer, testKey } from "../../../../fakes/sshServer";
+
+const TIMEOUT = Duration.seconds(60);
+
+describe("the scan for a host's key", () => {
+    for (const [type, hostKey] of [
+        ["ssh-ed25519", testKey()],
+        ["ecdsa-sha2-nistp256", otherTypeKey()],
+    ] as const) {
+        it(`gets a key of type ${type} as a configuration takes it, and does not log in`, async () => {
+            const server = await startSshServer({ clientKey: testKey(), hostKey });
+            try {
+                const key = await scanHostKey("127.0.0.1", server.port, TIMEOUT);
+                assert.equal(key, hostKey.publicLine.split(" ").slice(0, 2).join(" "));
+                assert.ok(key.startsWith(`${type} `));
+                assert.equal(hostKeySchema.parse(key), key);
+                assert.equal(server.connections(), 0);
+            } finally {
+                await server.close();
+            }
+        });
+    }
+
+    it("says that nobody listens", async () => {
+        const server = await startSshServer({ clientKey: testKey() });
+        await server.close();
+        await assert.rejects(scanHostKey("127.0.0.1", server.port, TIMEOUT), /ECONNREFUSED/);
+    });
+
+    it("gives up a host that accepts connections and says nothing", async () => {
+        const server = await startSilentServer();
+        try {
+            const scan = scanHostKey("127.0.0.1", server.port, Duration.milliseconds(50));
+            await assert.rejects(scan, /^Error: no answer within 50ms$/);
+        } finally {
+            server.close();
+        }
+    });
+});

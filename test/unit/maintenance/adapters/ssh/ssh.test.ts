@@ -1,0 +1,271 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import type { ServerChannel } from "ssh2";
+import {
+    BrokenConnectionError,
+    execOk,
+    HostKeyError,
+    RemoteError,
+    UnreachableError,
+} from "../../../../../maintenance/adapters/ssh/remote";
+import { fenced } from "../../../../../maintenance/base/fence";
+import { Duration } from "../../../../../model/duration";
+import {
+    finish,
+    otherTypeKey,
+    startSilentServer,
+    startSshServer,
+    testKey,
+    type CommandHandler,
+    type TestSshServer,
+} from "../../../../fakes/sshServer";
+import { framed } from "../../../../fakes/remoteHost";
+import { clientKey, closingRemotes, LONG, SHORT } from "./closingRemotes";
+
+let dropConnections = () => undefined as void;
+/** Commands that the server has got. */
+let heard: string[] = [];
+
+const answer: CommandHandler = async (command, channel, stdin) => {
+    heard.push(command);
+    if (command === "hang") return;
+    if (command === "break") return dropConnections();
+    if (command === "fail") return finish(channel, { stdout: "half", stderr: "one\ntwo\n", code: 3 });
+    if (command === "slow") {
+        await new Promise((resolve) => setTimeout(resolve, 30));
+        return finish(channel, {});
+    }
+    if (command === "late status") {
+        return statusAfterOutput(channel, 7);
+    }
+    finish(channel, { stdout: `${command} got ${stdin}` });
+};
+
+/** sshd sends the end of the output and the exit status as each comes up; the library's server knows one order only. */
+async function statusAfterOutput(channel: ServerChannel, code: number): Promise<void> {
+    const { _client, outgoing } = channel as unknown as {
+        readonly _client: { readonly _protocol: { exitStatus(channel: number, code: number): void } };
+        readonly outgoing: { readonly id: number; state: string };
+    };
+    channel.write(framed(""));
+    (channel as unknown as { eof(): void }).eof();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    if (outgoing.state === "eof") _client._protocol.exitStatus(outgoing.id, code);
+    channel.close();
+}
+
+describe("the SSH port", () => {
+    let server: TestSshServer;
+    const open = closingRemotes();
+
+    beforeEach(async () => {
+        server = await startSshServer({ clientKey, onCommand: answer });
+        dropConnections = server.dropConnections;
+        heard = [];
+    });
+
+    afterEach(() => server.close());
+
+    it("runs a command with its standard input and returns what it left", async () => {
+        const result = await open().exec(server.asHost("cp1"), "cat", { stdin: "a secret" });
+        assert.deepEqual(result, { code: 0, stdout: "cat got a secret", stderr: "" });
+    });
+
+    it("returns a failing command's status and both outputs", async () => {
+        assert.deepEqual(await open().exec(server.asHost("cp1"), "fail"), {
+            code: 3,
+            stdout: "half",
+            stderr: "one\ntwo\n",
+        });
+    });
+
+    it("throws for a command that must succeed, with host, status and error tail", async () => {
+        await assert.rejects(execOk(open(), server.asHost("cp1"), "fail"), (error: RemoteError) => {
+            assert.equal(error.host, "cp1");
+            assert.equal(error.exit, 3);
+            assert.match(error.message, /^cp1: fail ended with exit status 3:\none\ntwo$/);
+            return true;
+        });
+    });
+
+    it("keeps one connection for many commands, at most eight at a time", async () => {
+        const remote = open();
+        await Promise.all(Array.from({ length: 30 }, () => remote.exec(server.asHost("cp1"), "slow")));
+        assert.equal(server.connections(), 1);
+        assert.ok(server.mostChannels() <= 8, `${server.mostChannels()} channels at once`);
+    });
+
+    it("looks at the lock before each command of a fenced change, and sends none once it is lost", async () => {
+        const remote = open();
+        const host = server.asHost("cp1");
+        const look = () => (heard.length >= 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        const change = async () => {
+            for (const command of ["one", "two", "fail"]) await remote.exec(host, command);
+        };
+        await assert.rejects(fenced(look, change), /^Error: the lock was lost$/);
+        await remote.exec(host, "a question");
+        assert.deepEqual(heard, ["one", "two", "a question"]);
+    });
+
+    it("sends no command when the lock is lost while its channel is opened", async () => {
+        const remote = open();
+        const host = server.asHost("cp1");
+        let looks = 0;
+        const look = () => (++looks > 1 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        await remote.exec(host, "a question");
+        await assert.rejects(
+            fenced(look, () => remote.exec(host, "one")),
+            /^Error: the lock was lost$/,
+        );
+        await remote.exec(host, "another");
+        assert.deepEqual(
+            heard.filter((command) => command !== ""),
+            ["a question", "another"],
+        );
+    });
+
+    it("dials again after the connection broke", async () => {
+        const remote = open();
+        await remote.exec(server.asHost("cp1"), "one");
+        // A tunnel ends when the client has seen its connection end.
+        const tunnel = (await remote.connect(server.asHost("cp1"), server.port)).resume();
+        server.dropConnections();
+        await once(tunnel, "close");
+        await remote.exec(server.asHost("cp1"), "two");
+        assert.equal(server.connections(), 2);
+    });
+
+    it("refuses a host whose key is not the pinned one, without trying to log in", async () => {
+        const stranger = server.asHost("cp1", { hostKey: testKey().publicLine });
+        await assert.rejects(open().exec(stranger, "id"), (error: Error) => {
+            assert.ok(error instanceof HostKeyError);
+            assert.match(
+                error.message,
+                /expected ssh-ed25519 SHA256:\S+, found SHA256:\S+; if the host was installed anew/,
+            );
+            return true;
+        });
+        assert.equal(server.connections(), 0);
+    });
+
+    it("refuses a host that has only a key of another type", async () => {
+        const other = await startSshServer({ clientKey, hostKey: otherTypeKey() });
+        try {
+            const pinned = other.asHost("cp1", { hostKey: testKey().publicLine });
+            await assert.rejects(open().exec(pinned, "id"), HostKeyError);
+        } finally {
+            await other.close();
+        }
+    });
+
+    it("accepts a pinned key of another type than ed25519", async () => {
+        const other = await startSshServer({ clientKey, hostKey: otherTypeKey(), onCommand: answer });
+        try {
+            assert.equal((await open().exec(other.asHost("cp1"), "id")).code, 0);
+        } finally {
+            await other.close();
+        }
+    });
+
+    it("tells a refused login from a host that does not answer, and does not retry it", async () => {
+        const started = Date.now();
+        const wrong = open({ identity: { privateKey: testKey().privateKey } });
+        await assert.rejects(wrong.exec(server.asHost("cp1"), "id"), (error: Error) => {
+            assert.ok(error instanceof RemoteError && !(error instanceof UnreachableError));
+            assert.match(error.message, /login as root at 127\.0\.0\.1:\d+ refused: .*--identity/);
+            return true;
+        });
+        assert.ok(Date.now() - started < LONG.milliseconds);
+    });
+
+    it("gives up on a closed port when the dialling time is over", async () => {
+        const port = server.port;
+        await server.close();
+        const started = Date.now();
+        await assert.rejects(
+            open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port }), "id"),
+            (error: Error) => {
+                assert.ok(error instanceof UnreachableError);
+                assert.match(error.message, /^cp1: no SSH at 127\.0\.0\.1:\d+: .*ECONNREFUSED/);
+                return true;
+            },
+        );
+        const took = Date.now() - started;
+        assert.ok(took <= SHORT.milliseconds + 3000, `took ${took} ms`);
+    });
+
+    it("gives up on a host that accepts and says nothing", async () => {
+        const silent = await startSilentServer();
+        try {
+            await assert.rejects(
+                open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port: silent.port }), "id"),
+                (error: Error) => {
+                    assert.ok(error instanceof UnreachableError);
+                    assert.match(error.message, /no answer within|Timed out/);
+                    return true;
+                },
+            );
+        } finally {
+            silent.close();
+        }
+    });
+
+    it("reaches a host that begins to answer within the dialling time", async () => {
+        const hostKey = testKey();
+        const { port } = server;
+        await server.close();
+        const pending = open().exec(server.asHost("cp1", { port, hostKey: hostKey.publicLine }), "id");
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        server = await startSshServer({ clientKey, hostKey, port, onCommand: answer });
+        assert.equal((await pending).code, 0);
+    });
+
+    it("dials for as long when the time of day is corrected meanwhile", async () => {
+        const { now } = Date;
+        const hostKey = testKey();
+        const { port } = server;
+        await server.close();
+        try {
+            const pending = open().exec(server.asHost("cp1", { port, hostKey: hostKey.publicLine }), "id");
+            Date.now = () => now() + 3_600_000;
+            await new Promise((resolve) => setTimeout(resolve, 100));
+            server = await startSshServer({ clientKey, hostKey, port, onCommand: answer });
+            assert.equal((await pending).code, 0);
+        } finally {
+            Date.now = now;
+        }
+    });
+
+    it("ends a command that takes longer than its time", async () => {
+        const hanging = open().exec(server.asHost("cp1"), "hang", { timeout: Duration.milliseconds(100) });
+        await assert.rejects(hanging, /^RemoteError: cp1: no end within 100ms of: hang$/);
+    });
+
+    it("hears an answer that came while the process was stopped, although its time is over", async () => {
+        const remote = open();
+        await remote.exec(server.asHost("cp1"), "id");
+        const slow = remote.exec(server.asHost("cp1"), "slow", { timeout: Duration.milliseconds(500) });
+        // Nothing of this process goes on meanwhile, as after SIGSTOP.
+        setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000));
+        assert.equal((await slow).code, 0);
+    });
+
+    it("waits for an exit status that comes after the end of the output, as from a busy sshd", async () => {
+        assert.equal((await open().exec(server.asHost("cp1"), "late status")).code, 7);
+    });
+
+    it("tells a connection that broke during a command", async () => {
+        await assert.rejects(open().exec(server.asHost("cp1"), "break"), (error: Error) => {
+            assert.ok(error instanceof BrokenConnectionError);
+            assert.equal(error.message, "cp1: the connection broke during: break");
+            return true;
+        });
+    });
+
+    it("dials again for the next command", async () => {
+        const remote = open();
+        await assert.rejects(remote.exec(server.asHost("cp1"), "break"), BrokenConnectionError);
+        assert.equal((await remote.exec(server.asHost("cp1"), "id")).code, 0);
+        assert.equal(server.connections(), 2);
+    });
+});

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { InterruptedError } from "../../../../maintenance/base/interruptedError";
+import { runLocally } from "../../../../maintenance/base/localCommand";
+
+describe("a command of the operator's own", () => {
+    const said: string[] = [];
+    const runIt = runLocally((line) => said.push(line));
+
+    it("has what it needs to know in its environment", async () => {
+        await runIt('test "$HOST" = w1', { HOST: "w1" });
+    });
+
+    it("says how it ended, and does not repeat itself: it may hold a password", async () => {
+        await assert.rejects(runIt("token=secret; exit 3", {}), {
+            message: "the command ended with exit status 3; expected 0",
+        });
+        await assert.rejects(runIt("kill -KILL $$", {}), {
+            message: "the command ended with SIGKILL; expected 0",
+        });
+    });
+
+    for (const [signal, status] of [
+        ["INT", 130],
+        ["HUP", 129],
+        ["TERM", 143],
+    ] as const) {
+        it(`that SIG${signal} ends, which this program gets, too, is no failure`, async () => {
+            await assert.rejects(runIt(`kill -${signal} $$`, {}), InterruptedError);
+            await assert.rejects(runIt(`exit ${status}`, {}), InterruptedError, "as shells say it of their programs");
+        });
+    }
+
+    it("is heard, and not waited for when it leaves something running that could still speak", async () => {
+        await runIt("echo one; echo two >&2; sleep 600 & echo $!", {});
+        while (said.length < 3) await new Promise(setImmediate);
+        process.kill(Number(said.find((line) => /^\d+$/.test(line))));
+        assert.deepEqual(said.filter((line) => !/^\d+$/.test(line)).sort(), ["one", "two"]);
+    });
+});

@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { hostname } from "node:os";
+import { isDeadHere } from "../../../../maintenance/engine/lock/runLockOf";
+import { holderText, parseHolder } from "../../../../maintenance/cluster/lockHolder";
+import { machineName } from "../../../../maintenance/base/machineName";
+
+const NOBODY = 999_999_999;
+
+describe("the machine in the lock", () => {
+    it("is this one for its own processes alone: many are called runner, localhost or MacBook-Pro.local", () => {
+        assert.equal(isDeadHere({ machine: machineName(), pid: NOBODY }), true);
+        assert.equal(isDeadHere({ machine: machineName(), pid: process.pid }), false);
+        assert.equal(isDeadHere({ machine: hostname(), pid: NOBODY }), false);
+    });
+
+    it("is another one in each container, which has process ids of its own", () => {
+        const [one, other] = ["pid:[4026531836]", "pid:[4026532201]"].map((ids) => machineName(["boot-1", ids]));
+        assert.notEqual(one, other);
+        assert.equal(machineName(["boot-1", "pid:[4026531836]"]), one);
+    });
+
+    it("can be read back from the lock, and begins with its name", () => {
+        const holder = { user: "ann@example.org", machine: machineName(), pid: 1, runId: "run-1" };
+        assert.deepEqual(parseHolder(holderText(holder)), holder);
+        assert.ok(holder.machine.startsWith(hostname()));
+    });
+});

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { findSnapshot } from "../../../../maintenance/cluster/findSnapshot";
+import type { SnapshotManifest } from "../../../../maintenance/cluster/snapshots";
+import { sampleInventory } from "../../../fakes/sampleCluster";
+
+const inventory = sampleInventory();
+const MINUTE = 60_000;
+
+/** @param minutes from now on */
+const taken = (name: string, minutes: number) => {
+    const takenAt = new Date(Date.now() + minutes * MINUTE).toISOString();
+    return { name, takenAt, founding: inventory.foundingId ?? "" } as SnapshotManifest;
+};
+
+describe("the newest snapshot", () => {
+    const snapshots = [taken("wrong", 60), taken("right", 1), taken("old", -60)];
+    const find = (name?: string) =>
+        findSnapshot([{ place: { name: "cp1", host: "cp1", store: "" }, snapshots }], inventory, name).snapshot.name;
+
+    it("is none that a wrong clock has named for a time to come", () => assert.equal(find(), "right"));
+
+    it("does not matter where one is named", () => assert.equal(find("wrong"), "wrong"));
+});

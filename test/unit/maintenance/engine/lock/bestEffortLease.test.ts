@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { bestEffortLease } from "../../../../../maintenance/engine/lock/bestEffortLease";
+import { holderText } from "../../../../../maintenance/cluster/lockHolder";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { ANN, BOB, setUp } from "./lockInMemory";
+
+const FULL = "the API server says 500: etcdserver: mvcc: database space exceeded";
+
+describe("the lock while etcd refuses writes", () => {
+    /** A cluster whose etcd is full until `mend` is called. */
+    function fullCluster() {
+        const { store, options } = setUp();
+        let isFull = true;
+        const write = <T>(work: () => Promise<T>) => (isFull ? Promise.reject(new Error(FULL)) : work());
+        const full = bestEffortLease(
+            {
+                read: () => store.read(),
+                create: (record) => write(() => store.create(record)),
+                replace: (record) => write(() => store.replace(record)),
+            },
+            () => undefined,
+        );
+        return { options, full, holder: () => store.record?.holder, mend: () => void (isFull = false) };
+    }
+
+    it("is taken once writes come back, and given up at the end", async () => {
+        const { holder, options, full, mend } = fullCluster();
+        const lock = await RunLock.acquire(options(ANN, { store: full }));
+        await lock.renew();
+        assert.equal(holder(), undefined);
+        mend();
+        await lock.renew();
+        assert.equal(holder(), holderText(ANN));
+        await lock.release();
+        assert.equal(holder(), "");
+    });
+
+    it("is refused while a run has it, and lent by one that has stopped", async () => {
+        const { holder, options, full, mend } = fullCluster();
+        await RunLock.acquire(options(BOB));
+        await assert.rejects(RunLock.acquire(options(ANN, { store: full })), /under maintenance by bob/);
+        const lock = await RunLock.acquire(options(ANN, { store: full, borrows: true }));
+        mend();
+        await lock.release();
+        assert.equal(holder(), holderText(BOB));
+    });
+});

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import type { LockOptions } from "../../../../../maintenance/engine/lock/lockClaim";
+import { holderText, type LockHolder } from "../../../../../maintenance/cluster/lockHolder";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { unlock } from "../../../../../maintenance/engine/lock/unlock";
+import { isUpRun } from "../../../../../maintenance/cluster/upRun";
+import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
+
+const leaving = (host: string, pid = 9): LockHolder => ({ user: "ci", machine: "runner", pid, runId: `leave-${host}` });
+
+/** Ann's run has stopped half-way, and a host leaves under its lock. */
+async function lentToDeparture() {
+    const { store, clock, options } = setUp();
+    const claim = (holder: LockHolder, change: Partial<LockOptions> = {}) =>
+        RunLock.acquire(options(holder, { hasEnded: isUpRun, ...change }));
+    await (await claim(ANN)).guard(() => Promise.resolve());
+    const departure = await claim(leaving("w1"), { borrows: true });
+    await departure.guard(() => Promise.resolve());
+    assert.equal(store.record?.holder, holderText(leaving("w1")));
+    return { store, clock, claim, departure };
+}
+
+describe("the lock that a stopped run has lent", () => {
+    it("is that run's again when the borrower was killed, and no other run gets it", async () => {
+        const { claim, store } = await lentToDeparture();
+        await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*unlock --run run-1/);
+        await claim({ ...ANN, pid: 4712 });
+        assert.deepEqual([store.record?.holder, store.record?.lender], [holderText({ ...ANN, pid: 4712 }), ""]);
+    });
+
+    it("is lent on after a borrower that was killed, and given back to the run in the end", async () => {
+        const { claim, store } = await lentToDeparture();
+        const next = await claim(leaving("w2", 10), { borrows: true });
+        assert.equal(store.record?.lender, holderText(ANN));
+        await next.release();
+        assert.deepEqual([store.record?.holder, store.record?.lender], [holderText(ANN), ""]);
+    });
+
+    it("stays with a borrower that is alive, whoever asks", async () => {
+        const { claim, clock, departure } = await lentToDeparture();
+        keepAlive(clock, departure);
+        await assert.rejects(claim({ ...ANN, pid: 4712 }), /by ci@runner pid 9 run leave-w1/);
+        await assert.rejects(claim(leaving("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
+    });
+
+    it("is free once the run is unlocked, and the run's once the borrower is", async () => {
+        for (const [runId, taken, left] of [
+            [ANN.runId, ANN, ""],
+            ["leave-w1", leaving("w1"), holderText(ANN)],
+        ] as const) {
+            const { store, clock } = await lentToDeparture();
+            const told: string[] = [];
+            const report = (line: string) => void told.push(line);
+            assert.equal(await unlock({ store, clock, runId, isDead: () => true, report }), holderText(taken));
+            assert.deepEqual([store.record?.holder, store.record?.lender], [left, ""]);
+            assert.equal(told.length, left === "" ? 0 : 1);
+        }
+    });
+});

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { holderText } from "../../../../../maintenance/cluster/lockHolder";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { ANN, BOB, SECONDS, setUp } from "./lockInMemory";
+
+describe("releasing the lock of a run", () => {
+    it("is tried again until it is known", async () => {
+        const { options, store } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        store.failures = 3;
+        await lock.release();
+        assert.equal(store.record?.holder, "");
+    });
+
+    it("is done when only the answer was lost, also when somebody else has taken the lock since", async () => {
+        for (const next of ["", holderText(BOB)]) {
+            const { options, store } = setUp();
+            const lock = await RunLock.acquire(options(ANN));
+            const replace = store.replace.bind(store);
+            store.replace = async (record) => {
+                const stored = await replace(record);
+                if (record.holder !== "") return stored;
+                if (next !== "") await RunLock.acquire(options(BOB));
+                throw new Error("connection reset");
+            };
+            await lock.release();
+            assert.equal(store.record?.holder, next);
+        }
+    });
+
+    it("is tried again by a process that was stopped in the middle of it", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const replace = store.replace.bind(store);
+        store.replace = async () => {
+            store.replace = replace;
+            await clock.pause(120 * SECONDS);
+            throw new Error("no answer within 10s");
+        };
+        await lock.release();
+        assert.equal(store.record?.holder, "");
+    });
+
+    it("is given up after a minute without an answer, and says how to free the lock", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        store.failures = Infinity;
+        const before = clock.monotonic();
+        await assert.rejects(
+            lock.release(),
+            /could not be given up within 60s: connection refused;.*`quorate unlock --run run-1`/,
+        );
+        assert.equal(clock.monotonic() - before, 60 * SECONDS);
+    });
+});

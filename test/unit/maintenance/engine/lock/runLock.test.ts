@@ -1,0 +1,280 @@
+import assert from "node:assert/strict";
+import { lookFirst } from "../../../../../maintenance/base/fence";
+import { LockHeldError, LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { holderText, parseHolder, planningText } from "../../../../../maintenance/cluster/lockHolder";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";
+
+describe("the lock of a run", () => {
+    it("is had by one at a time, and a second run is told whose it is (F47)", async () => {
+        const { options } = setUp();
+        await RunLock.acquire(options(ANN));
+        await assert.rejects(RunLock.acquire(options(BOB)), (error: Error) => {
+            assert.ok(error instanceof LockHeldError);
+            assert.match(error.message, /by ann@bastion pid 4711 run run-1, since 2026-.*wait until it has ended/);
+            return true;
+        });
+    });
+
+    it("is free after release when its own renewal was faster", async () => {
+        const { store, options } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const replace = store.replace.bind(store);
+        let renewal: Promise<void> | undefined;
+        store.replace = (record) => {
+            if (record.holder === "") renewal ??= lock.renew();
+            return replace(record);
+        };
+        await lock.release();
+        await renewal;
+        assert.equal(store.record?.holder, "");
+    });
+
+    it("is not proved by the answer to a renewal that was asked for before its driver stood still", async () => {
+        const { store, options, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const replace = store.replace.bind(store);
+        const change = lock.guard(async () => {
+            await clock.pause(40 * SECONDS);
+            store.replace = async (record) => {
+                store.replace = replace;
+                const renewed = await replace(record);
+                await clock.pause(120 * SECONDS);
+                await replace({ ...renewed!, holder: holderText(BOB) });
+                return renewed;
+            };
+            await lookFirst();
+        });
+        await assert.rejects(change, LockLostError);
+    });
+
+    it("is looked at again when its driver stood still between a look and the change", async () => {
+        const { store, options, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const change = lock.guard(() => Promise.resolve());
+        void clock.pause(120 * SECONDS);
+        void store.replace({ ...store.record!, holder: holderText(BOB) });
+        await assert.rejects(change, LockLostError);
+    });
+
+    it("is free again after release", async () => {
+        const { options } = setUp();
+        await (await RunLock.acquire(options(ANN))).release();
+        await RunLock.acquire(options(BOB));
+    });
+
+    it("stays with a holder that has gone silent, and the refusal says what to do (TRAPS 47)", async () => {
+        const { options, clock } = setUp();
+        await RunLock.acquire(options(ANN));
+        await clock.pause(3600 * SECONDS);
+        await assert.rejects(
+            RunLock.acquire(options(BOB)),
+            /if it does not run any more \(last heard of at 2026.*quorate resume.*quorate unlock --run run-1/,
+        );
+    });
+
+    it("is at once known to be a dead process's on the same machine", async () => {
+        const { options } = setUp();
+        await RunLock.acquire(options(ANN));
+        const next = options({ ...ANN, pid: 4712, runId: "run-2" }, { isAlive: () => false });
+        await assert.rejects(RunLock.acquire(next), /does not run any more.*quorate resume/);
+    });
+
+    it("goes to its own run at once when the process before is dead, and after its time otherwise", async () => {
+        const { options, clock } = setUp();
+        const fallSilent = keepAlive(clock, await RunLock.acquire(options(ANN)));
+        const next = { ...ANN, pid: 4712 };
+        await assert.rejects(RunLock.acquire(options(next)), LockHeldError);
+        fallSilent();
+        const before = clock.monotonic();
+        await RunLock.acquire(options(next, { isAlive: () => false }));
+        assert.equal(clock.monotonic(), before);
+        await RunLock.acquire(options({ ...next, machine: "other" }));
+        assert.equal(clock.monotonic(), before + 60 * SECONDS);
+    });
+
+    it("is free when its run had ended before its process died without giving it up", async () => {
+        const { options, clock } = setUp();
+        keepAlive(clock, await RunLock.acquire(options(ANN)));
+        const next = { ...ANN, pid: 4712, runId: "run-2" };
+        const hasEnded = (runId: string) => runId === ANN.runId;
+        await assert.rejects(RunLock.acquire(options(next, { hasEnded })), LockHeldError);
+        await RunLock.acquire(options(next, { hasEnded, isAlive: () => false }));
+    });
+
+    it("is free when its process was killed before it had changed anything, whoever that was", async () => {
+        const { options, clock } = setUp();
+        const fallSilent = keepAlive(clock, await RunLock.acquire(options(ANN, { isPlanning: true })));
+        await assert.rejects(RunLock.acquire(options(BOB)), /by ann@bastion pid 4711 run run-1 planning.*wait until/);
+        fallSilent();
+        await RunLock.acquire(options({ ...BOB, machine: "bastion" }, { isPlanning: true, isAlive: () => false }));
+        await RunLock.acquire(options(ANN));
+    });
+
+    it("says before the first change that something may be left, however many come together", async () => {
+        const { options, store } = setUp();
+        const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
+        assert.equal(store.record?.holder, planningText(ANN));
+        const seen = await Promise.all([0, 1].map(() => lock.guard(() => Promise.resolve(store.record?.holder))));
+        assert.deepEqual(seen, [holderText(ANN), holderText(ANN)]);
+        const next = options({ ...ANN, pid: 4712, runId: "run-2" }, { isAlive: () => false });
+        await assert.rejects(RunLock.acquire(next), /does not run any more.*quorate resume/);
+    });
+
+    it("says so although a renewal is under way, or the answer to the one before was lost", async () => {
+        const { options, store } = setUp();
+        const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
+        store.lostAnswers = 1;
+        await assert.rejects(lock.renew(), /connection reset/);
+        const renewal = lock.renew();
+        assert.equal(await lock.guard(() => Promise.resolve(store.record?.holder)), holderText(ANN));
+        await renewal;
+    });
+
+    it("lets nothing be changed by a run that lost it while it planned", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
+        await clock.pause(91 * SECONDS);
+        await RunLock.acquire(options(BOB));
+        await assert.rejects(
+            lock.guard(() => assert.fail("it was changed")),
+            /bob@laptop pid 12 run run-2 has it now/,
+        );
+        assert.equal(store.record?.holder, holderText(BOB));
+    });
+
+    it("lets nothing be changed any more once its release has begun", async () => {
+        const { options, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const change = () => assert.fail("it was changed");
+        const waiting = (await clock.pause(31 * SECONDS), assert.rejects(lock.guard(change), /has given it up/));
+        const release = lock.release();
+        await assert.rejects(lock.guard(change), LockLostError);
+        await Promise.all([release, waiting]);
+        await assert.rejects(lock.guard(change), /the lock was lost: this run has given it up/);
+        await RunLock.acquire(options(BOB));
+    });
+
+    it("is trusted for a while after each renewal, then asked for before every change", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const version = store.record?.resourceVersion;
+        await lock.guard(() => Promise.resolve());
+        assert.equal(store.record?.resourceVersion, version);
+        await clock.pause(31 * SECONDS);
+        await lock.guard(() => Promise.resolve());
+        assert.notEqual(store.record?.resourceVersion, version);
+    });
+
+    it("lets nothing more be changed once somebody else has it (F48)", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        await clock.pause(200 * SECONDS);
+        store.record = { ...store.record!, holder: holderText(BOB), resourceVersion: "77" };
+        let changes = 0;
+        const change = () => Promise.resolve(changes++);
+        await assert.rejects(lock.guard(change), /bob@laptop pid 12 run run-2 has it now.*changes nothing more/);
+        await assert.rejects(lock.guard(change), LockLostError);
+        await assert.rejects(lock.release(), LockLostError);
+        assert.equal(changes, 0);
+        assert.equal(store.record.holder, holderText(BOB));
+    });
+
+    it("is looked at before each command of a long change, also before one that would put something back", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const sent: string[] = [];
+        const send = async (command: string) => {
+            await lookFirst();
+            sent.push(command);
+        };
+        const change = async () => {
+            await send("take");
+            await clock.pause(40 * SECONDS);
+            await send("hold");
+            await clock.pause(40 * SECONDS);
+            store.record = { ...store.record!, holder: holderText(BOB), resourceVersion: "77" };
+            await send("move").catch(() => send("put back"));
+        };
+        await assert.rejects(lock.guard(change), /bob@laptop pid 12 run run-2 has it now/);
+        assert.deepEqual(sent, ["take", "hold"]);
+    });
+
+    it("is what a change fails of that makes something else of the refusal", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        const change = async () => {
+            await clock.pause(40 * SECONDS);
+            store.record = { ...store.record!, holder: "", resourceVersion: "77" };
+            await lookFirst().catch(() => assert.fail("no balancer answers"));
+        };
+        await assert.rejects(lock.guard(change), LockLostError);
+    });
+
+    it("is asked again while control planes reboot, and counts as lost when nobody confirms it", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        await clock.pause(40 * SECONDS);
+        store.failures = 20;
+        assert.equal(await lock.guard(() => Promise.resolve("changed")), "changed");
+        await clock.pause(40 * SECONDS);
+        store.failures = Infinity;
+        await assert.rejects(
+            lock.guard(() => Promise.resolve()),
+            /no API server confirms it/,
+        );
+    });
+
+    it("is asked again for as long when the machine sleeps meanwhile", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        await clock.pause(40 * SECONDS);
+        store.failures = 1;
+        const replace = store.replace.bind(store);
+        store.replace = (record) => {
+            if (store.failures > 0) clock.correct(3600 * SECONDS);
+            return replace(record);
+        };
+        assert.equal(await lock.guard(() => Promise.resolve("changed")), "changed");
+    });
+
+    it("is still ours when only the answer to a renewal was lost", async () => {
+        const { options, store } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        store.lostAnswers = 1;
+        await assert.rejects(lock.renew(), /connection reset/);
+        await lock.renew();
+    });
+
+    it("is renewed for others to see, after a renewal whose answer was lost", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        store.lostAnswers = 1;
+        await assert.rejects(lock.renew(), /connection reset/);
+        await clock.pause(57 * SECONDS);
+        const watched = store.record?.resourceVersion;
+        await lock.guard(() => Promise.resolve());
+        assert.notEqual(store.record?.resourceVersion, watched, "whoever watches takes it in 3 s");
+    });
+
+    it("grows old by whichever clock goes further: the machine may have slept", async () => {
+        for (const [passed, corrected] of [
+            [0, 31],
+            [31, -31],
+        ] as const) {
+            const { options, store, clock } = setUp();
+            const lock = await RunLock.acquire(options(ANN));
+            await clock.pause(passed * SECONDS);
+            clock.correct(corrected * SECONDS);
+            const before = store.record?.resourceVersion;
+            await lock.guard(() => Promise.resolve());
+            assert.notEqual(store.record?.resourceVersion, before);
+        }
+    });
+
+    it("names its holder so that it can be read back", () => {
+        assert.deepEqual(parseHolder(holderText(ANN)), ANN);
+        assert.deepEqual(parseHolder(planningText(ANN)), ANN);
+        assert.equal(parseHolder("somebody-else"), undefined);
+    });
+});

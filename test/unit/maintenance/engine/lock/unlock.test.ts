@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { holderText } from "../../../../../maintenance/cluster/lockHolder";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { unlock } from "../../../../../maintenance/engine/lock/unlock";
+import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";
+
+describe("unlocking", () => {
+    const isDead = () => false;
+    const report = () => undefined;
+
+    it("takes the lock from a run that stays silent for the lock's lifetime, and tells what it waits for", async () => {
+        const { options, store, clock } = setUp();
+        await RunLock.acquire(options(ANN));
+        const told: string[] = [];
+        const before = clock.monotonic();
+        const taken = unlock({ store, clock, runId: "run-1", isDead, report: (line) => told.push(line) });
+        assert.equal(await taken, holderText(ANN));
+        assert.equal(clock.monotonic() - before, 60 * SECONDS);
+        assert.match(told.join(), /^the lock is held by ann@bastion pid 4711 run run-1; watching for up to 60 s/);
+        await RunLock.acquire(options(BOB));
+    });
+
+    it("takes it at once from a process of this machine that is dead", async () => {
+        const { options, store, clock } = setUp();
+        await RunLock.acquire(options(ANN));
+        const before = clock.monotonic();
+        assert.equal(await unlock({ store, clock, runId: "run-1", isDead: () => true, report }), holderText(ANN));
+        assert.equal(clock.monotonic(), before);
+    });
+
+    it("is refused for another run, and for one that is alive", async () => {
+        const { options, store, clock } = setUp();
+        keepAlive(clock, await RunLock.acquire(options(ANN)));
+        const asked = { store, clock, isDead, report };
+        await assert.rejects(unlock({ ...asked, runId: "run-9" }), /held by ann@bastion.*not by run run-9/);
+        await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has renewed the lock.*stop that run first/);
+    });
+
+    it("leaves a living run its lock on a machine whose clock is 100 s ahead", async () => {
+        const { options, store, clock } = setUp();
+        keepAlive(clock, await RunLock.acquire(options(ANN)));
+        const ahead = { ...clock, now: () => new Date(clock.now().getTime() + 100 * SECONDS) };
+        await assert.rejects(unlock({ store, clock: ahead, runId: "run-1", isDead, report }), /has renewed the lock/);
+        assert.equal(store.record?.holder, holderText(ANN));
+    });
+
+    it("is not deceived by a clock that jumps or a machine that sleeps meanwhile, the run's own perhaps", async () => {
+        const { options, store, clock } = setUp();
+        const lock = await RunLock.acquire(options(ANN));
+        let looks = 0;
+        const asleep = async () => {
+            clock.correct(3600 * SECONDS);
+            await clock.pause(3600 * SECONDS);
+            if (++looks === 3) await lock.renew();
+        };
+        const waiting = unlock({ store, clock: { ...clock, pause: asleep }, runId: "run-1", isDead, report });
+        await assert.rejects(waiting, /has renewed the lock/);
+        assert.equal(store.record?.holder, holderText(ANN));
+    });
+
+    it("has nothing to do when nobody has the lock", async () => {
+        const { store, clock } = setUp();
+        assert.equal(await unlock({ store, clock, runId: "run-1", isDead, report }), undefined);
+    });
+});

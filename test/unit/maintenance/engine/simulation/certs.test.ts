@@ -1,0 +1,96 @@
+import assert from "node:assert/strict";
+import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
+import { planCerts } from "../../../../../maintenance/actions/certs/planCerts";
+import { certifiedHosts } from "../../../../../maintenance/cluster/certificates";
+import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
+import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { assertNothingBroken, assertNothingLeft } from "./invariants";
+import { anHourLater, electLeader } from "./meanwhile";
+import { random, type Random } from "./random";
+import { simPorts } from "./simPorts";
+import { Killed, openSession, RUN_ID } from "./simSession";
+import { quietWorld, randomWorld, type World } from "./world";
+
+/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
+
+async function planAll(world: World, dice: Random): Promise<RunPlan> {
+    const ports = simPorts(world, dice, () => undefined);
+    const facts = await gatherTakeOutFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+    const certificates = Object.fromEntries(
+        await Promise.all(
+            certifiedHosts(world.inventory).map(
+                async ({ name }) => [name, await ports.certificates.onHost(name)] as const,
+            ),
+        ),
+    );
+    const selection = { hosts: [], within: undefined };
+    const planned = planCerts({ ...facts, certificates }, { selection, now: new Date(world.now), runId: RUN_ID });
+    assert.ok(planned.kind === "plan", JSON.stringify(planned));
+    return planned.plan;
+}
+
+function assertAllRenewed(world: World, plan: RunPlan): void {
+    for (const name of plannedHosts(plan)) {
+        const { certificatesEnd, boots } = world.hosts.get(name)!;
+        assert.ok(certificatesEnd > world.now, `certificates of ${name}`);
+        assert.equal(boots, 0, `boots of ${name}`);
+    }
+}
+
+describe("a simulated renewal of certificates @simulation", () => {
+    eachSeed("renews every host and breaks nothing, however often it is killed", RUNS, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const plan = await planAll(world, dice);
+        world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
+        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
+        const fates = () =>
+            dice.chance(0.5)
+                ? { killedAt: { entry: dice.between(0, 40), written: dice.chance(0.5) }, onEntry }
+                : { onEntry };
+        const meanwhile = () => void (dice.chance(0.2) && anHourLater(world, dice));
+        await driveToTheEnd(world, dice, { plan, fates, meanwhile, action: CERTS });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assertAllRenewed(world, plan);
+    });
+
+    const alone = () => quietWorld(sampleInventory({ isAlone: true }));
+    for (const [action, makeWorld, where] of [
+        [CERTS, randomWorld, ""],
+        [CERTS_IN_PLACE, alone, ", on the only control plane, too"],
+        [CERTS, () => quietWorld(inventoryWithPound()), ", also where load balancers have some"],
+    ] as const)
+        it(`is resumed, or taken back, after every entry of its journal in turn${where}`, async function () {
+            this.timeout(0);
+            for (const [takenBack, written] of [
+                [false, true],
+                [false, false],
+                [true, true],
+                [true, false],
+            ] as const) {
+                for (let entry = 0, reached = true; reached; entry++) {
+                    const dice = random(7);
+                    const world = makeWorld(dice);
+                    const plan = await planAll(world, dice);
+                    const entries: JournalEntry[] = [];
+                    const fate = { killedAt: { entry, written } };
+                    const killed = await openSession(world, dice, entries, { pid: 100, fate, action });
+                    reached = await killed.run(plan).then(
+                        () => false,
+                        (error: unknown) => error instanceof Killed,
+                    );
+                    mend(world);
+                    if (takenBack) await (await openSession(world, dice, entries, { pid: 101, action })).abort(plan);
+                    else await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}), action });
+                    assertNothingBroken(world);
+                    assertNothingLeft(world);
+                    if (!takenBack) assertAllRenewed(world, plan);
+                }
+            }
+        });
+});

@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import { departureOf } from "../../../../../maintenance/actions/leave/departure";
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { Action } from "../../../../../maintenance/engine/action";
+import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import { eachSeed, mend } from "./drive";
+import { assertNothingBroken, assertNothingLeft } from "./invariants";
+import { electLeader } from "./meanwhile";
+import { random, type Random } from "./random";
+import { simPorts } from "./simPorts";
+import { Killed, openSession, type Fate } from "./simSession";
+import { randomWorld, type World } from "./world";
+import { isBalancer } from "./worldRules";
+
+/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
+
+/** What is left to do, as `pulumi up` finds it each time. */
+async function departure(world: World, name: string, { nodes, etcd }: ClusterPorts): Promise<Action | undefined> {
+    const { host, isInstalled: onHost } = world.hosts.get(name)!;
+    const node = host.role === "load-balancer" ? undefined : await nodes.node(name);
+    const member = (await etcd.view()).members.some((one) => one.host === name);
+    const balances = isBalancer(world, world.hosts.get(name)!);
+    const [hasNode, nodeReady] = [node !== undefined, node?.ready === true];
+    return departureOf({ role: host.role, onHost, node: hasNode, nodeReady, member, balances });
+}
+
+/** Begins the departure anew until nothing is left to take out. */
+async function leave(world: World, dice: Random, name: string, fates: (attempt: number) => Fate): Promise<number> {
+    const { role } = world.hosts.get(name)!.host;
+    for (let attempt = 0; ; attempt++) {
+        try {
+            const action = await departure(
+                world,
+                name,
+                simPorts(world, dice, () => undefined),
+            );
+            if (action === undefined) return attempt;
+            const session = await openSession(world, dice, [], { pid: 100 + attempt, fate: fates(attempt), action });
+            await session.run({ steps: [{ role, hosts: [name] }], skipped: [] });
+        } catch (error) {
+            const isExpected =
+                error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
+            if (!isExpected || attempt === 100) throw error;
+        }
+        mend(world);
+    }
+}
+
+/** The host is gone whole, and of the others nothing is changed. */
+function assertGone(world: World, name: string): void {
+    const { hasNode, isMember, isInstalled } = world.hosts.get(name)!;
+    assert.deepEqual({ hasNode, isMember, isInstalled }, { hasNode: false, isMember: false, isInstalled: false });
+    world.hosts.delete(name);
+    // Of a process that was killed after its last phase: the next run writes its own.
+    world.mirror = undefined;
+    assertNothingBroken(world);
+    assertNothingLeft(world);
+}
+
+describe("a simulated departure @simulation", () => {
+    eachSeed("takes a host out whole and breaks nothing, however often it is killed", RUNS, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const { name } = dice.pick(world.inventory.hosts);
+        world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
+        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
+        await leave(world, dice, name, () =>
+            dice.chance(0.5)
+                ? { killedAt: { entry: dice.between(0, 30), written: dice.chance(0.5) }, onEntry }
+                : { onEntry },
+        );
+        assertGone(world, name);
+    });
+
+    it("comes to the same end when it is killed after every entry of its journal in turn", async function () {
+        this.timeout(0);
+        for (const [seed, name] of [
+            [9, "w1"],
+            [9, "cp1"],
+            [9, "lb1"],
+            [14, "cp1"],
+        ] as const) {
+            for (const written of [true, false])
+                for (let entry = 0, attempts = 2; attempts > 1; entry++) {
+                    const dice = random(seed);
+                    const world = randomWorld(dice);
+                    attempts = await leave(world, dice, name, (attempt) =>
+                        attempt === 0 ? { killedAt: { entry, written } } : {},
+                    );
+                    assertGone(world, name);
+                }
+        }
+    });
+});

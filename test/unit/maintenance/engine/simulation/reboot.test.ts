@@ -1,0 +1,287 @@
+import assert from "node:assert/strict";
+import type { RunPlan } from "../../../../../maintenance/engine/plan";
+import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { holderText } from "../../../../../maintenance/cluster/lockHolder";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
+import { DeadlineError } from "../../../../../maintenance/base/until";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { anHourLater, electLeader, takeDown } from "./meanwhile";
+import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } from "./invariants";
+import { random } from "./random";
+import { settle } from "./simRollouts";
+import { Killed, openSession, planAll } from "./simSession";
+import { quietWorld, randomWorld } from "./world";
+
+/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
+const FEW = Math.ceil(RUNS / 5);
+/** Longer than the lock lives without renewal. */
+const STOPPED_MILLISECONDS = 120_000;
+
+describe("a simulated rolling reboot @simulation", () => {
+    eachSeed(
+        "boots every host once and breaks nothing, whatever fails and however often it is killed",
+        RUNS,
+        async (seed) => {
+            const dice = random(seed);
+            const world = randomWorld(dice);
+            const plan = await planAll(world, dice, dice.between(1, 4));
+            for (const host of world.hosts.values()) {
+                if (dice.chance(0.03)) host.trouble = dice.pick(["never-back", "same-boot-id", "not-ready"]);
+            }
+            world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
+            world.denials = dice.chance(0.3) ? 0.2 : 0;
+            const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
+            const fates = () =>
+                dice.chance(0.5)
+                    ? { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) }, onEntry }
+                    : { onEntry };
+            const meanwhile = () => {
+                if (dice.chance(0.2)) anHourLater(world, dice);
+                if (dice.chance(0.2)) takeDown(world, dice, dice.pick([...world.hosts.values()]));
+            };
+            await driveToTheEnd(world, dice, { plan, fates, meanwhile });
+            assertNothingBroken(world);
+            assertNothingLeft(world);
+            assertAllBooted(world, plan);
+        },
+    );
+
+    eachSeed("makes the only pod of a Deployment anew once a batch, and never evicts it", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = { ...randomWorld(dice), surge: true };
+        const plan = await planAll(world, dice, 3);
+        await driveToTheEnd(world, dice, { plan, fates: () => ({}) });
+        assertNothingBroken(world);
+        assertAllBooted(world, plan);
+        for (const owner of world.singles) {
+            // Each host is cordoned once, so what is cordoned at two restarts is in one batch.
+            const cordoned = world.restarts.filter((restart) => restart.owner === owner).flatMap((one) => one.cordoned);
+            assert.deepEqual(cordoned, [...new Set(cordoned)], owner);
+        }
+    });
+
+    eachSeed("reboots no host on answers of hours ago, when it was killed right before (F46)", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const plan = await planAll(world, dice, 3);
+        const step = dice.pick(plan.steps);
+        const victim = dice.pick(step.hosts);
+        const entries: JournalEntry[] = [];
+        const killedAfter = (entry: JournalEntry) =>
+            entry.kind === "host" && entry.host === victim && entry.state === "back";
+        const killed = await openSession(world, dice, entries, { pid: 100, fate: { killedAfter } });
+        await assert.rejects(killed.run(plan), Killed);
+        mend(world);
+        anHourLater(world, dice);
+        const role = step.role === "worker" ? "control-plane" : step.role;
+        const others = [...world.hosts.values()].filter(({ host }) => host.role === role && host.name !== victim);
+        takeDown(world, dice, dice.pick(others));
+        const resumed = await openSession(world, dice, entries, { pid: 101 });
+        await assert.rejects(
+            resumed.run(plan),
+            (error) => error instanceof TurnFailed && /mend this, then run `quorate resume`/.test(error.message),
+        );
+        assert.equal(world.hosts.get(victim)!.boots, 0);
+        mend(world);
+        anHourLater(world, dice);
+        await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assertAllBooted(world, plan);
+    });
+
+    eachSeed("changes nothing more once its lock is lost (F48)", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const plan = await planAll(world, dice, 2);
+        const when = dice.between(1, 40);
+        let before = "";
+        const onEntry = (_entry: JournalEntry, count: number) => {
+            if (count !== when) return;
+            // The driver stood still, and somebody else has come meanwhile.
+            world.now += 200_000;
+            const holder = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
+            world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
+            // So have controllers: the end of a rollout that was ordered before is no change of ours.
+            settle(world);
+            before = changeable(world);
+        };
+        const session = await openSession(world, dice, [], { pid: 100, fate: { onEntry } });
+        await assert.rejects(
+            session.run(plan),
+            (error) =>
+                (error instanceof LockLostError && /bob@other/.test(error.message)) ||
+                // A wait whose time has passed meanwhile ends before anything asks for the lock.
+                (error instanceof TurnFailed && error.cause instanceof DeadlineError),
+        );
+        assert.equal(changeable(world), before);
+    });
+
+    eachSeed(
+        "ends well, or can be resumed, when its driver is stopped for two minutes again and again",
+        FEW,
+        async (seed) => {
+            const dice = random(seed);
+            const world = randomWorld(dice);
+            const plan = await planAll(world, dice, 3);
+            const onEntry = () => void (dice.chance(0.05) && (world.now += STOPPED_MILLISECONDS));
+            await driveToTheEnd(world, dice, { plan, fates: () => ({ onEntry }) });
+            assertNothingBroken(world);
+            assertNothingLeft(world);
+            assertAllBooted(world, plan);
+        },
+    );
+
+    eachSeed(
+        "puts back or finishes the hosts under way when it is interrupted, and can be resumed",
+        FEW,
+        async (seed) => {
+            const dice = random(seed);
+            const world = randomWorld(dice);
+            const plan = await planAll(world, dice, 3);
+            const when = dice.between(1, 60);
+            const entries: JournalEntry[] = [];
+            const session = await openSession(world, dice, entries, {
+                pid: 100,
+                fate: { onEntry: (_entry, count, stop) => void (count === when && stop.ask("a signal")) },
+            });
+            const outcome = await session.run(plan);
+            assert.ok(["interrupted", "finished"].includes(outcome.kind), JSON.stringify(outcome));
+            assertNothingBroken(world);
+            assertNothingLeft(world);
+            if (outcome.kind === "finished") return;
+            assert.ok(outcome.left.every((name) => world.hosts.get(name)!.boots === 0));
+            await session.lock.release();
+            await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+            assertAllBooted(world, plan);
+            assertNothingLeft(world);
+        },
+    );
+
+    eachSeed("is put back by abort, wherever it was killed", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const plan = await planAll(world, dice, 3);
+        const entries: JournalEntry[] = [];
+        const fate = { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } };
+        const killed = await openSession(world, dice, entries, { pid: 100, fate });
+        const wasKilled = await killed.run(plan).then(
+            () => false,
+            (error: unknown) => error instanceof Killed,
+        );
+        if (!wasKilled) return;
+        if (dice.chance(0.5)) anHourLater(world, dice);
+        if (dice.chance(0.3)) takeDown(world, dice, dice.pick([...world.hosts.values()]));
+        const booted = () => [...world.hosts.values()].filter(({ boots }) => boots > 0).length;
+        const [before, told] = [booted(), hostsIn(entries, ["back"]).length];
+        const abort = async (pid: number) => (await openSession(world, dice, entries, { pid })).abort(plan);
+        await abort(101).catch((error: unknown) => {
+            if (!(error instanceof TurnFailed)) throw error;
+            mend(world);
+            return abort(102);
+        });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assert.ok(booted() - before <= told, "abort reboots nobody who had not been told to");
+    });
+
+    eachSeed("touches no other host after one that does not come back (F52, F53)", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = randomWorld(dice);
+        const plan = await planAll(world, dice, 1);
+        const bad = dice.pick(plan.steps).hosts[0]!;
+        world.hosts.get(bad)!.trouble = dice.pick(["never-back", "same-boot-id", "not-ready"]);
+        const entries: JournalEntry[] = [];
+        const session = await openSession(world, dice, entries, { pid: 100 });
+        await assert.rejects(session.run(plan), (error) => error instanceof TurnFailed && error.host === bad);
+        const order = plan.steps.flatMap(({ hosts }) => hosts);
+        for (const name of order.slice(order.indexOf(bad) + 1)) {
+            const { boots, cordonedBy } = world.hosts.get(name)!;
+            assert.deepEqual({ name, boots, cordonedBy }, { name, boots: 0, cordonedBy: undefined });
+        }
+        mend(world);
+        await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+    });
+});
+
+describe("a driver that is stopped for two minutes after every entry of its journal in turn @simulation", () => {
+    const thief = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
+    const plan: RunPlan = {
+        steps: [
+            { role: "worker", hosts: ["w1"] },
+            { role: "control-plane", hosts: ["cp1"] },
+            { role: "load-balancer", hosts: ["lb1"] },
+        ],
+        skipped: [],
+    };
+
+    for (const isTaken of [false, true]) {
+        const end = isTaken ? "changes nothing more when its lock was taken, and is resumed" : "comes, or is resumed,";
+        it(`${end} to the same end`, async function () {
+            this.timeout(0);
+            for (let stop = 1, reached = true; reached; stop++) {
+                const dice = random(7);
+                const world = quietWorld(sampleInventory());
+                for (const uid of ["app-1", "app-2"])
+                    world.pods.set(uid, { uid, owner: "app", storage: uid === "app-1", node: "w1", readyAt: 0 });
+                const entries: JournalEntry[] = [];
+                const stops: string[] = [];
+                const onEntry = (_entry: JournalEntry, count: number) => {
+                    if (count !== stop) return;
+                    world.now += STOPPED_MILLISECONDS;
+                    if (isTaken) world.lease = { ...world.lease!, holder: thief, resourceVersion: "taken" };
+                    stops.push(changeable(world));
+                };
+                const session = await openSession(world, dice, entries, { pid: 100, fate: { onEntry } });
+                const isFinished = await session.run(plan).then(
+                    ({ kind }) => kind === "finished",
+                    () => false,
+                );
+                reached = stops.length > 0;
+                if (isTaken && reached) {
+                    assert.equal(changeable(world), stops[0], `stopped after entry ${stop}`);
+                    world.lease = { ...world.lease!, holder: "" };
+                }
+                if (!isFinished) await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+                assertNothingBroken(world);
+                assertNothingLeft(world);
+                assertAllBooted(world, plan);
+            }
+        });
+    }
+});
+
+/** Of the second one, the control planes are its load balancers. */
+const KILLED_SEEDS = [7, 14];
+
+describe("a driver that is killed after every entry of its journal in turn (F46) @simulation", () => {
+    for (const [seed, written] of KILLED_SEEDS.flatMap((one) => [[one, true] as const, [one, false] as const])) {
+        it(`is resumed to the same end, ${written ? "with" : "without"} the entry on disk (cluster ${seed})`, async function () {
+            this.timeout(0);
+            for (let entry = 0, reached = true; reached; entry++) {
+                const dice = random(seed);
+                const world = randomWorld(dice);
+                const plan = await planAll(world, dice, 2);
+                const entries: JournalEntry[] = [];
+                const killed = await openSession(world, dice, entries, {
+                    pid: 100,
+                    fate: { killedAt: { entry, written } },
+                });
+                reached = await killed.run(plan).then(
+                    () => false,
+                    (error: unknown) => error instanceof Killed,
+                );
+                await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+                assertNothingBroken(world);
+                assertNothingLeft(world);
+                assertAllBooted(world, plan);
+            }
+        });
+    }
+});

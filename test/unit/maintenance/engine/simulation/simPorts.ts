@@ -1,0 +1,308 @@
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
+import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
+import type { Random } from "./random";
+import { pods } from "./simPods";
+import { rollouts } from "./simRollouts";
+import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
+import {
+    brokenByReboot,
+    brokenByRemoval,
+    brokenByRenewal,
+    brokenByReset,
+    isApiStopped,
+    isBalancing,
+    isIngressReady,
+    isMemberUp,
+    isReady,
+    isUp,
+    KUBELET_RETURN_MILLISECONDS,
+} from "./worldRules";
+
+/** Life of one driver process: asked before every request, throws when the process is dead. */
+export type Alive = () => void;
+
+const BOOT_MILLISECONDS = 4000;
+const YEAR_MILLISECONDS = 365 * 24 * 3_600_000;
+const READY_MILLISECONDS = 6000;
+/** From its node's readiness, or kubelet's return, until an ingress proxy answers. */
+const INGRESS_MILLISECONDS = 2000;
+
+/** The ports of one driver to the world. Every request may fail by chance and takes a moment. */
+export function simPorts(world: World, random: Random, alive: Alive): ClusterPorts {
+    const host = (name: string) => world.hosts.get(name)!;
+    const request =
+        <Args extends unknown[], Result>(work: (...args: Args) => Result) =>
+        (...args: Args): Promise<Result> => {
+            alive();
+            world.now += 5;
+            if (random.chance(world.apiErrors)) return Promise.reject(new Error("connection refused"));
+            return Promise.resolve(work(...args));
+        };
+    return {
+        balancers: balancers(world, request),
+        virtualAddress: {
+            owners: request(() => [world.addressOwner]),
+            handOver: request((from: string) => {
+                const others = world.inventory.loadBalancers.filter(
+                    (other) => other.host !== from && isUp(world, host(other.host)),
+                );
+                if (world.addressOwner !== from) return;
+                world.addressOwner = others[0]!.host;
+                // HAProxy there begins anew, and forgets what servers were set to (TRAPS 20).
+                for (const server of world.ingress.keys())
+                    if (server.startsWith(`${from}/`)) world.ingress.set(server, "ready");
+            }),
+            release: request((name: string, { now }: { readonly now: boolean }) => {
+                if (now) world.addressOwner = name;
+            }),
+            retire: request(() => undefined),
+            forget: request(() => undefined),
+        },
+        nodes: nodes(world, request),
+        pods: pods(world, random, request),
+        rollouts: rollouts(world, request),
+        etcd: {
+            view: request(() => ({
+                members: members(world).map(({ host: { name } }) => ({
+                    host: name,
+                    id: name,
+                    started: true,
+                    learner: false,
+                    unhealthy: isMemberUp(world, host(name)) ? "" : "no answer",
+                })),
+                leader: world.leader,
+                alarms: [],
+            })),
+            moveLeaderAway: request((from: string) => {
+                const other = members(world).find(
+                    (candidate) => candidate.host.name !== from && isMemberUp(world, candidate),
+                );
+                if (world.leader === from) world.leader = other!.host.name;
+            }),
+            removeMember: request((name: string) => {
+                world.violations.push(...brokenByRemoval(world, host(name)));
+                host(name).isMember = false;
+            }),
+        },
+        leaders: {
+            leases: request(() => {
+                const holder = world.controllers;
+                const next = controlPlanes(world).find((other) => other.hasNode && isReady(world, other));
+                // Whoever is next takes them only after this look.
+                if (!isReady(world, host(holder))) world.controllers = next?.host.name ?? holder;
+                return [{ name: "kube-scheduler", holder: `${holder}_77`, renewedAt: undefined, durationSeconds: 15 }];
+            }),
+        },
+        hosts: hosts(world, request),
+        certificates: certificates(world, request),
+        lease: lease(world, request),
+        mirror: {
+            read: request(() => world.mirror),
+            write: request((text: string) => void (world.mirror = text)),
+            remove: request(() => void (world.mirror = undefined)),
+        },
+        clock: {
+            now: () => new Date(world.now),
+            monotonic: () => world.now,
+            pause(milliseconds) {
+                alive();
+                world.now += milliseconds;
+                return Promise.resolve();
+            },
+        },
+    };
+}
+
+/** Makes a request to the world of what it does there. */
+export type Request = <Args extends unknown[], Result>(
+    work: (...args: Args) => Result,
+) => (...args: Args) => Promise<Result>;
+
+function balancers(world: World, request: Request): ClusterPorts["balancers"] {
+    const view = (balancer: string, server: SimHost, purpose: "api" | "ingress") => ({
+        balancer,
+        purpose,
+        backend: purpose === "api" ? "k8s-api" : "ingress-http",
+        host: server.host.name,
+        administrative:
+            purpose === "ingress"
+                ? world.ingress.get(`${balancer}/${server.host.name}`)!
+                : world.apiDrained.has(server.host.name)
+                  ? ("drain" as const)
+                  : ("ready" as const),
+        up: purpose === "api" ? isReady(world, server) : isIngressReady(world, server),
+        sessions: 0,
+    });
+    const servers = (balancer: string) => [
+        ...controlPlanes(world).map((server) => view(balancer, server, "api")),
+        ...[...world.hosts.values()]
+            .filter(({ host }) => host.ingress)
+            .map((server) => view(balancer, server, "ingress")),
+    ];
+    const running = () => world.inventory.loadBalancers.map(({ host }) => host);
+    return {
+        observe: request(() =>
+            running().map((balancer) => {
+                const up = isBalancing(world, world.hosts.get(balancer)!);
+                return { balancer, unreachable: up ? "" : "no answer", servers: up ? servers(balancer) : [] };
+            }),
+        ),
+        ingressServers: request((name: string) =>
+            running().flatMap((balancer) =>
+                servers(balancer).filter((server) => server.host === name && server.purpose === "ingress"),
+            ),
+        ),
+        setIngress: request((name: string, state: "ready" | "drain" | "maint") => {
+            if (state === "ready" && world.now < world.hosts.get(name)!.ingressReadyAt)
+                world.violations.push(`users are sent to the ingress of ${name} before it answers`);
+            for (const balancer of running()) {
+                if (world.ingress.has(`${balancer}/${name}`)) world.ingress.set(`${balancer}/${name}`, state);
+            }
+        }),
+        setApi: request((name: string, state: "ready" | "drain") => {
+            if (state === "drain") world.apiDrained.add(name);
+            else world.apiDrained.delete(name);
+        }),
+        endApiConnections: request(() => 0),
+    };
+}
+
+function nodes(world: World, request: Request): ClusterPorts["nodes"] {
+    const perNode = new Map<string, number>();
+    const view = (node: SimHost) => ({
+        name: node.host.name,
+        ready: isReady(world, node),
+        notReadyReason: isReady(world, node) ? "" : "kubelet stopped posting",
+        cordoned: node.cordonedBy !== undefined,
+        cordonedByRun: node.cordonedBy === "human" ? undefined : node.cordonedBy,
+        notReadyTaints: [],
+        avoided: node.avoided,
+        reserved: node.host.role === "control-plane",
+        bootId: isReady(world, node) ? String(node.boots) : "",
+        allocatable: ALLOCATABLE,
+        requested: { cpu: (perNode.get(node.host.name) ?? 0) * POD_REQUESTS.cpu, memory: 0 },
+        podRoom: 110 - (perNode.get(node.host.name) ?? 0),
+    });
+    return {
+        list: request(() => {
+            perNode.clear();
+            for (const { node } of world.pods.values()) if (node) perNode.set(node, (perNode.get(node) ?? 0) + 1);
+            return [...world.hosts.values()].filter(({ hasNode }) => hasNode).map(view);
+        }),
+        node: request((name: string) => (world.hosts.get(name)!.hasNode ? view(world.hosts.get(name)!) : undefined)),
+        remove: request((name: string) => {
+            const node = world.hosts.get(name)!;
+            if (isReady(world, node)) world.violations.push(`node ${name} deleted while its kubelet could register it`);
+            node.hasNode = false;
+        }),
+        cordon: request((name: string, runId: string) => void (world.hosts.get(name)!.cordonedBy ??= runId)),
+        uncordon: request((name: string, runId: string) => {
+            const node = world.hosts.get(name)!;
+            if (node.cordonedBy === runId) node.cordonedBy = undefined;
+        }),
+        setAvoided: request((names: readonly string[], avoided: boolean) => {
+            for (const name of names) world.hosts.get(name)!.avoided = avoided;
+        }),
+        removeEnded: request(() => []),
+        absentWork: request(() => []),
+        ownWork: request(() => ({ daemonSets: [], staticPods: [], containers: [] })),
+        volumesAttached: request(() => []),
+        unreadyWork: request((name: string) =>
+            isReady(world, world.hosts.get(name)!) ? [] : ["DaemonSet kube-proxy"],
+        ),
+    };
+}
+
+function hosts(world: World, request: Request): ClusterPorts["hosts"] {
+    const host = (name: string) => world.hosts.get(name)!;
+    const ready = (name: string) => isReady(world, host(name));
+    return {
+        bootId: request((name: string) => {
+            if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
+            return String(host(name).boots);
+        }),
+        rebootRequired: request(() => true),
+        stepUnderWay: request(() => ""),
+        unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
+        stopApiServer: request((name: string, { withIngress }: StopOptions) => {
+            host(name).apiStoppedAt = world.now;
+            if (withIngress) host(name).ingressReadyAt = world.now + KUBELET_RETURN_MILLISECONDS + INGRESS_MILLISECONDS;
+        }),
+        startApiServer: request((name: string) => {
+            const again = world.now + INGRESS_MILLISECONDS;
+            if (isApiStopped(world, host(name))) host(name).ingressReadyAt = Math.min(host(name).ingressReadyAt, again);
+            host(name).apiStoppedAt = undefined;
+        }),
+        reboot: request((name: string) => {
+            const going = host(name);
+            world.violations.push(...brokenByReboot(world, going));
+            if (going.trouble === "same-boot-id") return true;
+            going.boots++;
+            going.apiStoppedAt = undefined;
+            going.upAt = going.trouble === "never-back" ? Infinity : world.now + BOOT_MILLISECONDS;
+            going.readyAt = going.trouble === "none" ? world.now + BOOT_MILLISECONDS + READY_MILLISECONDS : Infinity;
+            going.ingressReadyAt = going.readyAt + INGRESS_MILLISECONDS;
+            return true;
+        }),
+        stopKubelet: request((name: string) => void (host(name).readyAt = Infinity)),
+        reset: request((name: string) => {
+            world.violations.push(...brokenByReset(world, host(name)));
+            host(name).isInstalled = false;
+            host(name).readyAt = Infinity;
+        }),
+        unservedByBalancer: request((name: string) =>
+            isBalancing(world, host(name)) ? [] : ["haproxy is not active"],
+        ),
+        podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
+        ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
+        ingressDoubt: request(() => ""),
+    };
+}
+
+function certificates(world: World, request: Request): ClusterPorts["certificates"] {
+    const renew = (host: SimHost) => void (host.certificatesEnd = world.now + YEAR_MILLISECONDS);
+    return {
+        onHost: request((name: string) => {
+            const end = world.hosts.get(name)!.certificatesEnd;
+            return [{ path: "/etc/kubernetes/pki/apiserver.crt", notAfter: new Date(end), serial: String(end) }];
+        }),
+        prepare: request(() => undefined),
+        renewKubelet: request((name: string) => {
+            const host = world.hosts.get(name)!;
+            if (host.host.role === "worker") renew(host);
+        }),
+        renewInPlace: request((name: string) => renew(world.hosts.get(name)!)),
+        renewBalancer: request((name: string) => {
+            if (world.addressOwner === name) world.violations.push(`${name} renewed while it has the address`);
+            renew(world.hosts.get(name)!);
+        }),
+        renewServers: request((name: string) => {
+            const host = world.hosts.get(name)!;
+            world.violations.push(...brokenByRenewal(world, host));
+            renew(host);
+        }),
+    };
+}
+
+function lease(world: World, request: Request): ClusterPorts["lease"] {
+    const store = (record: Omit<LeaseRecord, "resourceVersion">) =>
+        (world.lease = { ...record, resourceVersion: String(Number(world.lease?.resourceVersion ?? 0) + 1) });
+    return {
+        read: request(() => world.lease),
+        create: request((record: Omit<LeaseRecord, "resourceVersion">) =>
+            world.lease === undefined ? store(record) : undefined,
+        ),
+        replace: request((record: LeaseRecord) =>
+            world.lease?.resourceVersion === record.resourceVersion ? store(record) : undefined,
+        ),
+    };
+}
+
+function members(world: World): SimHost[] {
+    return [...world.hosts.values()].filter(({ isMember }) => isMember);
+}
+
+function controlPlanes(world: World): SimHost[] {
+    return [...world.hosts.values()].filter(({ host }) => host.role === "control-plane");
+}

@@ -1,0 +1,137 @@
+import { fencedPorts } from "../../../../../maintenance/engine/fencedPorts";
+import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
+import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { Action } from "../../../../../maintenance/engine/action";
+import type { RunPlan } from "../../../../../maintenance/engine/plan";
+import { abortRun, runPlan, type RunOutcome, type PlanRun } from "../../../../../maintenance/engine/runPlan";
+import type { TakeOutSettings } from "../../../../../maintenance/phases/hostScope";
+import type { Journal, JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { mirroredJournal } from "../../../../../maintenance/engine/journal/mirroredJournal";
+import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { Duration } from "../../../../../model/duration";
+import type { Random } from "./random";
+import { simPorts } from "./simPorts";
+import type { World } from "./world";
+
+/** The driver was killed: nothing of it runs any more. */
+export class Killed extends Error {}
+
+export const RUN_ID = "run-1";
+
+export const SETTINGS: TakeOutSettings = {
+    policy: "block",
+    takeAddressBack: false,
+    surge: false,
+    deadlines: {
+        sessions: Duration.seconds(10),
+        drain: Duration.seconds(120),
+        volumes: Duration.seconds(10),
+        boot: Duration.seconds(60),
+        ready: Duration.seconds(60),
+    },
+};
+
+/** What happens to one driver on its way. */
+export interface Fate {
+    /** Killed before (or after) this entry of its own reaches the disk, counted from 0. */
+    readonly killedAt?: { readonly entry: number; readonly written: boolean };
+    /** Killed right after this entry of its own. */
+    readonly killedAfter?: (entry: JournalEntry) => boolean;
+    /** Called after each entry. */
+    readonly onEntry?: (entry: JournalEntry, count: number, stop: StopRequest) => void;
+}
+
+/** One process of the driver, from its start to its end. */
+export interface Session {
+    readonly ports: ClusterPorts;
+    readonly lock: RunLock;
+    run(plan: RunPlan): Promise<RunOutcome>;
+    abort(plan: RunPlan): ReturnType<typeof abortRun>;
+}
+
+/** Starts a driver on what an earlier one has left in the journal. */
+export async function openSession(
+    world: World,
+    random: Random,
+    entries: JournalEntry[],
+    options: { readonly pid: number; readonly fate?: Fate; readonly action?: Action },
+): Promise<Session> {
+    const { action = REBOOT } = options;
+    let isDead = false;
+    const alive = () => {
+        if (isDead) throw new Killed();
+    };
+    const ports = simPorts(world, random, alive);
+    const stop = new StopRequest();
+    const lock = await RunLock.acquire({
+        store: ports.lease,
+        clock: ports.clock,
+        holder: { user: "ann", machine: "bastion", pid: options.pid, runId: RUN_ID },
+        isAlive: () => false,
+        hasEnded: () => false,
+    });
+    const { killedAt, killedAfter, onEntry } = options.fate ?? {};
+    let count = 0;
+    const journal: Journal = {
+        entries,
+        append(entry) {
+            alive();
+            const isLast = killedAt?.entry === count++;
+            if (isLast && !killedAt.written) isDead = true;
+            alive();
+            const stamped = { time: "", ...entry } as JournalEntry;
+            entries.push(stamped);
+            onEntry?.(stamped, count, stop);
+            if (isLast || killedAfter?.(stamped) === true) isDead = true;
+            alive();
+            return Promise.resolve();
+        },
+    };
+    const fenced = fencedPorts(ports, (change) => lock.guard(change));
+    const run = (plan: RunPlan): PlanRun => ({
+        runId: RUN_ID,
+        inventory: world.inventory,
+        settings: { ...SETTINGS, surge: world.surge },
+        ports: fenced,
+        journal: mirroredJournal(journal, fenced.mirror, { runId: RUN_ID }),
+        reporter: SILENT,
+        stop,
+        action,
+        sequences: action.sequences,
+        plan,
+        window: undefined,
+    });
+    return { ports: fenced, lock, run: (plan) => runPlan(run(plan)), abort: (plan) => abortRun(run(plan)) };
+}
+
+/** Plans a run over all hosts. @throws Error with the objections, for there must be none */
+export async function planAll(world: World, random: Random, maxParallelWorkers: number): Promise<RunPlan> {
+    const ports = simPorts(world, random, () => undefined);
+    const nodes = world.inventory.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);
+    const facts = await gatherTakeOutFacts(world.inventory, ports, {
+        drained: nodes,
+        sentinelOf: [],
+        underWay: [],
+        beforePlan: { report: () => undefined },
+    });
+    const planned = planReboot(facts, {
+        selection: { hosts: [], roles: [], onlyRequired: false },
+        maxParallelWorkers,
+        policy: "block",
+        surge: world.surge,
+        runId: RUN_ID,
+    });
+    if (planned.kind === "refused") throw new Error(planned.objections.join("; "));
+    return planned.plan;
+}
+
+const SILENT = {
+    event: () => undefined,
+    observed: () => undefined,
+    hostEnded: () => undefined,
+    line: () => undefined,
+    warn: () => undefined,
+};

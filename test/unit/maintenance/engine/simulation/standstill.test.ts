@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
+import { departureOf } from "../../../../../maintenance/actions/leave/departure";
+import type { Action } from "../../../../../maintenance/engine/action";
+import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import type { RunPlan } from "../../../../../maintenance/engine/plan";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
+import { assertNothingBroken } from "./invariants";
+import { random } from "./random";
+import { openSession } from "./simSession";
+import { quietWorld, type SimHost, type World } from "./world";
+
+const PLAN: RunPlan = { steps: [{ role: "control-plane", hosts: ["cp1"] }], skipped: [] };
+const WHOLE = { onHost: true, node: true, nodeReady: true, member: true, balances: false };
+
+const CHANGES = [
+    {
+        action: CERTS,
+        phase: "renew-certificates",
+        isMade: (host: SimHost, before: SimHost) => host.certificatesEnd !== before.certificatesEnd,
+    },
+    {
+        action: departureOf({ role: "control-plane", ...WHOLE })!,
+        phase: "remove-member",
+        isMade: (host: SimHost) => !host.isMember,
+    },
+];
+
+function begins(entry: JournalEntry, phase: string): boolean {
+    return entry.kind === "phase" && entry.phase === phase && entry.state === "started";
+}
+
+/** @param meanwhile happens in the five minutes for which the driver stands still as this phase begins */
+async function runPausing(world: World, action: Action, phase: string, meanwhile: () => void) {
+    const onEntry = (entry: JournalEntry) => {
+        if (!begins(entry, phase)) return;
+        world.now += 300_000;
+        meanwhile();
+    };
+    return (await openSession(world, random(1), [], { pid: 100, fate: { onEntry }, action })).run(PLAN);
+}
+
+describe("a certificate renewal whose preparation takes minutes", () => {
+    for (const [action, role, host] of [
+        [CERTS, "worker", "w1"],
+        [CERTS, "load-balancer", "lb1"],
+        [CERTS_IN_PLACE, "control-plane", "cp1"],
+    ] as const) {
+        it(`is not taken for a standstill on a ${role}, and prepares once`, async () => {
+            const world = quietWorld(action === CERTS ? inventoryWithPound() : sampleInventory({ isAlone: true }));
+            let times = 0;
+            const onEntry = (entry: JournalEntry) => {
+                if (!begins(entry, "prepare-certificates")) return;
+                world.now += 300_000;
+                times++;
+            };
+            const session = await openSession(world, random(1), [], { pid: 100, fate: { onEntry }, action });
+            await session.run({ steps: [{ role, hosts: [host] }], skipped: [] });
+            assert.equal(times, 1);
+        });
+    }
+});
+
+describe("a certificate renewal whose driver stands still after kubelet has got its new one", () => {
+    it("looks at the cluster again, and has no second one signed", async () => {
+        const world = quietWorld(sampleInventory());
+        const entries: JournalEntry[] = [];
+        const onEntry = (entry: JournalEntry) => {
+            if (entry.kind === "note" && entry.key === "kubelet-renewed") world.now += 300_000;
+        };
+        await (await openSession(world, random(1), entries, { pid: 100, fate: { onEntry }, action: CERTS })).run(PLAN);
+        const times = (phase: string) => entries.filter((entry) => begins(entry, phase)).length;
+        assert.deepEqual([times("gate-again"), times("prepare-certificates")], [2, 1]);
+    });
+});
+
+for (const { action, phase, isMade } of CHANGES) {
+    describe(`a ${action.noun} whose driver stands still for minutes after the last gate`, () => {
+        it("is not made when another control plane has failed meanwhile", async () => {
+            const world = quietWorld(sampleInventory());
+            const before = { ...world.hosts.get("cp1")! };
+            const fail = () => (world.hosts.get("cp2")!.upAt = Infinity);
+            await assert.rejects(runPausing(world, action, phase, fail), (error) => {
+                assert.ok(error instanceof TurnFailed);
+                assert.match(error.message, /^cp1 failed in phase gate: .*cp2/);
+                return true;
+            });
+            assert.equal(isMade(world.hosts.get("cp1")!, before), false);
+        });
+
+        it("is made when all is as it was", async () => {
+            const world = quietWorld(sampleInventory());
+            const before = { ...world.hosts.get("cp1")! };
+            assert.equal((await runPausing(world, action, phase, () => undefined)).kind, "finished");
+            assert.equal(isMade(world.hosts.get("cp1")!, before), true);
+            assertNothingBroken(world);
+        });
+    });
+}

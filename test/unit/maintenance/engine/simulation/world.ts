@@ -1,0 +1,201 @@
+import type { ServerAdminState } from "../../../../../maintenance/cluster/balancers";
+import type { Resources } from "../../../../../maintenance/cluster/nodes";
+import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
+import { isNode } from "../../../../../model/hosts";
+import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../../../model/inventory";
+import { memberOn } from "../../../../../steps/cluster/inventory";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import type { Random } from "./random";
+
+/** What goes wrong with a host when it is told to reboot. */
+export type BootTrouble = "none" | "never-back" | "same-boot-id" | "not-ready";
+
+export interface SimHost {
+    readonly host: InventoryHost;
+    trouble: BootTrouble;
+    boots: number;
+    /** The host answers from then on. */
+    upAt: number;
+    /** Its node and pods are ready from then on. */
+    readyAt: number;
+    /** Run, `human`, or nobody. */
+    cordonedBy: string | undefined;
+    avoided: boolean;
+    /** When its kubelet and API server were stopped, until something starts them. */
+    apiStoppedAt: number | undefined;
+    /** Its certificates end then; those of a load balancer that has none never change. */
+    certificatesEnd: number;
+    /** Whether it has a node, a member of etcd, and anything of the cluster on it. */
+    hasNode: boolean;
+    isMember: boolean;
+    isInstalled: boolean;
+    /** Its ingress proxy answers from then on; later than its node and pods, and later still after it was ended. */
+    ingressReadyAt: number;
+}
+
+export interface SimPod {
+    readonly uid: string;
+    readonly owner: string;
+    readonly storage: boolean;
+    node: string | undefined;
+    readyAt: number;
+}
+
+export interface SimBudget {
+    readonly owner: string;
+    readonly minAvailable: number;
+}
+
+/** A cluster in memory. Time passes only when somebody waits. */
+export interface World {
+    readonly inventory: ClusterInventory;
+    readonly hosts: Map<string, SimHost>;
+    readonly pods: Map<string, SimPod>;
+    readonly budgets: readonly SimBudget[];
+    /** Whether runs are told to surge. */
+    readonly surge: boolean;
+    /** Owners that want just one pod. */
+    readonly singles: ReadonlySet<string>;
+    /** Restarts of them in their order, each with the hosts that were cordoned then. */
+    readonly restarts: { readonly owner: string; readonly cordoned: readonly string[] }[];
+    /** `balancer/host` to the state of the ingress server. */
+    readonly ingress: Map<string, ServerAdminState>;
+    /** Hosts whose API server gets no new connections. */
+    readonly apiDrained: Set<string>;
+    now: number;
+    leader: string;
+    addressOwner: string;
+    /** Whose scheduler and controller manager lead. */
+    controllers: string;
+    lease: LeaseRecord | undefined;
+    mirror: string | undefined;
+    /** Share of requests that fail for no reason. */
+    apiErrors: number;
+    /** Share of evictions that something else than a budget refuses. */
+    denials: number;
+    /** What a rule of the project forbids and was done. */
+    readonly violations: string[];
+}
+
+export const POD_REQUESTS: Resources = { cpu: 100, memory: 2 ** 26 };
+export const ALLOCATABLE: Resources = { cpu: 64_000, memory: 2 ** 38 };
+const START = Date.parse("2026-11-21T12:00:00Z");
+
+/** A cluster without workloads, all of it well. */
+export function quietWorld(inventory: ClusterInventory): World {
+    const members = inventoryMembers(inventory);
+    const hosts = inventory.hosts.map((host): [string, SimHost] => [
+        host.name,
+        {
+            host,
+            trouble: "none",
+            boots: 0,
+            upAt: 0,
+            readyAt: 0,
+            cordonedBy: undefined,
+            avoided: false,
+            apiStoppedAt: undefined,
+            certificatesEnd: START,
+            hasNode: isNode(host),
+            isMember: members.includes(host),
+            isInstalled: true,
+            ingressReadyAt: 0,
+        },
+    ]);
+    const ingress = inventory.loadBalancers.flatMap(({ host: balancer }) =>
+        inventory.hosts.filter((host) => host.ingress).map(({ name }) => [`${balancer}/${name}`, "ready"] as const),
+    );
+    return {
+        inventory,
+        hosts: new Map(hosts),
+        pods: new Map(),
+        budgets: [],
+        surge: false,
+        singles: new Set(),
+        restarts: [],
+        ingress: new Map(ingress),
+        apiDrained: new Set(),
+        now: START,
+        leader: members[0]!.name,
+        addressOwner: inventory.loadBalancers[0]!.host,
+        controllers: inventory.hosts.find(({ role }) => role === "control-plane")!.name,
+        lease: undefined,
+        mirror: undefined,
+        apiErrors: 0,
+        denials: 0,
+        violations: [],
+    };
+}
+
+/** A cluster of random size with random workloads and budgets, all of it well. */
+export function randomWorld(random: Random): World {
+    const world = quietWorld(randomInventory(random));
+    const { hosts, loadBalancers } = world.inventory;
+    const workers = hosts.filter(({ role }) => role === "worker").map(({ name }) => name);
+    const budgets: SimBudget[] = [];
+    const surge = random.chance(0.3);
+    const singles = new Set<string>();
+    for (let app = workers.length < 2 ? 0 : random.between(1, 6); app > 0; app--) {
+        const owner = `app${app}`;
+        const replicas = random.between(surge ? 1 : 2, 5);
+        if (replicas === 1) singles.add(owner);
+        for (let index = 0; index < replicas; index++) {
+            const uid = `${owner}-${index}`;
+            world.pods.set(uid, {
+                uid,
+                owner,
+                storage: random.chance(0.2),
+                node: random.pick(workers),
+                readyAt: 0,
+            });
+        }
+        if (random.chance(0.7)) budgets.push({ owner, minAvailable: random.between(1, Math.max(1, replicas - 1)) });
+    }
+    const leader = random.pick(inventoryMembers(world.inventory)).name;
+    return { ...world, budgets, surge, singles, leader, addressOwner: random.pick(loadBalancers).host };
+}
+
+function randomInventory(random: Random): ClusterInventory {
+    const sample = sampleInventory();
+    const [first] = sample.loadBalancers;
+    const size = random.chance(0.002) ? random.between(100, 290) : random.between(0, 8);
+    const host = (name: string, role: InventoryHost["role"], ingress: boolean) => ({
+        ...sample.hosts[0]!,
+        name,
+        role,
+        ingress,
+    });
+    const named = (prefix: string, count: number) =>
+        Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
+    const backends = (hosts: readonly InventoryHost[]) =>
+        first!.backends.map((backend) => ({
+            ...backend,
+            servers: hosts
+                .filter(({ role, ingress }) => (backend.purpose === "api" ? role === "control-plane" : ingress))
+                .map(({ name, address }) => ({ name, address, port: 0 })),
+        }));
+    const members = random.chance(0.3) ? named("e", random.pick([3, 3, 5])) : [];
+    const controlPlanes = members.length > 0 ? random.between(2, 4) : random.pick([3, 3, 5, 7]);
+    const balancers = random.chance(0.3) ? [] : named("lb", random.between(2, 3));
+    const workerIngress = size >= 2 && random.chance(0.5);
+    return {
+        ...sample,
+        hosts: [
+            ...balancers.map((name) => host(name, "load-balancer", false)),
+            ...members.map((name) => host(name, "etcd", false)),
+            ...named("cp", controlPlanes).map((name) => host(name, "control-plane", !workerIngress)),
+            ...named("w", size).map((name, index) => host(name, "worker", workerIngress && index < 3)),
+        ],
+        get loadBalancers() {
+            const role = balancers.length > 0 ? "load-balancer" : "control-plane";
+            return this.hosts
+                .filter((host) => host.role === role)
+                .map(({ name }) => ({ ...first!, host: name, backends: backends(this.hosts) }));
+        },
+        get etcd() {
+            const topology = members.length > 0 ? ("external" as const) : ("stacked" as const);
+            const role = topology === "external" ? "etcd" : "control-plane";
+            return { topology, members: this.hosts.filter((host) => host.role === role).map(memberOn) };
+        },
+    };
+}

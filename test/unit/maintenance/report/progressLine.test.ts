@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { progressLine } from "../../../../maintenance/report/progressLine";
+
+const io = (stderr: { columns?: number; isTTY?: boolean }, lines: string[]) =>
+    ({ stderr: { ...stderr, write: (text: string) => lines.push(text) }, environment: { TERM: "xterm" } }) as never;
+
+describe("the line that says how far something is", () => {
+    it("never wraps, because only its last row would be taken away", () => {
+        const written: string[] = [];
+        const line = progressLine(io({ isTTY: true, columns: 40 }, written));
+        line.tell("fetching 20261201-100211-cp1.tar.age from store offsite: 12 of 480 MiB");
+        line.tell("Größe: 数".repeat(20));
+        line.end();
+        assert.deepEqual(written, [
+            "\r\u001b[Kfetching 20261201-100211-cp1.tar.age...",
+            `\r\u001b[K${"Größe: 数".repeat(4)}...`,
+            "\r\u001b[K",
+        ]);
+    });
+
+    it("has 80 columns on a terminal that does not say how wide it is, as behind some serial lines", () => {
+        for (const size of [{ columns: 0 }, {}]) {
+            const written: string[] = [];
+            progressLine(io({ isTTY: true, ...size }, written)).tell("x".repeat(100));
+            assert.equal(written.join(""), `\r\u001b[K${"x".repeat(76)}...`);
+        }
+    });
+
+    it("is a line for each thing where nothing can be taken away", () => {
+        const written: string[] = [];
+        const line = progressLine(io({}, written));
+        for (const text of ["fetching: 1 MiB", "fetching: 2 MiB", "opening"]) line.tell(text);
+        assert.deepEqual(written, ["quorate: fetching\n", "quorate: opening\n"]);
+    });
+});
