@@ -44,18 +44,23 @@ const INNER_ARROWS = {
     facts: ["base", "cluster", "adapters"],
     checks: ["base", "cluster", "adapters", "facts"],
     phases: ["base", "cluster", "adapters", "facts", "checks"],
-    engine: ["base", "cluster", "facts", "checks", "phases"],
+    engine: ["base", "cluster", "adapters", "facts", "checks", "phases", "probe", "report"],
     probe: ["base", "cluster", "adapters"],
     init: ["base"],
     objects: ["base", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
     command: ["base", "cluster", "adapters", "engine", "probe", "report"],
-    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report", "command"],
+    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report"],
 };
 
 /** It is slow to load. */
 const PULUMI_PORT = "maintenance/adapters/pulumi/stackOutputs.ts";
 const noPulumi = { regex: "^@pulumi/", message: `Only ${PULUMI_PORT} talks to Pulumi: it is slow to load.` };
+
+const noOtherAction = {
+    regex: "^[.][.]/[^.]",
+    message: "An action imports no other action; share code through phases/.",
+};
 
 const restricted = (...patterns) => ({ "no-restricted-imports": ["error", { patterns }] });
 
@@ -70,6 +75,9 @@ const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => 
     const files = [`maintenance/${folder}/**/*.ts`];
     return [
         { files, ignores: [PULUMI_PORT], rules: restricted(arrow, noPulumi) },
+        ...(folder === "actions"
+            ? [{ files: ["maintenance/actions/*/**/*.ts"], rules: restricted(arrow, noPulumi, noOtherAction) }]
+            : []),
         ...(folder === "adapters" ? [{ files: [PULUMI_PORT], rules: restricted(arrow) }] : []),
     ];
 });

@@ -1,37 +1,41 @@
-import { loadActions } from "../../maintenance/actions/actions";
+import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../maintenance/actions/actions";
+import { DEFRAG } from "../../maintenance/actions/etcd/defrag";
 import { departureOf } from "../../maintenance/actions/leave/departure";
+import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
-import { purposeOf } from "../../maintenance/report/availability/looks";
-import type { Action } from "../../maintenance/engine/action";
+import { type Action, allSteps, type Sequence, type Sequences } from "../../maintenance/engine/action";
 import type { RunPlan } from "../../maintenance/engine/plan";
-import { planText } from "../../maintenance/engine/planText";
-import { allSteps, type Sequence } from "../../maintenance/engine/sequence";
+import { planText } from "../../maintenance/engine/rolling";
+import type { Context, HostScope } from "../../maintenance/phases/hostScope";
+import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";
 
 /** Titles name the host, and nothing else of the run. */
-const HOST = { host: { name: "HOST" } } as Parameters<Sequence["change"]["title"]>[0];
+const HOST = { host: { name: "HOST" } } as HostScope<Context>;
 
-function rows(sequence: Sequence): string[][] {
+function rows(sequence: Sequence<Context>): string[][] {
     return allSteps(sequence).flatMap((together, index) =>
         together.map(({ name, purpose, title, undo }) => [
             String(index + 1),
             code(name),
             title(HOST),
             purposeOf({ phase: name, purpose }),
-            undo === undefined ? "" : "put back",
+            undo === undefined ? "" : "rolled back",
         ]),
     );
 }
 
-function section(title: string, sequences: Action["sequences"]): string[] {
-    const roles = Object.entries(sequences).flatMap(([role, sequence]) => [
-        `### ${title}: ${role}`,
-        table(["Step", "Phase", "What it does", "Purpose", "When the run turns back"], rows(sequence)),
-    ]);
+function section(title: string, sequences: Sequences<Context>): string[] {
+    const roles = Object.entries(sequences)
+        .filter(([name]) => name !== "clean-up" || title === DEFRAG.command)
+        .flatMap(([role, sequence]) => [
+            `### ${title}: ${role}${sequence.lockstep ? " (lockstep)" : ""}`,
+            table(["Step", "Phase", "What it does", "Purpose", "In a rollback"], rows(sequence)),
+        ]);
     return [`## ${title}`, ...roles];
 }
 
-function titleOf({ command, where }: Action): string {
+function titleOf({ command, where }: Action<Context>): string {
     return where === undefined ? command : `${command} ${where}`;
 }
 
@@ -62,10 +66,11 @@ const LAB: RunPlan = {
 export function phasesPage(): string {
     return [
         head("Phases of maintenance"),
-        "What is done with each host, in order. Phases of one step go side by side. [Rolling reboots](../guide/reboot.md) says what they are for. A dry run names them all; of the lab `quorate reboot --dry-run` prints",
+        "The phases of each command, in order. Phases with the same step number run concurrently. In a lockstep sequence, each phase finishes on all hosts before the next one starts. [Rolling reboots](../guide/reboot.md) and [Disaster recovery](../operations/disaster-recovery.md) explain them. On the lab, `quorate reboot --dry-run` prints:",
         `\`\`\`\n${planText(LAB, REBOOT)}\n\`\`\``,
-        ...loadActions().flatMap((action) => section(titleOf(action), action.sequences)),
+        ...[...ROLLING_ACTIONS, ...HOST_ACTIONS].flatMap((action) => section(titleOf(action), action.sequences)),
         ...section("A host leaves", departures()),
-        "A host that is dead leaves without what only a living one can do. A departure that broke off goes on, at the next `pulumi up`, with what is left of it.",
+        "A dead host skips the phases that need it. The next `pulumi up` finishes an interrupted removal.",
+        ...section(DESTROY.command, DESTROY.sequences),
     ].join("\n\n");
 }

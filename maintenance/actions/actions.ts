@@ -1,15 +1,93 @@
-import type { ActionCommand } from "../command/actionCommand";
+import { Duration } from "../../model/duration";
+import { StoredFormatError } from "../../model/storedFormat";
+import { lockedCommand, type RestoreClaim } from "../cluster/restore";
 import type { Action } from "../engine/action";
-import { certsCommand } from "./certs/certsCommand";
-import { rebootCommand } from "./reboot/rebootCommand";
+import { isUnfinished } from "../engine/lock/hostLock";
+import type { RollingAction } from "../engine/rolling";
+import type { Job } from "../engine/run";
+import type { SshCluster } from "../engine/session";
+import type { Context } from "../phases/hostScope";
+import { CERTS, CERTS_IN_PLACE } from "./certs/certs";
+import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
+import { COMPACT, compactJob, DEFRAG, defragJob, releaseJob } from "./etcd/defrag";
+import {
+    MOVE_LEADER,
+    moveLeaderJob,
+    PROMOTE,
+    promoteJob,
+    REMOVE,
+    removeJob,
+    REPLACE,
+    replaceJob,
+} from "./etcd/members";
+import { REPAIR, repairJob } from "./etcd/repair";
+import { REBOOT } from "./reboot/reboot";
+import { RECOVER, recoverJob } from "./recover/recover";
+import { RESTORE } from "./restore/phases";
+import { restoreJob, undoRestoreJob } from "./restore/restore";
+
+export { certsJob } from "./certs/certs";
+export { expiredCertificatesJob, needsExpiredRenewal } from "./certs/renewExpired";
+export { compactJob, defragJob } from "./etcd/defrag";
+export { moveLeaderJob, promoteJob, removeJob, replaceJob } from "./etcd/members";
+export { repairJob } from "./etcd/repair";
+export { rebootJob } from "./reboot/reboot";
+export { recoverJob } from "./recover/recover";
+export { restoreJob, undoRestoreJob } from "./restore/restore";
+
+/** The actions that are resumed from a journal, which names them. */
+export const ROLLING_ACTIONS: readonly RollingAction[] = [REBOOT, CERTS, CERTS_IN_PLACE];
+
+/** The actions that are resumed from the host lock, which names their command. */
+export const HOST_ACTIONS: readonly Action<Context>[] = [
+    RENEW_EXPIRED,
+    RESTORE,
+    RECOVER,
+    REPLACE,
+    DEFRAG,
+    COMPACT,
+    REPAIR,
+    MOVE_LEADER,
+    PROMOTE,
+    REMOVE,
+];
 
 /**
- * Every action whose runs `resume` and `abort` go on with, as the help lists them. Nothing else of the program outside its folder
- * names one. Other folders beside them, such as restore, work in a way of their own.
+ * The job that finishes or rolls back the command that holds a host lock.
+ * @param identities secret keys of age, for a restore that has not staged its data yet
+ * @throws StoredFormatError for a command that this version does not know
  */
-export const ACTIONS: readonly ActionCommand[] = [rebootCommand, certsCommand];
-
-/** Everything that runs are made of. `resume` and `abort` know a run by this. */
-export function loadActions(): readonly Action[] {
-    return ACTIONS.flatMap((one) => one.loadActions());
+export function interruptedJob(
+    cluster: SshCluster,
+    lock: RestoreClaim,
+    { abort, identities }: { readonly abort: boolean; readonly identities: string | undefined },
+): Job<Context> {
+    const command = lockedCommand(lock);
+    const action = HOST_ACTIONS.find((each) => `${command} `.startsWith(`${each.command} `));
+    const words = command.slice(action?.command.length).trim().split(" ");
+    const [first = "", ...rest] = words;
+    const jobs = new Map<unknown, () => Job<Context>>([
+        [
+            RESTORE,
+            () =>
+                abort || first === "--undo" ? undoRestoreJob(cluster, {}) : restoreJob(cluster, first, { identities }),
+        ],
+        [RECOVER, () => recoverJob(cluster, { gone: rest, abort })],
+        [REPLACE, () => replaceJob(cluster, first, { evenHealthy: true, abort })],
+        [RENEW_EXPIRED, () => expiredCertificatesJob(cluster, { host: [] })],
+        [DEFRAG, () => defragJob(cluster, { force: first === "--force" })],
+        [COMPACT, () => compactJob(cluster, { keep: Duration.parse(rest[0] ?? "2m") })],
+        [REPAIR, () => repairJob(cluster)],
+        [MOVE_LEADER, () => moveLeaderJob(cluster, first || undefined)],
+        [PROMOTE, () => promoteJob(cluster, first)],
+        [REMOVE, () => removeJob(cluster, first)],
+    ]);
+    const job = jobs.get(action);
+    if (job === undefined)
+        throw new StoredFormatError(
+            "host lock",
+            command,
+            "another version of quorate started this; finish it with that one",
+        );
+    return abort && !isUnfinished(lock) ? releaseJob(cluster, command) : job();
 }

@@ -23,7 +23,7 @@ export class LockLostError extends Error {
     ) {
         const left = halfDone.length === 0 ? "" : ` and leaves half done: ${halfDone.join(", ")}`;
         super(
-            `the lock was lost: ${what}; this run changes nothing more${left}; look with \`quorate status\`, then run \`quorate resume\` or \`quorate abort\``,
+            `the lock was lost: ${what}; this run changes nothing more${left}; check \`quorate status\`, then run \`quorate resume\` or \`quorate abort\``,
         );
         this.name = "LockLostError";
     }

@@ -1,8 +1,8 @@
 import { errorLine } from "./errorLine";
 
-/** Does the same on all hosts at the same time, and waits for all of them. @throws Error with every failure */
-export async function together(hosts: readonly string[], work: (host: string) => Promise<unknown>): Promise<void> {
+/** Runs the same work on all hosts concurrently, and waits for all of them. @throws the only failure, or an Error with every failure */
+export async function onAllHosts(hosts: readonly string[], work: (host: string) => Promise<unknown>): Promise<void> {
     const results = await Promise.allSettled(hosts.map(work));
-    const failures = results.flatMap((result) => (result.status === "rejected" ? [errorLine(result.reason)] : []));
-    if (failures.length > 0) throw new Error(failures.join("; "));
+    const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
+    if (failures.length > 0) throw failures.length === 1 ? failures[0] : new Error(failures.map(errorLine).join("; "));
 }

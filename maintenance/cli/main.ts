@@ -1,29 +1,28 @@
 #!/usr/bin/env node
-import { Command } from "commander";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ACTIONS } from "../actions/actions";
-import { leaveCommand } from "../actions/leave/leaveCommand";
-import { recoverCommand } from "../actions/recover/recoverCommand";
-import { restoreCommand } from "../actions/restore/restoreCommand";
-import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
+import { Command } from "commander";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
-import { abortCommand } from "./commands/abortCommand";
+import { certsCommand } from "./commands/certsCommand";
 import { completionCommand } from "./commands/completionCommand";
 import { etcdCommand } from "./commands/etcdCommand";
 import { exportCommand } from "./commands/exportCommand";
 import { importCommand } from "./commands/importCommand";
 import { initCommand } from "./commands/initCommand";
 import { kubeconfigCommand } from "./commands/kubeconfigCommand";
-import { PACKAGE_FOLDER } from "./packageFolder";
+import { leaveCommand } from "./commands/leaveCommand";
 import { probeCommand } from "./commands/probeCommand";
-import { runProcess } from "./processIo";
-import { resumeCommand } from "./commands/resumeCommand";
-import { safeOutput } from "./safeOutput";
+import { rebootCommand } from "./commands/rebootCommand";
+import { recoverCommand } from "./commands/recoverCommand";
+import { restoreCommand } from "./commands/restoreCommand";
+import { abortCommand, resumeCommand, unlockCommand } from "./commands/resumeCommand";
+import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
-import { unlockCommand } from "./commands/unlockCommand";
 import { versionCommand } from "./commands/versionCommand";
+import { PACKAGE_FOLDER } from "./packageFolder";
+import { runProcess } from "./processIo";
+import { safeOutput } from "./safeOutput";
 
 const ENVIRONMENT =
     "Variables such as QUORATE_STACK and QUORATE_IDENTITY stand for options; the help of each command names them.";
@@ -38,7 +37,7 @@ export function program(io: Io): Command {
     for (const [heading, commands] of [
         ["Begin a cluster:", [initCommand(io), kubeconfigCommand(io)]],
         ["Look at a cluster:", [statusCommand(io), probeCommand(io)]],
-        ["Maintain its hosts:", [...ACTIONS.map(({ make }) => make(io)), etcdCommand(io)]],
+        ["Maintain its hosts:", [rebootCommand(io), certsCommand(io), etcdCommand(io)]],
         [
             "Its state, kept elsewhere:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],

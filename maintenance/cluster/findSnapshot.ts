@@ -1,8 +1,8 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
-import { momentOf, type OpenedSnapshot, type PlaceContents, type SnapshotManifest, type Snapshots } from "./snapshots";
 import { systemClock } from "../base/clock";
+import { momentOf, type OpenedSnapshot, type PlaceContents, type SnapshotManifest, type Snapshots } from "./snapshots";
 
 /** A cluster that takes snapshots, with open connections to its hosts alone: its API may be what is to be restored. */
 export interface SnapshotCluster {
@@ -78,4 +78,11 @@ export function whatIsWrong(
         ...(databaseSha256 === snapshot.databaseSha256 ? [] : ["its database is not the one that was taken"]),
         ...(caHash === snapshot.caHash ? [] : ["the key inside is of another certificate authority"]),
     ];
+}
+
+/** @throws ConfigError for a cluster that takes no snapshots */
+export function requireSnapshotPolicy({ snapshotPolicy, clusterName }: ClusterInventory): void {
+    if (snapshotPolicy !== null) return;
+    const message = `${clusterName} takes no snapshots; write a public key of age there, then pulumi up`;
+    throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
 }

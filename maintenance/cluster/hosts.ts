@@ -1,4 +1,5 @@
 import type { Report } from "./report";
+import type { RestoreClaim } from "./restore";
 
 /** Answers in a row to real requests through a host. */
 export interface Proof {
@@ -24,6 +25,8 @@ export interface HostReadings {
     rebootRequired(host: string): Promise<boolean | undefined>;
     /** The step of `pulumi up` that is at work on the host now; empty when none is. */
     stepUnderWay(host: string): Promise<string>;
+    /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
+    hostLock(host: string): Promise<RestoreClaim | undefined>;
     /** Why a control plane's own API server is not ready, asked on the host itself; empty when it is. */
     unreadyApiServer(host: string): Promise<string>;
     /** What of a load balancer does not serve: units, frontends, its way to the API servers. Empty: it serves. */

@@ -13,6 +13,16 @@ export interface RestoreClaim {
     readonly since: string;
 }
 
+/** The command that holds a host lock. */
+export function lockedCommand({ snapshot }: Pick<RestoreClaim, "snapshot">): string {
+    return snapshot.startsWith("quorate ") ? snapshot : `quorate restore ${snapshot}`;
+}
+
+/** The inverse: what a host lock stores as `snapshot`. */
+export function storedCommand(command: string): string {
+    return command.replace(/^quorate restore /, "");
+}
+
 /** What restores have left on a control plane. */
 export interface RestoreTraces {
     /** Of the restore that is under way. */
@@ -21,6 +31,10 @@ export interface RestoreTraces {
     readonly made: readonly string[];
     /** Ids of those that have kept the data of before, the newest last. */
     readonly kept: readonly string[];
+    /** Id of the restore of another cluster's snapshot for which the host keeps this cluster's own objects. */
+    readonly adopting?: string;
+    /** The holder of the lock has drained the host's API server on the load balancers. */
+    readonly isDrained?: true;
 }
 
 /** What is in a cluster now, seen from a snapshot. */
@@ -77,6 +91,8 @@ export interface RestoreChanges extends AdoptionChanges {
     /** Returns the claim that stands then. @param instead one that may be taken over */
     claim(host: string, claim: RestoreClaim, instead?: RestoreClaim): Promise<RestoreClaim>;
     release(host: string, claim: RestoreClaim): Promise<void>;
+    /** Sets `isDrained`, which lasts until the lock is released. */
+    markDrained(host: string, isDrained: boolean): Promise<void>;
     /** Labels and taints of all nodes as they are before the restore of that id. */
     keepNodes(host: string, id: string): Promise<void>;
     /** Makes a snapshot of what the host's member had before the restore of that id, and returns its name. */
@@ -84,7 +100,7 @@ export interface RestoreChanges extends AdoptionChanges {
     /** Makes data of a snapshot for the host's member, beside its own; the member goes on. */
     makeData(host: string, source: RestoreSource, report: Report): Promise<void>;
     /** Ends API server and etcd. Without an end of the restore they come back after ten minutes. */
-    stop(host: string, report: Report): Promise<void>;
+    stop(host: string, report: Report, how?: { readonly isImmediate: boolean }): Promise<void>;
     /** Puts the data that was made to use, and keeps the member's own. */
     exchangeData(host: string, id: string): Promise<void>;
     /** Undoes both, also where nothing was exchanged. */

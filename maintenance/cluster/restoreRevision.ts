@@ -31,3 +31,8 @@ export function restoreId(now: Date, { ids, revision }: Earlier = { ids: [], rev
 export function revisionBump(id: string, revision: number): number {
     return Math.max(LEAST_BUMP, Number.parseInt(id, 16) * REVISIONS_PER_SECOND - revision);
 }
+
+/** A revision that separates the objects of a restore's snapshot from all that are written after the restore. */
+export function revisionBefore(id: string): number {
+    return Number.parseInt(id, 16) * REVISIONS_PER_SECOND - LEAST_BUMP;
+}

@@ -1,5 +1,5 @@
 import type { Option } from "commander";
-import type { Duration } from "../../model/duration";
+import { Duration } from "../../model/duration";
 import { durationOption, numberOption } from "./optionValues";
 
 /** What a measurement is judged by: over the first two it is over budget; the others say what it must have measured. */
@@ -20,13 +20,13 @@ export function budgetOptions(): Option[] {
         ),
         numberOption(
             "--min-rate <share>",
-            "share of the planned requests that must tell about the cluster, else invalid",
+            "share of the planned requests that must be measured for a valid result",
             { upTo: 1 },
             0.98,
         ),
         durationOption(
             "--max-stall <duration>",
-            "requests that the prober can only send so much later are not judged",
+            "requests that the prober sends later than this are not counted",
             "500ms",
         ),
     ];

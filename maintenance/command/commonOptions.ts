@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import type { Duration } from "../../model/duration";
+import { Duration } from "../../model/duration";
 import type { DataFormat } from "../report/dataText";
 import { limitOption, oneOf } from "./optionValues";
 
@@ -50,8 +50,8 @@ export function addSourceOptions(command: Command): void {
         new Option("--stack <name>", "read the cluster from this Pulumi stack")
             .argParser(stackName)
             .env("QUORATE_STACK"),
-        new Option("--cwd <dir>", "folder of the Pulumi project")
-            .default(process.cwd(), "this folder")
+        new Option("--cwd <dir>", "directory of the Pulumi project")
+            .default(process.cwd(), "the current directory")
             .env("QUORATE_CWD"),
         new Option(
             "--outputs <file>",
@@ -68,7 +68,7 @@ export function addSourceOptions(command: Command): void {
 export function addFormatOptions(command: Command): Command {
     const formats = ["json", "yaml"];
     inGroup("Output:", [
-        new Option("-o, --format <format>", "print data for programs")
+        new Option("-o, --format <format>", "machine-readable output")
             .choices(formats)
             // kubectl accepts -o=json.
             .argParser((text) => oneOf(formats, text.replace(/^=/, "")))
@@ -85,19 +85,6 @@ export function takeKubeconfigAlone(command: Command): void {
         giveWay(command, "stack", written);
         giveWay(command, "outputs", written);
     }
-}
-
-/** Of what asks a person before it begins. @param dryRun what it does when it only tries */
-export function howItBegins(dryRun = "say what would be done"): readonly Option[] {
-    return inGroup("How it begins:", [
-        new Option("--dry-run", dryRun).default(false),
-        new Option("--yes", "begin without asking").default(false),
-    ]);
-}
-
-/** Of what goes on after an interruption, when nobody else is at it. */
-export function takeOver(): Option {
-    return new Option("--take-over", "go on with one whose process on another machine is dead").default(false);
 }
 
 /** The options, below a heading of their own in the help. */

@@ -1,14 +1,13 @@
-import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
+import { openSnapshots } from "../adapters/host/snapshotProgram";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { openSsh } from "../adapters/ssh/ssh";
-import { openSnapshots } from "../adapters/host/snapshotProgram";
 import { systemClock } from "../base/clock";
-import type { SnapshotCluster } from "../cluster/findSnapshot";
+import type { Io } from "../base/io";
+import { requireSnapshotPolicy, type SnapshotCluster } from "../cluster/findSnapshot";
 import { outputsSource, sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./commonOptions";
-import type { Io } from "../base/io";
 
 /** A cluster with open connections to its hosts alone: no API server needs to answer. */
 export interface HostsOfCluster {
@@ -39,10 +38,7 @@ export async function withSnapshots<T>(
     work: (cluster: SnapshotCluster, remote: Remote & Tunnels) => Promise<T>,
 ): Promise<T> {
     return withHosts(options, io, ({ inventory, remote }) => {
-        if (inventory.snapshotPolicy === null) {
-            const message = `${inventory.clusterName} takes no snapshots; write a public key of age there, then pulumi up`;
-            throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
-        }
+        requireSnapshotPolicy(inventory);
         const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: options.timeout });
         return work({ inventory, snapshots }, remote);
     });

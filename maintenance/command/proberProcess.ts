@@ -1,27 +1,12 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { existsSync } from "node:fs";
-import { createInterface } from "node:readline";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
-import type { Duration } from "../../model/duration";
+import { Duration } from "../../model/duration";
 import { streamedBytes } from "../base/textFile";
+import type { Prober } from "../engine/session";
 import type { RunOptions } from "./runOptions";
-
-/** What the prober said in the end. */
-export interface Measured {
-    /** Its exit status: 0 within budget, 1 over it, anything else proves nothing. */
-    readonly code: number;
-    /** Its summary for people. */
-    readonly summary: string;
-    /** Its page. */
-    readonly report: string;
-}
-
-/** `quorate probe` beside a run. */
-export interface Prober {
-    /** Ends it, waits for its report and returns what it says. */
-    stop(): Promise<Measured>;
-}
 
 /**
  * Starts the prober in a process of its own, so that what the run does cannot slow it down, and returns once it sends
@@ -68,7 +53,7 @@ export function startProber(folder: string, options: RunOptions, write: (text: s
         void ended.then((code) =>
             reject(
                 new Error(
-                    `the prober ended with exit status ${code} before its first request; expected it to measure; mend what it says, or write --no-probe`,
+                    `the prober exited with status ${code} before its first request; fix the error above, or pass --no-probe`,
                 ),
             ),
         );

@@ -1,13 +1,23 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import type { Duration } from "../../model/duration";
-import { servedStatuses } from "../probe/servedStatuses";
+import { Duration } from "../../model/duration";
 import { parseNewWindow } from "../base/window";
-import { budgetOptions, type BudgetOptions } from "./budgetOptions";
-import { inGroup, type ClusterOptions } from "./commonOptions";
+import { servedStatuses } from "../probe/servedStatuses";
+import { type BudgetOptions, budgetOptions } from "./budgetOptions";
+import { type ClusterOptions, inGroup } from "./commonOptions";
 import { addNames, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
 
-/** Options of everything that goes on with a run. */
-export interface RunOptions extends ClusterOptions, Partial<BudgetOptions> {
+/** Options of every command that changes a cluster. */
+export interface ChangeOptions extends ClusterOptions {
+    readonly dryRun?: boolean;
+    readonly yes?: boolean;
+    readonly takeOver?: boolean;
+}
+
+/** What a session is made of. */
+export type SessionOptions = ChangeOptions & Partial<RunOptions>;
+
+/** Options of rolling runs. */
+export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly notify?: string;
     readonly probe: boolean;
     readonly probeIngress?: string;
@@ -20,26 +30,42 @@ export interface RunOptions extends ClusterOptions, Partial<BudgetOptions> {
 /** Options of `quorate resume` and `quorate abort`. */
 export interface ContinueOptions extends RunOptions {
     readonly run?: string;
+    readonly key?: string;
 }
 
-/** Options of everything that begins a run. */
-export interface NewRunOptions extends RunOptions {
-    readonly dryRun: boolean;
-    /** Begins without asking. */
-    readonly yes?: boolean;
-    readonly window?: string;
-    readonly hookBefore?: string;
-    readonly hookAfter?: string;
+const dryRunOption = () => new Option("--dry-run", "print the plan, and change nothing").default(false);
+
+/** `--yes` */
+export function yesOption(): Option {
+    return new Option("--yes", "do not ask for confirmation; implied without a terminal, and by -o").default(false);
+}
+
+/** `--take-over` */
+export function takeOverOption(): Option {
+    return new Option(
+        "--take-over",
+        "take the host lock from a process on another machine that is no longer running",
+    ).default(false);
+}
+
+/** Adds the options of a command that takes the host lock. @param own of that command alone */
+export function addChangeOptions(command: Command, own: readonly Option[]): void {
+    inGroup("The run:", [...own, dryRunOption(), yesOption(), takeOverOption()]).forEach((option) =>
+        command.addOption(option),
+    );
 }
 
 /** What the prober is told. Beside `--no-probe` it would be without effect, and is a usage error that names both. */
 const PROBER_OPTIONS: readonly Option[] = [
-    new Option("--probe-ingress <url>", "application behind the ingress that is measured, e.g. http://10.89.0.10/"),
-    new Option("--probe-ingress-host <name>", "its name, where the address is not it"),
-    new Option("--probe-expect-status <list>", "its answers that count as served (default: the prober's)").argParser(
+    new Option(
+        "--probe-ingress <url>",
+        "application behind the ingress controller to measure, e.g. http://10.89.0.10/",
+    ),
+    new Option("--probe-ingress-host <name>", "Host header for that application"),
+    new Option("--probe-expect-status <list>", "HTTP statuses that count as success (default: the prober's)").argParser(
         (text) => orUsageError(() => servedStatuses(text).text),
     ),
-    limitOption("--probe-timeout <duration>", "longest wait for one answer to it (default: the prober's)"),
+    limitOption("--probe-timeout <duration>", "timeout for each of its requests (default: the prober's)"),
     rateOption("--probe-rate <number>", "ingress requests a second (default: the prober's)"),
     ...budgetOptions(),
 ].map((option) => option.conflicts("probe"));
@@ -47,28 +73,28 @@ const PROBER_OPTIONS: readonly Option[] = [
 /** What resumed and aborted runs take as well. */
 export const RUN_OPTIONS: readonly Option[] = [
     ...inGroup("The run:", [
-        new Option("--notify <url>", "webhook that is told of start and end, POSTed as JSON")
+        new Option("--notify <url>", "webhook to notify of the start and end, with a JSON POST")
             .argParser(webAddress)
             .env("QUORATE_NOTIFY"),
     ]),
-    ...inGroup("The measurement beside it:", [
-        new Option("--no-probe", "do not measure availability meanwhile"),
+    ...inGroup("Measurement:", [
+        new Option("--no-probe", "do not measure availability during the run"),
         ...PROBER_OPTIONS,
     ]),
 ];
 
 /** How a new run begins, and what goes on around each of its hosts. */
 export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
-    new Option("--dry-run", "print the plan, change nothing").default(false),
-    new Option("--yes", "begin without asking, as where input or output is no terminal").default(false),
+    dryRunOption(),
+    yesOption(),
     new Option(
         "--window <window>",
         'maintenance window in which hosts may start, e.g. "Mon-Fri 22:00-05:00 Europe/Berlin"; the zone is UTC or an IANA name, not an ambiguous abbreviation such as BST or EST',
     )
         .argParser((text) => orUsageError(() => parseNewWindow(text).text))
         .env("QUORATE_WINDOW"),
-    new Option("--hook-before <command>", "run here before each host, with HOST, ROLE and QUORATE_RUN set"),
-    new Option("--hook-after <command>", "run here after each host"),
+    new Option("--hook-before <command>", "run on this machine before each host, with HOST, ROLE and QUORATE_RUN set"),
+    new Option("--hook-after <command>", "run on this machine after each host"),
 ]);
 
 /** `--host`, for everything that goes from host to host. */
@@ -83,9 +109,6 @@ export function addHostArguments(command: Command): void {
         command.setOptionValue("host", [...(command.getOptionValue("host") as string[]), ...hosts]);
     });
 }
-
-/** `--run ID`; the newest run when left out, which is refused when it has ended. */
-export const RUN_ID_OPTION = new Option("--run <id>", "the run that is meant (default: the newest)");
 
 /** A webhook that cannot be reached stops no run, so whoever waits for its notice would wait in vain. @throws InvalidArgumentError */
 function webAddress(text: string): string {

@@ -1,38 +1,90 @@
-import type { Sequences } from "./sequence";
+import type { Phase } from "../base/phase";
+import type { Context, HostScope, RollingContext, Scope } from "../phases/hostScope";
+import type { Step } from "./plan";
+import type { PlanRun, RunOutcome } from "./runPlan";
 
-/**
- * A kind of maintenance that takes hosts out of use one after the other, changes them and brings them back. It is data: the
- * engine in this folder carries all of them out, and `resume` and `abort` find it by its name in the journal.
- */
-export interface Action {
-    /** In journals. */
+/** A kind of change to a cluster, as data. The engine runs all of them. */
+export interface Action<C extends Context = RollingContext> {
+    /** Stored in journals. */
     readonly name: string;
     /** In sentences: `reboot of cp1`. */
     readonly noun: string;
-    /** How it is begun, for who is told to begin again: `quorate reboot`. */
+    /** What starts it: `quorate reboot`. */
     readonly command: string;
-    /** Where the same command does this instead of what it does elsewhere: `with a single control plane`. */
+    /** When the command runs this action instead of its usual one: `with a single control plane`. */
     readonly where?: string;
-    /** What goes on with a run that has stopped in the middle: `quorate resume`. */
+    /** What continues an interrupted run: `quorate resume`. */
     readonly goOn: string;
-    readonly sequences: Sequences;
-    /** Whether pods leave the hosts: then the scheduler is told which hosts are still to come, so that they move once (TRAPS 34). */
-    readonly movesPods: boolean;
-    /** Whether the hosts serve again after it: then the cluster has to be well with all of them. */
-    readonly hostsReturn: boolean;
-    readonly words: ActionWords;
+    readonly sequences: Sequences<C>;
+    /**
+     * Only for an action that is resumed from a journal on this machine: how the journal stores its settings, which hold no secret. The others
+     * read their progress from the hosts, so any machine can finish them.
+     */
+    readonly journal?: {
+        write(settings: C["settings"]): unknown;
+        read(stored: unknown): C["settings"];
+    };
+    /** Fences the ports and adds what the settings ask for. Without it, every phase is fenced as a whole. */
+    equip?(run: PlanRun<C>, guard: Guard): PlanRun<C>;
+    /** Marks hosts that are still to be changed, or removes the mark. Failures are warnings. */
+    markPending?(run: PlanRun<C>, hosts: readonly string[], isPending: boolean): Promise<void>;
+    /** Removes all those marks at the end of a run. */
+    cleanUp?(run: PlanRun<C>): Promise<void>;
+    /** Which of a step's remaining hosts are changed next, concurrently. By default all of them. */
+    nextBatch?(run: PlanRun<C>, left: readonly string[]): Promise<readonly string[]>;
+    /** Whether the run continues without a host that was rolled back for this reason. */
+    skips?(run: PlanRun<C>, because: Error): boolean;
+    /** What is wrong with the cluster after the last host; empty when nothing is. */
+    verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
+    /** The last line of a run. Without it, the cause of a rollback is thrown. */
+    summary?(outcome: RunOutcome): string;
 }
 
-/** What people are told of it. */
-export interface ActionWords {
-    /** Heads a plan: `Would reboot`. */
-    readonly would: string;
-    /** A plan without hosts. */
-    readonly nothing: string;
-    /** The end of a run: `all hosts of the plan are rebooted`. */
-    readonly finished: string;
-    /** Before the names of hosts that are left: `not rebooted`. */
-    readonly left: string;
-    /** Of a host that an abort had to finish: `had to reboot and is back`. */
-    readonly hadTo: string;
+/** Runs a change only while the cluster lock is ours. @throws LockLostError */
+export type Guard = <T>(change: () => Promise<T>) => Promise<T>;
+
+/** Phases in order; those of one inner list run concurrently. */
+export type Steps<S = HostScope> = readonly (readonly Phase<S>[])[];
+
+interface Phases<S> {
+    /** Prepares the change. After a refusal or a signal, these are undone in reverse order. */
+    readonly away: Steps<S>;
+    readonly change: Phase<S>;
+    /** Verifies the change, and returns the hosts to service. */
+    readonly back: Steps<S>;
+    /** Which failures also undo every phase that has started. Any other failure leaves the hosts as they are, and the cluster locked. */
+    readonly rollback?: "before-change" | "always";
+}
+
+/** What an action does with each host of a step. */
+export interface HostSequence<C extends Context = RollingContext> extends Phases<HostScope<C>> {
+    readonly lockstep?: false;
+}
+
+/** Runs once for a step, however many hosts that has, or none: each phase finishes everywhere before the next one starts. */
+export interface LockstepSequence<C extends Context> extends Phases<Scope<C>> {
+    readonly lockstep: true;
+}
+
+export type Sequence<C extends Context = RollingContext> = HostSequence<C> | LockstepSequence<C>;
+
+/** By name. Rolling actions name theirs after the roles of hosts. */
+export type Sequences<C extends Context = RollingContext> = Readonly<Record<string, Sequence<C>>>;
+
+/** The sequence that a step runs. @throws Error when the action has none of that name */
+export function sequenceFor<C extends Context>(sequences: Sequences<C>, step: Step): Sequence<C> {
+    const name = step.sequence ?? step.role ?? "";
+    const sequence = sequences[name];
+    if (sequence === undefined) throw new Error(`this action has no sequence for ${name}; expected a plan without it`);
+    return sequence;
+}
+
+/** The steps of a sequence, in order. */
+export function allSteps<C extends Context>({ away, change, back }: Sequence<C>): Steps<HostScope<C>> {
+    return [...away, [change], ...back];
+}
+
+/** Every phase of a sequence, in order. */
+export function allPhases<C extends Context>(sequence: Sequence<C>): readonly Phase<HostScope<C>>[] {
+    return allSteps(sequence).flat();
 }

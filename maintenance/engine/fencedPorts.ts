@@ -9,6 +9,7 @@ import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
 import type { RolloutReadings } from "../cluster/rollouts";
 import type { RunMirror } from "../cluster/runStore";
+import type { Guard } from "./action";
 
 /** Every reading of each port. The compiler asks for each of them; whatever else a port can do changes something. */
 interface Readings {
@@ -45,6 +46,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         bootId: true,
         rebootRequired: true,
         stepUnderWay: true,
+        hostLock: true,
         unreadyApiServer: true,
         unservedByBalancer: true,
         podNetworkProof: true,
@@ -55,7 +57,6 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
     mirror: { read: true },
 };
 
-type Guard = <T>(change: () => Promise<T>) => Promise<T>;
 type Method = (...args: unknown[]) => Promise<unknown>;
 
 /** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */

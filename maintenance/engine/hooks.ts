@@ -3,8 +3,8 @@ import { InterruptedError } from "../base/interruptedError";
 import type { LocalCommand } from "../base/localCommand";
 import type { Phase, Purpose } from "../base/phase";
 import { RefusedError } from "../base/refusedError";
-import type { Sequence, Sequences } from "./sequence";
 import type { HostScope } from "../phases/hostScope";
+import type { Sequence, Sequences } from "./action";
 
 /** Shell commands of the operator, run on this machine for each host, with HOST and ROLE in their environment. */
 export interface Hooks {
@@ -22,11 +22,13 @@ export const HOOKS = [BEFORE, AFTER] as const;
  * before a host that fails says no to it: the host is put back. One after it that fails stops the run.
  */
 export function withHooks(sequences: Sequences, { before, after }: Hooks, run: LocalCommand): Sequences {
-    const added = ({ away, change, back }: Sequence): Sequence => {
+    const added = (sequence: Sequence): Sequence => {
+        if (sequence.lockstep) return sequence;
+        const { away, back } = sequence;
         const [first, ...rest] = away;
         return {
+            ...sequence,
             away: [...(first ? [first] : []), hook(BEFORE, "check", before, run, refused), ...rest],
-            change,
             back: [...back, hook(AFTER, "proof", after, insistent(run))],
         };
     };
@@ -57,7 +59,7 @@ const refused: Verdict = (error, { host, action }) =>
         : new RefusedError(
               `${action.noun} of ${host.name}`,
               [`--hook-before: ${errorLine(error)}`],
-              "the host was put back as it was; see what the hook has said, and run again when it agrees",
+              "the host was rolled back; see the output of the hook, and run again when it succeeds",
           );
 
 function hook(

@@ -1,37 +1,33 @@
-import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import type { InventoryHost } from "../../model/inventory";
 import { ageOf, type ClockReading } from "../base/clockReading";
 import { errorLine } from "../base/errorLine";
 import { InterruptedError } from "../base/interruptedError";
-import type { Journal } from "./journal/journal";
+import { LockLostError } from "../base/lockErrors";
 import type { Phase } from "../base/phase";
 import { RefusedError } from "../base/refusedError";
-import { runState } from "./journal/runState";
 import type { RunReporter } from "../base/runReporter";
-import { interruptibleClock, type StopRequest } from "../base/stopRequest";
-import type { Action } from "./action";
-import { sequenceFor, type Sequence, type Sequences } from "./sequence";
-import { openNotes } from "./journal/hostNotes";
+import { interruptibleClock, StopRequest } from "../base/stopRequest";
 import { OwnerTurns } from "../cluster/ownerTurns";
-import type { ClusterPorts } from "../cluster/clusterPorts";
-import { STILL_TRUE, type HostScope, type TakeOutSettings } from "../phases/hostScope";
+import { type Context, type HostScope, type RollingContext, STILL_TRUE, type TurnScope } from "../phases/hostScope";
+import { type Action, allPhases, type Guard, type Sequence, sequenceFor, type Sequences } from "./action";
+import type { Journal } from "./journal/journal";
+import { runState } from "./journal/runState";
+import { type Step, subjectOf } from "./plan";
 
-/** What the turns of all hosts share. */
-export interface TurnContext {
+/** What all turns of a run share. */
+export type TurnContext<C extends Context = RollingContext> = C & {
     readonly runId: string;
-    readonly inventory: ClusterInventory;
-    readonly settings: TakeOutSettings;
-    /** Fenced by the run's lock. */
-    readonly ports: ClusterPorts;
     readonly journal: Journal;
     readonly reporter: RunReporter;
     readonly stop: StopRequest;
-    readonly action: Action;
+    readonly action: Action<C>;
     /** The action's, with the operator's hooks among them. */
-    readonly sequences: Sequences;
-}
+    readonly sequences: Sequences<C>;
+    /** Fences each phase; missing when the ports are fenced. */
+    readonly guard?: Guard;
+};
 
-export type TurnResult =
-    { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: RefusedError | InterruptedError };
+export type TurnResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
 
 /** A host is stuck in the middle of its turn: the run must stop. */
 export class TurnFailed extends Error {
@@ -42,7 +38,7 @@ export class TurnFailed extends Error {
         /** Why the host was to be put back, when that is what failed. */
         because?: Error,
     ) {
-        const why = because === undefined ? "" : `; it was to be put back, because ${errorLine(because)}`;
+        const why = because === undefined ? "" : `; it was being rolled back, because ${errorLine(because)}`;
         super(`${host} failed in phase ${phase}: ${errorLine(cause)}${why}`);
         this.name = "TurnFailed";
     }
@@ -57,97 +53,121 @@ interface Telling {
     readonly because?: Error | undefined;
 }
 
-/** One host's way through its phases, from wherever the journal says that it stands. */
-export class HostTurn {
+/** One run through a sequence, for a host or a lockstep step, from wherever the journal says that it is. */
+export class HostTurn<C extends Context> {
     private isReturnPossible = false;
     private isOut = false;
     /** When the last gate has looked. */
     private gated: ClockReading | undefined;
-    private readonly scope: HostScope;
-    private readonly sequence: Sequence;
+    private readonly scope: HostScope<C>;
+    private readonly sequence: Sequence<C>;
+    private readonly subject: string;
 
+    /** @param key the host's name, or the step's {@link lockstepKey} */
     constructor(
-        private readonly context: TurnContext,
-        host: InventoryHost,
-        together: readonly string[],
-        /** Shared by hosts that go together. */
+        private readonly context: TurnContext<C>,
+        private readonly step: Step,
+        private readonly key: string,
+        batch: readonly string[],
+        /** Shared by the hosts of a batch. */
         owners = new OwnerTurns(),
     ) {
-        const { runId, action, inventory, settings, ports, journal, reporter, stop, sequences } = context;
-        this.sequence = sequenceFor(sequences, host.role);
-        this.scope = {
-            host,
-            together,
+        const { inventory, ports, journal, reporter, stop, sequences } = context;
+        const host = inventory.hosts.find(({ name }) => name === key);
+        const subject = (this.subject = subjectOf(key));
+        this.sequence = sequenceFor(sequences, { ...step, ...(host && { role: host.role }) });
+        const added: TurnScope = {
+            runId: context.runId,
+            action: context.action,
+            together: this.sequence.lockstep ? step.hosts : batch,
             owners,
-            inventory,
-            runId,
-            action,
-            settings,
-            ports: { ...ports, clock: interruptibleClock(ports.clock, stop, () => this.isReturnPossible) },
-            notes: openNotes(journal, host.name),
+            // Notes of an earlier turn that was rolled back do not count.
+            notes: {
+                read: (name) => this.record()?.notes[name],
+                write: (name, value) => journal.append({ kind: "note", host: key, key: name, value }),
+            },
             progress: {
-                report: (line) => reporter.observed(host.name, line),
-                warn: (line) => reporter.warn(`${host.name}: ${line}`),
+                report: (line) => reporter.observed(subject, line),
+                warn: (line) => reporter.warn(host ? `${key}: ${line}` : line),
             },
             confirmOut: () => this.confirmOut(),
             passedGate: (asked) => void (this.gated = asked),
         };
+        const clock = interruptibleClock(ports.clock, stop, () => this.isReturnPossible);
+        // Lockstep phases are typed without a host.
+        this.scope = { ...context, ...added, ports: { ...ports, clock }, host: host as InventoryHost };
     }
 
     /**
-     * Carries the host through its sequence. A refusal, or a stop that was asked for before the change, puts the host back as it was.
+     * Runs the sequence. A refusal, a signal before the change, or a failure that the sequence rolls back leaves everything as it was.
      * @throws TurnFailed with the host as it is
      */
     async run(): Promise<TurnResult> {
-        if (this.isPastReturn()) await this.takeOutAgain();
-        else {
-            try {
+        try {
+            if (this.isPastReturn()) await this.takeOutAgain();
+            else {
                 await this.takeOut();
-            } catch (error) {
-                const because = causeOf(error);
-                if (!isReturnable(because)) throw error;
-                await this.putBack(because);
-                return { kind: "put-back", because };
+                await this.mark("back");
             }
-            await this.mark("back");
+            await this.runPhase(this.sequence.change);
+            for (const together of this.sequence.back) await this.runTogether(together);
+        } catch (error) {
+            const because = causeOf(error);
+            if (!(because instanceof Error && this.rollsBack(error))) throw error;
+            // If the process dies during the rollback, `abort` continues it and `resume` starts over.
+            if (this.isPastReturn()) await this.mark("away");
+            await this.putBack(because);
+            return { kind: "put-back", because };
         }
-        await this.runPhase(this.sequence.change);
-        for (const together of this.sequence.back) await this.runTogether(together);
         await this.mark("done");
         return { kind: "done" };
     }
 
-    /** Whether the change may have been begun: then the host can only be finished. */
-    isPastReturn(): boolean {
-        return this.record()?.stage === "back";
-    }
-
     /**
-     * Undoes what was begun, the last first.
+     * Undoes the phases that have started, the last one first.
      * @param because why
      * @throws TurnFailed when something cannot be undone
      */
     async putBack(because?: Error): Promise<void> {
+        const { away } = this.sequence;
         const begun = this.record()?.begun ?? [];
-        for (const phase of this.sequence.away.flat().toReversed()) {
-            if (!begun.includes(phase.name)) continue;
-            const undo = () => phase.undo?.(this.scope);
+        // Without a journal, any of them may have run.
+        const phases =
+            this.step.mode === "undo"
+                ? away.flat().filter((phase: Phase<HostScope<C>>) => phase.shouldRun?.(this.scope) ?? true)
+                : allPhases(this.sequence).filter(({ name }) => begun.includes(name));
+        for (const phase of phases.toReversed()) {
+            const undo = async () => phase.undo?.(this.scope);
             if (phase.undo) await this.tell(phase, undo, { undone: true, because });
             await this.enter(phase, "undone");
         }
         await this.mark("put-back");
     }
 
+    /** Whether the change may have started. */
+    private isPastReturn(): boolean {
+        return this.record()?.stage === "back";
+    }
+
+    private rollsBack(error: unknown): boolean {
+        const { rollback } = this.sequence;
+        const isFailure = error instanceof TurnFailed && !(error.cause instanceof LockLostError);
+        if (this.isPastReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
+        return isReturnable(causeOf(error)) || (isFailure && rollback !== undefined);
+    }
+
     private async takeOut(): Promise<void> {
+        const checkStop = () => this.isReturnPossible && this.context.stop.check();
         this.context.stop.check();
         await this.mark("away");
         this.isReturnPossible = true;
         try {
             for (const together of this.sequence.away) {
-                this.context.stop.check();
+                checkStop();
+                if (together.some(({ isFinal }) => isFinal)) this.isReturnPossible = false;
                 await this.runTogether(together);
             }
-            this.context.stop.check();
+            checkStop();
         } finally {
             this.isReturnPossible = false;
         }
@@ -183,13 +203,13 @@ export class HostTurn {
     }
 
     /** A failure counts once all have come to their end; one after which the host can be put back counts least. */
-    private async runTogether(phases: readonly Phase<HostScope>[]): Promise<void> {
+    private async runTogether(phases: readonly Phase<HostScope<C>>[]): Promise<void> {
         const results = await Promise.allSettled(phases.map((phase) => this.runPhase(phase)));
         const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
         if (failures.length > 0) throw failures.find((failure) => !isReturnable(causeOf(failure))) ?? failures[0];
     }
 
-    private async runPhase(phase: Phase<HostScope>): Promise<void> {
+    private async runPhase(phase: Phase<HostScope<C>>): Promise<void> {
         if (phase.shouldRun && !phase.shouldRun(this.scope)) return;
         await this.enter(phase, "started");
         const deadlineMs = phase.deadline?.(this.scope).milliseconds;
@@ -203,24 +223,25 @@ export class HostTurn {
     }
 
     /** Past the point of return a refusal is a failure like any other. */
-    private async carryOut(phase: Phase<HostScope>): Promise<void> {
+    private async carryOut(phase: Phase<HostScope<C>>): Promise<void> {
         try {
             await phase.run(this.scope);
         } catch (error) {
-            if (!(error instanceof RefusedError && this.isPastReturn())) throw error;
-            const { host, action } = this.scope;
-            throw new Error(`${error.seen.join("; ")}; ${host.name} stays out: mend this, then run \`${action.goOn}\``);
+            if (!(error instanceof RefusedError && this.isPastReturn()) || this.sequence.rollback === "always")
+                throw error;
+            const next = `it stays out of service: fix this, then run \`${this.context.action.goOn}\``;
+            throw new Error(this.sequence.lockstep ? error.seen.join("; ") : `${error.seen.join("; ")}; ${next}`);
         }
     }
 
     private async tell(
-        { name, purpose, title }: Phase<HostScope>,
-        work: () => Promise<void> | undefined,
+        { name, purpose, title }: Phase<HostScope<C>>,
+        work: () => Promise<void>,
         { undone = false, deadlineMs, because }: Telling,
     ): Promise<void> {
         const phase = undone ? `undo-${name}` : name;
         const { reporter, ports } = this.context;
-        const host = this.scope.host.name;
+        const host = this.subject;
         const event = (state: "started" | "finished" | "failed", detail: string) =>
             reporter.event({
                 time: ports.clock.now().toISOString(),
@@ -233,7 +254,7 @@ export class HostTurn {
             });
         event("started", title(this.scope));
         try {
-            await work();
+            await (this.context.guard?.(work) ?? work());
         } catch (error) {
             event("failed", errorLine(error));
             // The change may have gone through earlier phases again.
@@ -242,17 +263,17 @@ export class HostTurn {
         event("finished", "");
     }
 
-    private enter(phase: Phase<HostScope>, state: "started" | "finished" | "failed" | "undone", detail?: string) {
-        const entry = { kind: "phase", host: this.scope.host.name, phase: phase.name, state } as const;
+    private enter(phase: Phase<HostScope<C>>, state: "started" | "finished" | "failed" | "undone", detail?: string) {
+        const entry = { kind: "phase", host: this.key, phase: phase.name, state } as const;
         return this.context.journal.append(detail === undefined ? entry : { ...entry, detail });
     }
 
     private mark(state: "away" | "back" | "done" | "put-back") {
-        return this.context.journal.append({ kind: "host", host: this.scope.host.name, state });
+        return this.context.journal.append({ kind: "host", host: this.key, state });
     }
 
     private record() {
-        return runState(this.context.journal.entries)[this.scope.host.name];
+        return runState(this.context.journal.entries)[this.key];
     }
 }
 

@@ -19,8 +19,8 @@ export async function notify(url: string, notice: Notice, warn: (line: string) =
             body: JSON.stringify(notice),
             signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
         });
-        if (!answer.ok) warn(`the webhook answered ${answer.status}; the notice "${notice.text}" may be lost`);
+        if (!answer.ok) warn(`the webhook responded with ${answer.status}; the notice "${notice.text}" may be lost`);
     } catch (error) {
-        warn(`the webhook did not answer (${errorLine(error)}); the notice "${notice.text}" is lost`);
+        warn(`the webhook did not respond (${errorLine(error)}); the notice "${notice.text}" is lost`);
     }
 }

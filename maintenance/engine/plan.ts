@@ -17,6 +17,32 @@ export const planSchema = z.object({
 export type RunPlan = z.output<typeof planSchema>;
 export type PlanStep = RunPlan["steps"][number];
 
+/** Hosts that run one sequence. Each step finishes before the next one starts. */
+export interface Step {
+    /** Its name; by default the role. */
+    readonly sequence?: string;
+    readonly role?: PlanStep["role"];
+    /** May be empty for a lockstep sequence. */
+    readonly hosts: readonly string[];
+    /** After an interruption: `finish` rolls nothing back, whatever happens; `undo` only rolls back the phases before the change. */
+    readonly mode?: "finish" | "undo" | undefined;
+}
+
+/** What the engine needs of any plan. */
+export interface Plan {
+    readonly steps: readonly Step[];
+}
+
+/** What the journal calls a lockstep step, in place of a host's name. */
+export function lockstepKey({ sequence }: Step): string {
+    return `@${sequence}`;
+}
+
+/** The host that such a key names, or "cluster". */
+export function subjectOf(key: string): string {
+    return key.startsWith("@") ? "cluster" : key;
+}
+
 /** A plan, or every reason why there is none. */
 export type Planned =
     | { readonly kind: "plan"; readonly plan: RunPlan; readonly warnings: readonly string[] }
@@ -28,6 +54,6 @@ export function withLast(names: readonly string[], last: string | undefined): st
 }
 
 /** All hosts of a plan, in their order. */
-export function plannedHosts({ steps }: RunPlan): string[] {
+export function plannedHosts({ steps }: Plan): string[] {
     return steps.flatMap(({ hosts }) => hosts);
 }

@@ -1,78 +1,90 @@
-import type { InventoryHost } from "../../model/inventory";
-import { BlockedError } from "../base/blockedError";
 import { InterruptedError } from "../base/interruptedError";
 import { LockLostError } from "../base/lockErrors";
+import { RefusedError } from "../base/refusedError";
+import type { RunReporter } from "../base/runReporter";
+import { isOpen, type Window } from "../base/window";
+import { OwnerTurns } from "../cluster/ownerTurns";
+import type { Context, RollingContext } from "../phases/hostScope";
+import { sequenceFor } from "./action";
+import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
+import type { Journal } from "./journal/journal";
 import type { MirroredJournal } from "./journal/mirroredJournal";
 import { hostsIn } from "./journal/runState";
-import { isOpen, type Window } from "../base/window";
-import { batches } from "../checks/takeOut/batches";
-import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
-import { OwnerTurns } from "../cluster/ownerTurns";
-import { plannedHosts, type RunPlan, type PlanStep } from "./plan";
-import { settleAfter } from "./settleAfter";
-import { unmarkAll, wishStillToGo } from "./stillToGo";
-import { HostTurn, TurnFailed, type TurnContext, type TurnResult } from "./hostTurn";
+import { lockstepKey, type Plan, plannedHosts, type Step, subjectOf } from "./plan";
 
-/** A run of a plan. The journal may hold the beginning of it. */
-export interface PlanRun extends TurnContext {
-    readonly plan: RunPlan;
-    readonly journal: MirroredJournal;
-    /** Outside it no host is begun. */
-    readonly window: Window | undefined;
+/** A run of a plan. The journal may already hold its beginning. */
+export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
+    readonly plan: Plan;
+    readonly journal: Journal & Partial<Pick<MirroredJournal, "settle">>;
+    /** Outside it, no host is started. */
+    readonly window?: Window | undefined;
+};
+
+/** Why a run has stopped early: a host was rolled back, or the next one was not started. */
+interface Stopped {
+    readonly kind: "refused" | "failed" | "interrupted" | "window-closed";
+    readonly why: string;
+    readonly cause?: Error;
 }
 
-/** How a run ended without a failure. In every case nothing of ours is left on any host. */
+/** How a run ended that has left nothing half done. */
 export type RunOutcome =
     /** `unwell` says what is wrong with the cluster afterwards; empty when nothing is. */
     | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unwell: string }
-    /** A host was put back, or none was begun; `left` are those that were not changed. */
-    | {
-          readonly kind: "refused" | "interrupted" | "window-closed";
-          readonly why: string;
-          readonly left: readonly string[];
-      };
+    /** `left` are the hosts that were not changed. */
+    | (Stopped & { readonly left: readonly string[] });
 
 /**
- * Carries out what is left of a plan, step by step.
- * @throws TurnFailed for a host that is stuck: nothing else is touched, `resume` or `abort` goes on
+ * Runs what is left of a plan, step by step.
+ * @throws TurnFailed for a host that is stuck: nothing else is touched until the run is resumed or aborted
  * @throws LockLostError when nothing more may be changed
  */
-export async function runPlan(run: PlanRun): Promise<RunOutcome> {
-    const pending = () => leftOf(run);
+export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOutcome> {
+    const { action, journal, plan } = run;
     await skipAbsentHosts(run);
-    await wishStillToGo(run, hostsIn(run.journal.entries, ["done"]), false);
-    await wishStillToGo(run, pending(), true);
-    for (const step of run.plan.steps) {
-        const ended = await runStep(run, step);
-        if (ended !== undefined) {
-            const outcome = { ...ended, left: pending() };
+    await action.markPending?.(run, hostsIn(journal.entries, ["done"]), false);
+    await action.markPending?.(run, leftOf(run), true);
+    const committed = plan.steps.filter(({ mode }) => mode === "finish");
+    for (const key of leftOf(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
+    for (const step of plan.steps) {
+        const stopped = await (step.mode === "undo" ? undoStep(run, step) : runStep(run, step));
+        if (stopped !== undefined) {
+            const outcome = { ...stopped, left: leftOf(run) };
             await leaveNothing(run, "stopped", outcome.why);
             return outcome;
         }
     }
-    const unwell = run.action.hostsReturn ? await settleAfter(run, hostsIn(run.journal.entries, ["done"])) : "";
+    const unwell = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
     await leaveNothing(run, "finished");
-    return { kind: "finished", skipped: hostsIn(run.journal.entries, ["skipped"]), unwell };
+    return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unwell };
 }
 
 /**
- * Puts back every host that can be, and finishes those that are past the point of return. One that cannot be helped does not
- * keep the others from it.
- * @throws TurnFailed when a host can be neither
+ * Rolls back every host that the journal has in progress, or finishes it if it is past the point of no return. One that is stuck does not
+ * hold up the others.
+ * @throws TurnFailed when a host can be neither rolled back nor finished
  * @throws LockLostError when nothing more may be changed
  */
-export async function abortRun(run: PlanRun): Promise<{ readonly finished: string[]; readonly putBack: string[] }> {
+export async function abortRun<C extends Context>(
+    run: PlanRun<C>,
+): Promise<{ readonly finished: string[]; readonly putBack: string[] }> {
     await skipAbsentHosts(run);
-    await wishStillToGo(run, plannedHosts(run.plan), false);
+    await run.action.markPending?.(run, plannedHosts(run.plan), false);
     const finished = hostsIn(run.journal.entries, ["back"]);
     const putBack = hostsIn(run.journal.entries, ["away"]);
-    const turns = [
-        ...hostsNamed(run, putBack).map((host) => () => new HostTurn(run, host, [host.name]).putBack()),
-        ...hostsNamed(run, finished).map((host) => () => new HostTurn(run, host, finished).run()),
+    const turns = (keys: readonly string[], together?: readonly string[]) =>
+        keys.flatMap((key) =>
+            run.plan.steps
+                .filter((step) => keysOf(run, step).includes(key))
+                .map((step) => new HostTurn(run, step, key, together ?? [key])),
+        );
+    const works = [
+        ...turns(putBack).map((turn) => () => turn.putBack()),
+        ...turns(finished, finished).map((turn) => () => turn.run()),
     ];
     const failures: unknown[] = [];
-    for (const turn of turns) {
-        await turn().catch((error: unknown) => failures.push(error));
+    for (const work of works) {
+        await work().catch((error: unknown) => failures.push(error));
         if (lossAmong(failures)) break;
     }
     if (failures.length > 0) throw fail(run, failures);
@@ -80,53 +92,55 @@ export async function abortRun(run: PlanRun): Promise<{ readonly finished: strin
     return { finished, putBack };
 }
 
-type Ended = { readonly kind: "refused" | "interrupted" | "window-closed"; readonly why: string } | undefined;
+async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<undefined> {
+    for (const key of keysOf(run, step)) {
+        await new HostTurn(run, step, key, [key]).putBack().catch((error: unknown) => {
+            throw fail(run, [error]);
+        });
+    }
+}
 
-async function runStep(run: PlanRun, step: PlanStep): Promise<Ended> {
-    for (let group = await nextGroup(run, step); group.length > 0; group = await nextGroup(run, step)) {
-        const ended =
-            (isBegun(run, group) ? undefined : reasonNotToBegin(run)) ?? (await judge(run, await runGroup(run, group)));
-        if (ended !== undefined) return ended;
-        await wishStillToGo(run, group, false);
+async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<Stopped | undefined> {
+    for (let batch = await nextBatch(run, step); batch.length > 0; batch = await nextBatch(run, step)) {
+        const stopped =
+            (isBegun(run, batch) ? undefined : reasonNotToBegin(run)) ??
+            (await judge(run, await runBatch(run, step, batch)));
+        if (stopped !== undefined) return stopped;
+        await run.action.markPending?.(run, batch, false);
     }
     return undefined;
 }
 
-/** What was begun comes first. Pods have moved since the plan was made, so what may go together is decided anew. */
-async function nextGroup(run: PlanRun, { hosts }: PlanStep): Promise<readonly string[]> {
-    const left = leftOf(run).filter((name) => hosts.includes(name));
-    const begun = left.filter((name) => isBegun(run, [name]));
+/** Hosts in progress come first. */
+async function nextBatch<C extends Context>(run: PlanRun<C>, step: Step): Promise<readonly string[]> {
+    const left = leftOf(run, [step]);
+    const begun = left.filter((key) => isBegun(run, [key]));
     if (begun.length > 0) return begun;
-    if (left.length < 2) return left;
-    const ports = { ...run.ports, ...run.ports.survey?.() };
-    const wanted = { drained: left, sentinelOf: [], underWay: [] };
-    const facts = await gatherTakeOutFacts(run.inventory, ports, wanted).catch(() => undefined);
-    // One alone may go whenever its gate says so, which asks for as long as it takes.
-    if (facts === undefined) return left.slice(0, 1);
-    return batches(left, facts, { maxParallelWorkers: hosts.length, runId: run.runId })[0] ?? [];
+    return left.length < 2 ? left : (run.action.nextBatch?.(run, left) ?? left);
 }
 
-function isBegun({ journal }: PlanRun, group: readonly string[]): boolean {
-    return hostsIn(journal.entries, ["away", "back"]).some((name) => group.includes(name));
+function isBegun({ journal }: { readonly journal: Journal }, batch: readonly string[]): boolean {
+    return hostsIn(journal.entries, ["away", "back"]).some((key) => batch.includes(key));
 }
 
-function reasonNotToBegin({ stop, window, ports }: PlanRun): Ended {
-    if (stop.reason !== undefined) return { kind: "interrupted", why: stop.reason };
+function reasonNotToBegin<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
+    if (stop.reason !== undefined)
+        return { kind: "interrupted", why: stop.reason, cause: new InterruptedError(stop.reason) };
     if (window === undefined || isOpen(window, ports.clock.now())) return undefined;
     return { kind: "window-closed", why: `the window ${window.text} is closed` };
 }
 
-type Result = { readonly host: string } & TurnResult;
+type Result = { readonly key: string } & TurnResult;
 
-/** One that fails lets the others of its group turn back where they still can. */
-async function runGroup(run: PlanRun, group: readonly string[]): Promise<Result[]> {
+/** When one host fails, the others of its batch roll back if they still can. */
+async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: readonly string[]): Promise<Result[]> {
     const owners = new OwnerTurns();
     const turns = await Promise.allSettled(
-        hostsNamed(run, group).map(async (host) => {
+        batch.map(async (key) => {
             try {
-                return { host: host.name, ...(await new HostTurn(run, host, group, owners).run()) };
+                return { key, ...(await new HostTurn(run, step, key, batch, owners).run()) };
             } catch (error) {
-                run.stop.ask(`${host.name} has failed`);
+                run.stop.ask(`${subjectOf(key)} has failed`);
                 throw error;
             }
         }),
@@ -136,18 +150,13 @@ async function runGroup(run: PlanRun, group: readonly string[]): Promise<Result[
     return turns.flatMap((turn) => (turn.status === "fulfilled" ? [turn.value] : []));
 }
 
-/** The lock's loss outweighs what it has caused, and then nothing was put back. */
-function fail(run: PlanRun, failures: readonly unknown[]): unknown {
-    for (const failure of failures) {
-        if (failure instanceof TurnFailed) run.reporter.hostEnded(failure.host, "failed", failure.message);
-    }
-    const loss = lossAmong(failures);
-    if (loss === undefined) return failures[0];
+/** The loss of the lock outweighs the failures that it has caused. */
+function fail({ reporter }: { readonly reporter: RunReporter }, failures: readonly unknown[]): unknown {
     const stuck = failures.filter((failure) => failure instanceof TurnFailed);
-    return new LockLostError(
-        loss.what,
-        stuck.map(({ host, phase }) => `${host} in phase ${phase}`),
-    );
+    for (const { host, message } of stuck) reporter.hostEnded(host, "failed", message);
+    const loss = lossAmong(failures);
+    const halfDone = stuck.map(({ host, phase }) => `${host} in phase ${phase}`);
+    return loss === undefined ? failures[0] : new LockLostError(loss.what, halfDone);
 }
 
 function lossAmong(failures: readonly unknown[]): LockLostError | undefined {
@@ -155,47 +164,55 @@ function lossAmong(failures: readonly unknown[]): LockLostError | undefined {
     return causes.find((cause) => cause instanceof LockLostError);
 }
 
-async function judge(run: PlanRun, results: readonly Result[]): Promise<Ended> {
-    let ended: Ended;
+async function judge<C extends Context>(run: PlanRun<C>, results: readonly Result[]): Promise<Stopped | undefined> {
+    let stopped: Stopped | undefined;
     for (const result of results) {
+        const subject = subjectOf(result.key);
         if (result.kind === "done") {
-            run.reporter.hostEnded(result.host, "done", "");
+            run.reporter.hostEnded(subject, "done", "");
             continue;
         }
-        const { because, host } = result;
-        if (because instanceof BlockedError && run.settings.policy === "skip") {
-            await run.journal.append({ kind: "host", host, state: "skipped", detail: because.message });
-            run.reporter.hostEnded(host, "skipped", because.message);
+        const { because: cause } = result;
+        if (run.action.skips?.(run, cause)) {
+            await skip(run, result.key, cause.message);
             continue;
         }
-        run.reporter.hostEnded(host, "put-back", because.message);
-        ended ??= { kind: because instanceof InterruptedError ? "interrupted" : "refused", why: because.message };
+        run.reporter.hostEnded(subject, "put-back", cause.message);
+        const kind = cause instanceof RefusedError ? "refused" : "failed";
+        stopped ??= { kind: cause instanceof InterruptedError ? "interrupted" : kind, why: cause.message, cause };
     }
-    return ended;
+    return stopped;
 }
 
-/** Takes the run's own traces off when no host of it is under way, and ends its journal. */
-export async function leaveNothing(run: PlanRun, outcome: "finished" | "aborted" | "stopped", detail?: string) {
-    await unmarkAll(run);
-    await run.journal.settle({ remove: true });
+/** Removes the run's own marks once no host is in progress, and ends its journal. */
+export async function leaveNothing<C extends Context>(
+    run: PlanRun<C>,
+    outcome: "finished" | "aborted" | "stopped",
+    detail?: string,
+): Promise<void> {
+    await run.action.cleanUp?.(run);
+    await run.journal.settle?.({ remove: true });
     await run.journal.append({ kind: "end", outcome, ...(detail === undefined ? {} : { detail }) });
 }
 
-/** Hosts that have left the configuration since the plan was made have nothing to be changed or put back. */
-async function skipAbsentHosts(run: PlanRun): Promise<void> {
-    const there = run.inventory.hosts.map(({ name }) => name);
-    for (const host of leftOf(run).filter((name) => !there.includes(name))) {
-        const detail = "it is no longer in the configuration";
-        await run.journal.append({ kind: "host", host, state: "skipped", detail });
-        run.reporter.hostEnded(host, "skipped", detail);
-    }
+/** Hosts that were removed from the configuration since the plan was made have nothing to change or roll back. */
+async function skipAbsentHosts<C extends Context>(run: PlanRun<C>): Promise<void> {
+    const present = run.inventory.hosts.map(({ name }) => name);
+    for (const key of leftOf(run).filter((each) => subjectOf(each) === each && !present.includes(each)))
+        await skip(run, key, "it is no longer in the configuration");
 }
 
-function hostsNamed({ inventory }: PlanRun, names: readonly string[]): InventoryHost[] {
-    return names.flatMap((name) => inventory.hosts.filter((host) => host.name === name));
+async function skip<C extends Context>({ journal, reporter }: PlanRun<C>, host: string, detail: string): Promise<void> {
+    await journal.append({ kind: "host", host, state: "skipped", detail });
+    reporter.hostEnded(host, "skipped", detail);
 }
 
-function leftOf({ plan, journal }: PlanRun): string[] {
-    const over = hostsIn(journal.entries, ["done", "skipped"]);
-    return plannedHosts(plan).filter((name) => !over.includes(name));
+/** What the journal calls the turns of a step. */
+function keysOf<C extends Context>({ sequences }: PlanRun<C>, step: Step): readonly string[] {
+    return sequenceFor(sequences, step).lockstep ? [lockstepKey(step)] : step.hosts;
+}
+
+function leftOf<C extends Context>(run: PlanRun<C>, steps = run.plan.steps): string[] {
+    const over = hostsIn(run.journal.entries, ["done", "skipped"]);
+    return steps.flatMap((step) => keysOf(run, step)).filter((key) => !over.includes(key));
 }

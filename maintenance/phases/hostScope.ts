@@ -1,8 +1,10 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
-import type { OwnerTurns } from "../cluster/ownerTurns";
-import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { Clock } from "../base/clock";
 import type { ClockReading } from "../base/clockReading";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import { OwnerTurns } from "../cluster/ownerTurns";
+import type { RecoveryPorts } from "../cluster/recoveryPorts";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);
@@ -52,18 +54,41 @@ export interface HostProgress {
  * BlockedError for pods that cannot be evicted: this host is then put back as it was. Any other error stops the run with
  * the host as it is. Waits use `ports.clock`: its pause throws when the run is interrupted where turning back is possible.
  */
-export interface HostScope {
-    readonly host: InventoryHost;
-    /** Hosts that go at the same time, this one among them. */
+export type HostScope<C extends Context = RollingContext> = Scope<C> & { readonly host: InventoryHost };
+
+/** The same for a lockstep phase, which has no single host. */
+export type Scope<C extends Context> = C & TurnScope;
+
+/** What an action brings to the engine. */
+export interface Context {
+    readonly inventory: Pick<ClusterInventory, "clusterName" | "hosts">;
+    readonly settings: unknown;
+    readonly ports: { readonly clock: Clock };
+}
+
+/** Of actions that take hosts out of service. */
+export interface RollingContext {
+    readonly inventory: ClusterInventory;
+    readonly settings: TakeOutSettings;
+    readonly ports: ClusterPorts;
+}
+
+/** Of actions that need only SSH. */
+export interface RecoveryContext<Settings> {
+    readonly inventory: ClusterInventory;
+    readonly settings: Settings;
+    readonly ports: RecoveryPorts;
+}
+
+/** What the engine adds. */
+export interface TurnScope {
+    /** The hosts of the batch, or of the lockstep step. */
     readonly together: readonly string[];
     /** Shared by them. */
     readonly owners: OwnerTurns;
-    readonly inventory: ClusterInventory;
     readonly runId: string;
     /** What is done with the host, as the noun of a sentence, `reboot`, how it is begun again, `quorate reboot`, and how it goes on. */
     readonly action: { readonly noun: string; readonly command: string; readonly goOn: string };
-    readonly settings: TakeOutSettings;
-    readonly ports: ClusterPorts;
     readonly notes: HostNotes;
     readonly progress: HostProgress;
     /**

@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Clock } from "../base/clock";
 import type { RunReporter } from "../base/runReporter";
+import { printable, textWidth } from "../base/textWidth";
 import type { Paint } from "./paint";
 import { runTable } from "./runTable";
-import { printable, textWidth } from "../base/textWidth";
-import { withEnd, withEvent, withNote, type RunView } from "./runView";
+import { type RunView, withEnd, withEvent, withNote } from "./runView";
 
 type Write = (text: string) => unknown;
 
@@ -17,7 +17,8 @@ export function lineReporter(write: Write): RunReporter {
             if (state === "failed") line(`${host}: ${phase} failed: ${detail}`);
         },
         observed: (host, text) => line(`${host}: waiting: ${text}`),
-        hostEnded: (host, how, why) => line(why === "" ? `${host}: ${how}` : `${host}: ${how}: ${why}`),
+        hostEnded: (host, how, why) =>
+            line([host, how === "put-back" ? "rolled back" : how, why].filter(Boolean).join(": ")),
         line: (text) => line(`quorate: ${text}`),
         warn: (text) => line(`quorate: warning: ${text}`),
     };

@@ -27,15 +27,16 @@ const KUBELET_RETURN_SECONDS = 600;
 /**
  * Stops kubelet and the API server until the next boot. May be run again after an interruption.
  * @param ingressPods uids of pods that balancers send nothing to any more; they end as well
+ * @param isImmediate kills the API server in its shutdown delay, for when all of them stop
  */
-export function stopApiServerScript(ingressPods: readonly string[]): string {
+export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false): string {
     const settings = {
         start_unit: START_API_SERVER_UNIT,
         kubelet_return: KUBELET_RETURN,
         return_seconds: KUBELET_RETURN_SECONDS,
         ingress_pods: ingressPods,
-        seconds: STOP_SECONDS,
-        orphan_seconds: ORPHAN_SECONDS,
+        seconds: isImmediate ? 1 : STOP_SECONDS,
+        orphan_seconds: isImmediate ? 1 : ORPHAN_SECONDS,
     };
     return maintenanceScript(
         "stop-api-server",

@@ -63,10 +63,14 @@ export function startMemberScript(topology: EtcdTopology): string {
 /** Until it has succeeded or failed. */
 export const MEMBER_START_DEADLINE = Duration.seconds(MEMBER_SECONDS).times(2);
 
-/** Starts everything of a control plane, also after that. May be run again after an interruption. */
+/** Of the step that stops a stacked control plane. */
+export const STOP_CONTROL_PLANE_UNIT = "quorate-stop-control-plane";
+
+/** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. */
 export const START_CONTROL_PLANE = maintenanceScript(
     "start-control-plane",
     SERVER,
+    `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
     load("returnServer.sh"),
     START_API_SERVER,
 );

@@ -31,15 +31,16 @@ export const CONTROL_PLANE_STOP_DEADLINE = API_SERVER_STOP_DEADLINE.plus(Duratio
 /** Until a member has ended that has its host for itself. */
 export const MEMBER_STOP_DEADLINE = Duration.seconds(UNIT_END_SECONDS).plus(Duration.seconds(30));
 
+const DRAINED = { drained: "/var/lib/quorate/drained" };
+
 const endMember = ({ settings, functions }: MemberProcess, seconds: number) =>
     maintenanceScript("end-member", { ...settings, seconds }, ...functions, 'end_member "$seconds"');
 
 /** Ends the API server, and etcd after it. May be run again after an interruption. */
-export const STOP_CONTROL_PLANE = maintenanceScript(
-    "stop-control-plane",
-    {},
-    `(${stopApiServerScript([])}) && (${endMember(AS_POD, END_SECONDS)})`,
-);
+export function stopControlPlaneScript(isImmediate: boolean): string {
+    const text = `(${stopApiServerScript([], isImmediate)}) && (${endMember(AS_POD, END_SECONDS)})`;
+    return maintenanceScript("stop-control-plane", {}, text);
+}
 
 /** Ends a member that has its host for itself. */
 export const STOP_MEMBER = endMember(AS_UNIT, UNIT_END_SECONDS);
@@ -53,13 +54,26 @@ export function claimScript(claim: string, instead: string): string {
 export function releaseScript(claim: string, run: string): string {
     return maintenanceScript(
         "release-restore",
-        { ...CLAIM, ...nodesOf(run), ...ownOf(run), ...databaseOf(run), claim },
+        { ...CLAIM, ...DRAINED, ...nodesOf(run), ...ownOf(run), ...databaseOf(run), claim },
         load("release.sh"),
     );
 }
 
 /** Prints what restores have left on a control plane. */
-export const SHOW_RESTORES = maintenanceScript("show-restores", { ...CLAIM, data: MEMBER.data }, load("traces.sh"));
+export const SHOW_RESTORES = maintenanceScript(
+    "show-restores",
+    { ...CLAIM, ...DRAINED, ...ownOf(""), data: MEMBER.data },
+    load("traces.sh"),
+);
+
+/** Records, or forgets, that the holder of the host lock drains this host's API server on the load balancers. */
+export function markDrainedScript(isDrained: boolean): string {
+    return maintenanceScript(
+        "mark-drained",
+        DRAINED,
+        isDrained ? ': >"$drained" && sync "$drained"' : 'rm -f "$drained"',
+    );
+}
 
 /** For what changes the data of a member that is stopped, and what API servers need for that. */
 function dataOf(topology: EtcdTopology, run: string): MemberProcess {

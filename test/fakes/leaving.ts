@@ -1,6 +1,6 @@
 import { prepareDeparture } from "../../maintenance/actions/leave/prepareDeparture";
-import { allPhases, type Sequence } from "../../maintenance/engine/sequence";
-import type { LeaveCluster } from "./leaveCluster";
+import { allPhases, type Sequence } from "../../maintenance/engine/action";
+import { LeaveCluster } from "./leaveCluster";
 
 /**
  * Looks at a host that is to leave, for a request as the stack writes it, or as an earlier version wrote it, which did not tell whose

@@ -1,13 +1,13 @@
-import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/sequences";
-import { laneChanges } from "../../maintenance/probe/observe/laneChanges";
-import { laneQuestions, unanswered } from "../../maintenance/probe/observe/laneQuestions";
+import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/reboot";
+import type { Purpose } from "../../maintenance/base/phase";
 import type { LaneSources } from "../../maintenance/cluster/laneSources";
+import { allSteps } from "../../maintenance/engine/action";
 import type { LaneEvent, PhaseEvent } from "../../maintenance/probe/maintenanceEvents";
 import type { Measurement } from "../../maintenance/probe/measurement";
+import { laneChanges } from "../../maintenance/probe/observe/laneChanges";
+import { laneQuestions, unanswered } from "../../maintenance/probe/observe/laneQuestions";
 import type { Sample } from "../../maintenance/probe/sample";
 import type { Target } from "../../maintenance/probe/target";
-import { allSteps } from "../../maintenance/engine/sequence";
-import type { Purpose } from "../../maintenance/base/phase";
 import { sampleInventory } from "./sampleCluster";
 
 const START = Date.parse("2026-11-21T14:21:12Z");

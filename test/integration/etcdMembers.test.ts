@@ -3,14 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { openMembers } from "../../maintenance/actions/members/membersOfCluster";
-import { listMembers } from "../../maintenance/actions/members/runEtcdMembers";
-import { removeMember } from "../../maintenance/actions/members/runMemberChanges";
+import { removeJob } from "../../maintenance/actions/etcd/members";
+import { openRecoveryPorts } from "../../maintenance/adapters/openRecoveryPorts";
 import { machineName } from "../../maintenance/base/machineName";
+import { listMembers } from "../../maintenance/cli/commands/runEtcdMembers";
 import { Duration } from "../../model/duration";
+import { etcdCluster } from "../contract/steps/etcdCluster";
+import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { fakeIo } from "../fakes/fakeIo";
 import { leaseServer } from "../fakes/leaseServer";
-import { etcdCluster } from "../contract/steps/etcdCluster";
 
 describe("etcd's members", function () {
     this.timeout(20 * 60_000);
@@ -23,7 +24,7 @@ describe("etcd's members", function () {
     }
 
     it("are led by whom a person names, and forget one that is dead when they are told to", async () => {
-        const { etcd, membership } = openMembers(cluster());
+        const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
         const whole = await listed();
         assert.equal(whole.code, 0, whole.text);
         for (const host of ["cp1", "cp2"]) {
@@ -38,7 +39,7 @@ describe("etcd's members", function () {
     });
 
     it("change their leader beside a dead one, wherever that is in etcd's list", async () => {
-        const { etcd, membership } = openMembers(cluster());
+        const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
         const [first, leader, next] = (await etcd.view()).members.map(({ host }) => host);
         assert.ok(first && leader && next);
         await membership.moveLeaderTo(leader);
@@ -49,7 +50,7 @@ describe("etcd's members", function () {
         assert.equal((await etcd.view()).leader, leader);
     });
 
-    it("are taken out beside a run that has stopped because of them, in spite of a signal, and it has its lock again", async () => {
+    it("are taken out beside a run that has stopped because of them, and it has its lock again", async () => {
         const stopped = `ann@${machineName()} pid 999999999 run 20261121-220000-9f3a`;
         const api = await leaseServer(stopped);
         try {
@@ -62,12 +63,15 @@ describe("etcd's members", function () {
             }
             const tunnelled = { ...remote, connect: () => Promise.resolve(connect(api.port, "127.0.0.1")) };
             const folder = mkdtempSync(path.join(tmpdir(), "quorate-test-"));
-            const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder }, onInterrupt: (stop) => stop() });
-            const options = { dryRun: false, yes: true, json: false, timeout: Duration.seconds(60) };
-            assert.equal(await removeMember({ inventory, remote: tunnelled }, "cp3", options, io), 0);
+            const recovery = openRecoveryPorts(tunnelled, inventory, Duration.seconds(60));
+            const { err } = await runJob(
+                removeJob({ inventory, recovery }, "cp3"),
+                {},
+                { environment: { XDG_STATE_HOME: folder } },
+            );
             rmSync(folder, { recursive: true });
-            assert.match(printed().err, /the change of members goes on to its end/);
-            assert.match(api.holders.join(), /run etcd-remove/);
+            assert.match(err, /of cp3 is removed/);
+            assert.match(api.holders.join(), new RegExp(`pid ${process.pid} run`));
             assert.equal(api.holders.at(-1), stopped);
         } finally {
             await api.close();

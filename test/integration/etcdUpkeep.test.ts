@@ -1,34 +1,24 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { openMembers } from "../../maintenance/actions/members/membersOfCluster";
-import type { CompactOptions, DefragOptions } from "../../maintenance/actions/upkeep/etcdUpkeepCommands";
-import { checkEtcd } from "../../maintenance/actions/upkeep/runEtcdCheck";
-import { compactEtcd } from "../../maintenance/actions/upkeep/runEtcdCompact";
-import { defragEtcd } from "../../maintenance/actions/upkeep/runEtcdDefrag";
-import { repairEtcd } from "../../maintenance/actions/upkeep/runEtcdRepair";
+import { compactJob, defragJob } from "../../maintenance/actions/etcd/defrag";
+import { repairJob } from "../../maintenance/actions/etcd/repair";
 import { EXIT } from "../../maintenance/base/exitCodes";
-import type { Io } from "../../maintenance/base/io";
-import { machineName } from "../../maintenance/base/machineName";
 import { InterruptedError } from "../../maintenance/base/interruptedError";
+import type { Io } from "../../maintenance/base/io";
 import { LockHeldError } from "../../maintenance/base/lockErrors";
+import { machineName } from "../../maintenance/base/machineName";
 import { RefusedError } from "../../maintenance/base/refusedError";
+import { checkEtcd } from "../../maintenance/cli/commands/runEtcdCheck";
 import { Duration } from "../../model/duration";
+import { loopbackEtcd } from "../contract/maintenance/loopbackEtcd";
+import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { fakeIo } from "../fakes/fakeIo";
 import { storedLease } from "../fakes/storedLease";
-import { loopbackEtcd } from "../contract/maintenance/loopbackEtcd";
 
 const QUOTA = 6 * 2 ** 20;
 const HOSTS = ["cp1", "cp2", "cp3"];
 const CLAIM = "/var/lib/quorate/restore";
-const OPTIONS: DefragOptions & CompactOptions = {
-    cwd: "/",
-    json: false,
-    timeout: Duration.seconds(60),
-    takeOver: false,
-    force: false,
-    dryRun: false,
-    keep: Duration.parse("2m"),
-};
+const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(60) };
 
 describe("the upkeep of etcd", function () {
     this.timeout(20 * 60_000);
@@ -41,9 +31,10 @@ describe("the upkeep of etcd", function () {
         const { io, printed } = fakeIo(change);
         return { code: await command(io), ...printed() };
     }
-    const repair = (change?: Partial<Io>) => said((io) => repairEtcd(etcd().cluster, OPTIONS, io), change);
-    const defrag = (change: Partial<DefragOptions>) =>
-        said((io) => defragEtcd(etcd().cluster, { ...OPTIONS, ...change }, io));
+    const ssh = () => sshCluster(etcd().cluster.remote, etcd().cluster.inventory);
+    const repair = (change?: Partial<Io>) => runJob(repairJob(ssh()), {}, change);
+    const defrag = ({ force = false, dryRun = false }) => runJob(defragJob(ssh(), { force }), { dryRun });
+    const compact = () => runJob(compactJob(ssh(), { keep: Duration.parse("2m") }));
 
     /** Writes until etcd refuses. */
     function fill(write: (count: number) => void): void {
@@ -70,13 +61,16 @@ describe("the upkeep of etcd", function () {
         etcd().etcdctl("cp1", ["compact", "7", "--physical"]);
 
         const left = await defrag({});
-        assert.deepEqual([left.code, left.out], [EXIT.ok, "no database has much free room; --force defragments all\n"]);
+        assert.deepEqual(
+            [left.code, left.out],
+            [EXIT.ok, "no database has much free space; --force defragments all\n"],
+        );
         const planned = await defrag({ force: true, dryRun: true });
         assert.match(planned.out, /^(would defragment cp\d: \d\.\d MiB of \d\.\d MiB are free\n){3}$/);
 
         const { code, out } = await defrag({ force: true });
         assert.equal(code, EXIT.ok);
-        assert.match(out, /^(cp\d: [1-9]\.\d MiB became 0\.\d MiB, [1-9]\.\d MiB won\n){3}$/);
+        assert.match(out, /^(cp\d: from [1-9]\.\d MiB to 0\.\d MiB, [1-9]\.\d MiB freed\n){3}$/);
         assert.equal(out.trim().split("\n").at(-1)?.slice(0, 3), leader);
         HOSTS.forEach((name) => assert.throws(() => readFileSync(etcd().at(name, CLAIM))));
     });
@@ -87,16 +81,16 @@ describe("the upkeep of etcd", function () {
             put(key, storedLease(new Date(Date.UTC(2026, 0, 1, 0, minute))));
             put("/registry/pods/default/a", `${minute}`);
         }
-        const { code, out } = await said((io) => compactEtcd(etcd().cluster, OPTIONS, io));
+        const { code, out } = await compact();
         assert.equal(code, EXIT.ok);
         // Revision 2 is of minute 0, and each minute has two; of minute 7 the second may be younger.
-        assert.match(out, /^etcd has forgotten what was replaced before revision 16; /);
+        assert.match(out, /^etcd is compacted to revision 16; /);
         assert.throws(() => etcd().etcdctl("cp2", ["get", key, "--rev=15"]), /has been compacted/);
         assert.equal(
             etcd().etcdctl("cp2", ["get", "/registry/pods/default/a", "--rev=16", "--print-value-only"]),
             "6\n",
         );
-        const again = await said((io) => compactEtcd(etcd().cluster, OPTIONS, io));
+        const again = await compact();
         assert.equal(again.code, EXIT.ok);
     });
 
@@ -117,7 +111,7 @@ describe("the upkeep of etcd", function () {
         assert.equal(code, EXIT.unhealthy);
         assert.match(
             out,
-            /^cp2: its etcd member has other data than most .*`quorate etcd replace cp2 --even-healthy`.*\n$/,
+            /^cp2: its etcd member has different data from most .*`quorate etcd replace cp2 --even-healthy`.*\n$/,
         );
     });
 
@@ -127,7 +121,7 @@ describe("the upkeep of etcd", function () {
         assert.throws(() => put("/b", "b"), /database space exceeded/);
         const { code, out } = await repair();
         assert.equal(code, EXIT.ok);
-        assert.match(out, /^(cp\d: \S+ MiB became \S+ MiB, \S+ MiB won\n){3}etcd takes writes again\n$/);
+        assert.match(out, /^(cp\d: from \S+ MiB to \S+ MiB, \S+ MiB freed\n){3}etcd accepts writes again\n$/);
         HOSTS.forEach((name) => put("/b", "b", name));
         assert.equal((await repair()).out, "etcd has no alarm, and nothing was changed\n");
     });
@@ -144,13 +138,13 @@ describe("the upkeep of etcd", function () {
     for (const when of ["before", "after"] as const) {
         it(`brings writes back without a member that went down ${when} they were refused, and again if it comes back full`, async () => {
             // Writes that a leader takes with it are not refused for want of room.
-            await openMembers(etcd().cluster).etcd.moveLeaderAway("cp2");
+            await ssh().recovery.etcd.moveLeaderAway("cp2");
             if (when === "after") fill(() => put("/registry/configmaps/default/a"));
             const start = await etcd().stopMember("cp2");
             fill(() => put("/registry/configmaps/default/a"));
-            const { code, err } = await repair();
+            const { code, out } = await repair();
             assert.equal(code, EXIT.ok);
-            assert.match(err, /cp2 did not answer, .* run `quorate etcd repair` again\n$/);
+            assert.match(out, /cp2 did not respond, .* run `quorate etcd repair` again\n/);
             put("/b", "b");
             await start();
             try {
@@ -158,7 +152,7 @@ describe("the upkeep of etcd", function () {
             } catch (error) {
                 // Whether it is full depends on how etcd has batched what it wrote.
                 assert.match(String(error), /database space exceeded/);
-                assert.match((await repair()).out, /^cp2: .* won\n(.*\n)*etcd takes writes again\n$/m);
+                assert.match((await repair()).out, /^cp2: .* freed\n(.*\n)*etcd accepts writes again\n$/m);
                 put("/b", large, "cp2");
             }
         });
@@ -182,7 +176,7 @@ describe("the upkeep of etcd", function () {
             const claim = { id: "0a", snapshot: "quorate etcd defrag", holder, since: "2026-01-01T00:00:00.000Z" };
             HOSTS.forEach((name) => etcd().write(name, CLAIM, JSON.stringify(claim)));
         };
-        claimBy(process.pid);
+        claimBy(process.ppid);
         await assert.rejects(defrag({ force: true }), LockHeldError);
         claimBy(2 ** 22 + 1);
         assert.equal((await defrag({ force: true })).code, EXIT.ok);

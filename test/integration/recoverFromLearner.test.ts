@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { openMembers } from "../../maintenance/actions/members/membersOfCluster";
-import { planOfRecovery } from "../../maintenance/actions/recover/planOfRecovery";
+import { until } from "../../lab/wait";
+import { recoverJob } from "../../maintenance/actions/recover/recover";
 import { openRecovery } from "../../maintenance/adapters/host/recoveryControl";
 import { openReplacement } from "../../maintenance/adapters/host/replacementControl";
-import { until } from "../../lab/wait";
-import { DetachedHost } from "../fakes/detachedHost";
 import { etcdCluster } from "../contract/steps/etcdCluster";
+import { runJob, sshCluster } from "../contract/steps/runOnHosts";
+import { DetachedHost } from "../fakes/detachedHost";
 
 describe("a cluster of which only a learner is left", function () {
     this.timeout(5 * 60_000);
@@ -13,7 +13,7 @@ describe("a cluster of which only a learner is left", function () {
 
     it("is not recovered, whether or not the learner still answers", async () => {
         const { inventory, remote, tools } = cluster();
-        const { etcd, membership } = openMembers(cluster());
+        const { etcd, membership } = sshCluster(remote, inventory).recovery;
         const replacement = openReplacement(remote, inventory);
         await cluster().lead("cp1");
         cluster().kill("cp3");
@@ -31,8 +31,7 @@ describe("a cluster of which only a learner is left", function () {
             cluster().kill(name);
             cluster().lost.add(name);
         }
-        const traces = () => Promise.resolve({ claim: undefined, made: [], kept: [] });
-        await assert.rejects(planOfRecovery(cluster(), { traces }, { gone: [], takeOver: false }), /cp3 .*learner/);
+        await assert.rejects(runJob(recoverJob(sshCluster(remote, inventory), { gone: [] })), /cp3 .*learner/);
 
         cluster().kill("cp3");
         const host = cluster().host("cp3");

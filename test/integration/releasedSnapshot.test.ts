@@ -2,15 +2,19 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { lookInside } from "../../maintenance/actions/restore/restoreLook";
-import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
+import { inspectSnapshot } from "../../maintenance/actions/restore/inspectSnapshot";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { systemClock } from "../../maintenance/base/clock";
+import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
 import { parseClusterConfig } from "../../model/clusterConfig";
 import { Duration } from "../../model/duration";
 import { parseInventory } from "../../model/inventory";
 import { renderSnapshots } from "../../steps/snapshot/snapshotScripts";
+import { remoteTo } from "../contract/maintenance/remoteTo";
+import { fakeEtcdImage } from "../contract/steps/fakeEtcdImage";
+import { snapshotTools } from "../contract/steps/snapshotHost";
+import { startedForEachTest } from "../contract/steps/startedForEachTest";
 import { fakeIo } from "../fakes/fakeIo";
 import {
     lostFields,
@@ -23,10 +27,6 @@ import {
 } from "../unit/compatibility/released";
 import { bashHost } from "../unit/steps/bashHost";
 import { fakeSystemd } from "../unit/steps/fakeServices";
-import { remoteTo } from "../contract/maintenance/remoteTo";
-import { fakeEtcdImage } from "../contract/steps/fakeEtcdImage";
-import { snapshotTools } from "../contract/steps/snapshotHost";
-import { startedForEachTest } from "../contract/steps/startedForEachTest";
 
 const KEY = path.join(RELEASED, "snapshot/throwaway.key");
 const IDENTITIES = releasedText("snapshot/throwaway.key");
@@ -94,7 +94,7 @@ describe("a snapshot of the released version", function () {
 
     it("is restored into a member's data directory, with every key", async () => {
         const { cluster, ports } = controlPlane();
-        const { snapshot, place, identities } = await lookInside(
+        const { snapshot, place, identities } = await inspectSnapshot(
             cluster,
             ports,
             { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] },
@@ -129,6 +129,6 @@ describe("a snapshot of the released version", function () {
             options: {},
             hosts: ["cp1"],
         };
-        assert.equal((await lookInside(cluster, ports, wanted, ignore)).snapshot.database.revision, revision);
+        assert.equal((await inspectSnapshot(cluster, ports, wanted, ignore)).snapshot.database.revision, revision);
     });
 });

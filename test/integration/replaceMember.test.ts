@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { rmSync, readdirSync, truncateSync } from "node:fs";
 import path from "node:path";
-import { replaceMember } from "../../maintenance/actions/members/replaceMember";
+import { replaceJob } from "../../maintenance/actions/etcd/members";
 import { openEtcdControl } from "../../maintenance/adapters/etcd/etcdControl";
 import { openEtcd } from "../../maintenance/adapters/etcd/etcdctl";
-import { openMembership } from "../../maintenance/adapters/etcd/membershipControl";
-import { openReplacement } from "../../maintenance/adapters/host/replacementControl";
 import { systemClock } from "../../maintenance/base/clock";
-import { MortalRemote } from "../fakes/mortalRemote";
 import { etcdCluster } from "../contract/steps/etcdCluster";
+import { runJob, sshCluster } from "../contract/steps/runOnHosts";
+import { MortalRemote } from "../fakes/mortalRemote";
 
 describe("a member on a host that lives", function () {
     this.timeout(20 * 60_000);
@@ -18,21 +17,15 @@ describe("a member on a host that lives", function () {
     function replace(dies = Infinity) {
         const { remote, inventory } = cluster();
         const mortal = new MortalRemote(remote, dies);
-        const etcd = openEtcd(mortal);
         const servers = {
             stop: (host: string) => Promise.resolve(cluster().kill(host)),
             start: (host: string) => Promise.resolve(cluster().startKubelet(host)),
         };
-        return replaceMember({
-            host: "cp2",
-            id: "0a",
-            etcd: openEtcdControl(etcd, inventory, systemClock),
-            membership: openMembership(etcd, inventory, systemClock),
-            replacement: openReplacement(mortal, inventory),
-            servers,
-            report: () => undefined,
-        }).then(() => mortal.sent);
+        return runJob(replaceJob(sshCluster(mortal, inventory, servers), "cp2", { evenHealthy: false }));
     }
+
+    const hasLock = () => cluster().host("cp2").exists("/var/lib/quorate/restore");
+
     /** As one that does not lead: members elect slowly here. */
     async function endMember(): Promise<void> {
         await cluster().lead("cp1");
@@ -74,9 +67,21 @@ describe("a member on a host that lives", function () {
         const [log = ""] = readdirSync(folder).filter((name) => name.endsWith(".wal"));
         truncateSync(path.join(folder, log), 100);
         // Later in each attempt: each begins with what the one before has left.
-        for (const dies of [3, 9, 14, 18, 22, 26]) await replace(dies).catch(() => undefined);
-        await replace();
+        let isDone = false;
+        for (const dies of [24, 32, 38, 42, 46, Infinity])
+            isDone ||=
+                (await replace(dies).then(
+                    () => true,
+                    () => false,
+                )) && !hasLock();
+        assert.ok(isDone);
         await isWhole();
-        assert.ok(cluster().host("cp2").exists("/var/lib/etcd/replaced-0a/wal"));
+        const kept = readdirSync(cluster().host("cp2").at("/var/lib/etcd")).filter((name) =>
+            name.startsWith("replaced-"),
+        );
+        assert.deepEqual(
+            kept.map((name) => cluster().host("cp2").exists(`/var/lib/etcd/${name}/wal`)),
+            [true],
+        );
     });
 });

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { exchange, giveBack } from "../../maintenance/actions/restore/exchange";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { systemClock } from "../../maintenance/base/clock";
+import { startApiServers, stopEtcd, swapData } from "../../maintenance/phases/etcd/swapData";
 import { Duration } from "../../model/duration";
 import { makeDataScript, passDatabaseOnScript, takeDatabaseScript } from "../../steps/restore/databaseScripts";
-import { DetachedHost } from "../fakes/detachedHost";
 import { foundedMembers } from "../contract/steps/externalMembers";
+import { runPhases, sshCluster } from "../contract/steps/runOnHosts";
+import { DetachedHost } from "../fakes/detachedHost";
 
 const HOSTS = ["e1", "e2", "e3"];
 const PART = 10_000;
@@ -50,16 +51,16 @@ describe("a snapshot on hosts of etcd", function () {
         const control = openRestoreControl(new DetachedHost(remote), options);
         // One after the other here, and none serves before most have begun.
         const start = (host: string) => Promise.resolve(void run(host, "systemctl start --no-block quorate-etcd"));
-        const changes = { ...control, start, startEtcd: () => Promise.resolve() };
+        const cluster = sshCluster(new DetachedHost(remote), inventory, { start });
         const serve = async () => {
             for (const host of HOSTS) await control.start(host, () => undefined);
         };
-        const restoring = { hosts: HOSTS, servers: [], id: "0a", changes, report: () => undefined };
-        await exchange(restoring);
+        const settings = { id: "0a", members: HOSTS, stopping: HOSTS, servers: [] };
+        await runPhases([stopEtcd, swapData, startApiServers], cluster, settings);
         await serve();
         assert.equal(key(), "then");
         assert.match(members().etcdctl("e3", "endpoint", "status", "-w", "json"), /"revision":1\d{9}\b/);
-        await giveBack(restoring);
+        await runPhases([swapData, stopEtcd], cluster, settings, "undo");
         await serve();
         assert.equal(key(), "now");
     });

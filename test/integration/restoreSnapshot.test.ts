@@ -3,19 +3,19 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { lookInside, type Looked } from "../../maintenance/actions/restore/restoreLook";
-import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
-import { restoreId } from "../../maintenance/cluster/restoreRevision";
+import { inspectSnapshot, type SnapshotInspection } from "../../maintenance/actions/restore/inspectSnapshot";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
-import { restorePlanText } from "../../maintenance/report/restoreText";
-import { systemClock } from "../../maintenance/base/clock";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
+import { systemClock } from "../../maintenance/base/clock";
+import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
+import { restoreId } from "../../maintenance/cluster/restoreRevision";
+import { restorePlanText } from "../../maintenance/report/restoreText";
 import { Duration } from "../../model/duration";
+import { remoteTo } from "../contract/maintenance/remoteTo";
+import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 import { DetachedHost } from "../fakes/detachedHost";
 import { bashHost } from "../unit/steps/bashHost";
-import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
-import { remoteTo } from "../contract/maintenance/remoteTo";
 
 const FOLDER = "/var/backups/quorate";
 const UID = "8f14e45f-ceea-467f-ab3c-1c0c5a2b7d11";
@@ -55,8 +55,8 @@ describe("a snapshot that is to be restored", function () {
     }
     const keyIn = (called: string) => readFileSync(path.join(folder, called), "utf8");
     const look = (key = "right") =>
-        lookInside(cluster, ports(), { name, identities: keyIn(key), options: {}, hosts: ["cp1"] }, ignore);
-    const makeData = ({ snapshot, place, identities }: Looked, id = "0a") =>
+        inspectSnapshot(cluster, ports(), { name, identities: keyIn(key), options: {}, hosts: ["cp1"] }, ignore);
+    const makeData = ({ snapshot, place, identities }: SnapshotInspection, id = "0a") =>
         ports().makeData("cp1", { id, snapshot, place, identities, token: `restored-${id}`, fromOther: false }, ignore);
     const revisionMade = (id = "0a") => {
         const database = host().at(`/var/lib/etcd/restored-${id}/member/snap/db`);
@@ -124,7 +124,7 @@ describe("a snapshot that is to be restored", function () {
         name = member().create();
         const ports = openRestoreControl(everywhere, options(inventory));
         member().etcdctl("put", "/registry/pods/default/b", "{}");
-        const { snapshot, place, identities, plan, uids } = await lookInside(
+        const { snapshot, place, identities, plan, uids } = await inspectSnapshot(
             cluster,
             ports,
             { name, identities: keyIn("right"), options: {}, hosts: ["e3"] },
@@ -154,7 +154,7 @@ describe("a snapshot that is to be restored", function () {
             const looked = await look();
             writeFileSync(file(".tar.zst.age"), change(readFileSync(file(".tar.zst.age"))));
             // A file of another size is none of this snapshot's.
-            await assert.rejects(look(), /no snapshot was found|refused: cp1 has no whole copy/);
+            await assert.rejects(look(), /no snapshot was found|refused: cp1 has no intact copy/);
             await assert.rejects(makeData(looked), /cannot be opened|does not begin as a file of age's/);
             assert.ok(!existsSync(host().at("/var/lib/etcd/restored-0a")));
         });
@@ -181,7 +181,7 @@ describe("a snapshot that is to be restored", function () {
             (cluster = { ...cluster, inventory: { ...cluster.inventory, foundingId: "00ff", ...change } });
         const lookFrom = (fromCluster: string) => {
             const given = { identities: keyIn("right"), options: { fromCluster } };
-            return lookInside(cluster, ports(), { name, ...given, hosts: ["cp1"] }, ignore);
+            return inspectSnapshot(cluster, ports(), { name, ...given, hosts: ["cp1"] }, ignore);
         };
         beforeEach(() => {
             host().write("/etc/kubernetes/quorate/encryption.yaml", keys("of-then"));
@@ -204,12 +204,12 @@ describe("a snapshot that is to be restored", function () {
 
         it("is refused where the network of services is another one, or the name is", async () => {
             anew({ network: { ...cluster.inventory.network, services: "10.50.0.0/16" } });
-            await assert.rejects(lookFrom("sample"), /refused: its network of services was .*, here it is 10\.50/);
+            await assert.rejects(lookFrom("sample"), /refused: its Service CIDR was .*, here it is 10\.50/);
             await assert.rejects(lookFrom("other"), /no snapshot was found/);
         });
 
         it("is no other cluster's when it is of this one", async () => {
-            await assert.rejects(lookFrom("sample"), /it is of this very cluster; leave --from-cluster out/);
+            await assert.rejects(lookFrom("sample"), /it is a snapshot of this cluster; leave --from-cluster out/);
         });
     });
 

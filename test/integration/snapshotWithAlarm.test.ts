@@ -1,16 +1,17 @@
 import assert from "node:assert/strict";
-import { exchange } from "../../maintenance/actions/restore/exchange";
-import { lookInside } from "../../maintenance/actions/restore/restoreLook";
+import { inspectSnapshot } from "../../maintenance/actions/restore/inspectSnapshot";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../maintenance/base/clock";
+import { startApiServers, startEtcd, stopEtcd, swapData } from "../../maintenance/phases/etcd/swapData";
 import { Duration } from "../../model/duration";
+import { remoteTo } from "../contract/maintenance/remoteTo";
+import { raiseAlarm } from "../contract/steps/raiseAlarm";
+import { runPhases, sshCluster } from "../contract/steps/runOnHosts";
+import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 import { DetachedHost } from "../fakes/detachedHost";
 import { bashHost } from "../unit/steps/bashHost";
-import { raiseAlarm } from "../contract/steps/raiseAlarm";
-import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
-import { remoteTo } from "../contract/maintenance/remoteTo";
 
 const QUOTA_BYTES = 2 ** 20;
 const ignore = () => undefined;
@@ -79,12 +80,18 @@ describe("a snapshot of an etcd that has an alarm", function () {
             const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };
             const ports = openRestoreControl(remote, options);
             const cluster = { inventory, snapshots: openSnapshots(remote, options) };
-            const looked = await lookInside(cluster, ports, { name, identities, options: {}, hosts: ["cp1"] }, ignore);
+            const looked = await inspectSnapshot(
+                cluster,
+                ports,
+                { name, identities, options: {}, hosts: ["cp1"] },
+                ignore,
+            );
             await ports.makeData("cp1", { ...looked, id: "0a", token: "restored", fromOther: false }, ignore);
             fakeKubelet();
             try {
-                const changes = { ...ports, stop: () => member().stop() };
-                await exchange({ hosts: ["cp1"], servers: [], id: "0a", changes, report: ignore });
+                const stopping = sshCluster(remote, inventory, { stop: () => member().stop() });
+                const settings = { id: "0a", members: ["cp1"], stopping: ["cp1"], servers: [] };
+                await runPhases([stopEtcd, swapData, startEtcd, startApiServers], stopping, settings);
                 member().etcdctl("put", "/registry/pods/a/c", "{}");
                 assert.equal(member().etcdctl("alarm", "list"), "");
                 assert.equal(member().etcdctl("get", "/registry/pods/a/b", "--print-value-only").length, 100_001);

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/sequences";
-import { surge, SURGED_NOTE } from "../../maintenance/phases/pods/surge";
-import { allPhases } from "../../maintenance/engine/sequence";
+import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/reboot";
+import { allPhases } from "../../maintenance/engine/action";
 import type { JournalEntry } from "../../maintenance/engine/journal/journal";
-import type { ClusterLab } from "./clusterLab";
+import { surge, SURGED_NOTE } from "../../maintenance/phases/pods/surge";
 import { Beside } from "./cluster/beside";
 import { journal, runs } from "./cluster/runFolders";
+import { ClusterLab } from "./clusterLab";
 
 const LOOK_MS = 20;
 

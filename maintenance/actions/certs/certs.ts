@@ -1,22 +1,34 @@
+import { Duration } from "../../../model/duration";
+import type { Io } from "../../base/io";
+import { certifiedHosts } from "../../cluster/certificates";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { Sequence } from "../../engine/action";
+import { rollingAction, type RollingAction, rollingJob } from "../../engine/rolling";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import type { RunSettings } from "../../engine/settings";
+import { settleBefore } from "../../engine/settle";
+import { gatherTakeOutFacts, lasting, unreadyNodes } from "../../facts/takeOut/gatherTakeOutFacts";
+import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
 import { proveCertificates } from "../../phases/certificates/proveCertificates";
 import { renewBalancer } from "../../phases/certificates/renewBalancer";
-import { renewInPlace } from "../../phases/certificates/renewInPlace";
 import { renewCertificates } from "../../phases/certificates/renewCertificates";
+import { renewInPlace } from "../../phases/certificates/renewInPlace";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
+import type { RollingContext } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
-import type { Action } from "../../engine/action";
-import type { Sequence } from "../../engine/sequence";
+import { type CertsFacts, onlyControlPlane, planCerts } from "./planCerts";
 
 const before = gate("gate", { curesNode: true });
 const again = gate("gate-again", { curesNode: true });
@@ -44,11 +56,10 @@ const loadBalancer: Sequence = {
  * `quorate certs renew`: every certificate of control planes, kubelets and hosts of etcd is made anew. Pods stay where they are; a control
  * plane goes out of the API meanwhile, and members of etcd begin anew one at a time, behind the same gate as before a reboot.
  */
-export const CERTS: Action = {
+export const CERTS = rollingAction({
     name: "certs",
     noun: "certificate renewal",
     command: "quorate certs renew",
-    goOn: "quorate resume",
     sequences: {
         worker,
         etcd,
@@ -66,19 +77,16 @@ export const CERTS: Action = {
             back: [[startApiServer], [nodeBack], [proveCertificates], [restoreApi], [uncordon]],
         },
     },
-    movesPods: false,
-    hostsReturn: true,
     words: {
         would: "Would renew certificates",
         nothing: "No certificate to renew.",
         finished: "every certificate of the plan is new",
         left: "not renewed",
-        hadTo: "has new certificates and is back",
     },
-};
+});
 
 /** The same where no other control plane can take over: the API is away while the only one begins anew. */
-export const CERTS_IN_PLACE: Action = {
+export const CERTS_IN_PLACE: RollingAction = {
     ...CERTS,
     name: "certs-in-place",
     where: "with a single control plane",
@@ -94,5 +102,50 @@ export const CERTS_IN_PLACE: Action = {
     },
 };
 
-/** Both ways to renew. */
-export const CERTS_ACTIONS: readonly Action[] = [CERTS, CERTS_IN_PLACE];
+/** What the operator asks of `quorate certs renew`. */
+export interface CertsRequest extends Pick<RunSettings, "window" | "hookBefore" | "hookAfter"> {
+    readonly host: readonly string[];
+    readonly within?: Duration;
+    readonly readyTimeout: Duration;
+}
+
+/** @throws ConfigError for an unknown host */
+export function certsJob(cluster: MaintenanceCluster, request: CertsRequest, io: Io): Job<RollingContext> {
+    const { host: hosts, within, window, hookBefore, hookAfter, readyTimeout: ready } = request;
+    const action = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE;
+    // No pod moves and no host boots.
+    const deadlines = { sessions: ready, drain: ready, volumes: ready, boot: ready, ready };
+    const settings = {
+        policy: "block",
+        takeAddressBack: false,
+        surge: false,
+        window,
+        hookBefore,
+        hookAfter,
+        deadlines,
+    } as const;
+    return rollingJob(cluster, { action, settings, hosts }, io, async (ports, runId, report) => {
+        const facts = await settleBefore(() => gatherCertsFacts(cluster, hosts, ports, report), ports, report);
+        return planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
+    });
+}
+
+async function gatherCertsFacts(
+    { inventory }: MaintenanceCluster,
+    hosts: readonly string[],
+    ports: ClusterPorts,
+    report: (line: string) => void,
+): Promise<CertsFacts> {
+    const surveyed = { ...ports, ...ports.survey?.() };
+    const names = certifiedHosts(inventory)
+        .map(({ name }) => name)
+        .filter((name) => hosts.length === 0 || hosts.includes(name));
+    const [facts, certificates] = await Promise.all([
+        gatherTakeOutFacts(inventory, surveyed, { drained: [], sentinelOf: [], underWay: [] }),
+        readCertificates(names, ports),
+    ]);
+    // Of a node that is not ready nothing is: its certificate may be why.
+    const ready = facts.nodes.filter((node) => node.ready && names.includes(node.name)).map(({ name }) => name);
+    const unwell = await lasting(() => unreadyNodes(ready, surveyed), ports.clock, report);
+    return { ...facts, certificates, unwell };
+}

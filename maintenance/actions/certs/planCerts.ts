@@ -1,13 +1,13 @@
-import type { Duration } from "../../../model/duration";
-import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import { Duration } from "../../../model/duration";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import { waitsCanEnd } from "../../checks/takeOut/evictions";
 import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/certificates";
+import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
+import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { oneByOne } from "../../engine/oneByOne";
-import { plannedHosts, type Planned, type PlanStep } from "../../engine/plan";
 
 /** What is known before certificates are renewed. */
 export interface CertsFacts extends TakeOutFacts {
@@ -59,12 +59,12 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
         return { kind: "refused", objections: [...objections, ...endedFirst(steps, facts, options)] };
     const skipped = meant
         .filter((host) => !isDue(host))
-        .map(({ name }) => ({ host: name, why: "none of its certificates ends so soon" }));
-    const warnings = plannedHosts({ steps, skipped })
+        .map(({ name }) => ({ host: name, why: "none of its certificates expires so soon" }));
+    const warnings = plannedHosts({ steps })
         .filter((name) => name === only)
         .map(
             (name) =>
-                `${name} is the only control plane: nobody can change the cluster for about a minute while its servers begin anew, and the measurement counts that; pods go on`,
+                `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that; pods keep running`,
         );
     return { kind: "plan", plan: { steps, skipped }, warnings };
 }
@@ -79,7 +79,7 @@ function endedFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { 
     if (ended.length === 0 || ended.length === hosts.length) return [];
     const options = ended.map((host) => `--host ${host}`).join(" ");
     return [
-        `certificates of ${ended.join(", ")} have ended, which may be why: run \`quorate certs renew ${options}\` first`,
+        `certificates of ${ended.join(", ")} have expired, which may be the cause: run \`quorate certs renew ${options}\` first`,
     ];
 }
 

@@ -1,19 +1,17 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
+import type { Clock } from "../../base/clock";
+import type { Io } from "../../base/io";
+import { StopRequest } from "../../base/stopRequest";
 import type { AddressChanges } from "../../cluster/address";
 import type { RestoreTraces } from "../../cluster/restore";
-import { underLock } from "../../command/execution";
-import type { Io } from "../../base/io";
-import type { HostProgress } from "../../phases/hostScope";
-import type { Clock } from "../../base/clock";
-import { runsFolder } from "../../engine/journal/runFolder";
 import type { RunLease } from "../../cluster/runStore";
-import type { StopRequest } from "../../base/stopRequest";
 import { CHANGE_RUN } from "../../cluster/upRun";
-import { refuseWhileClaimed } from "../../engine/lock/hostLock";
+import { ClusterLock } from "../../engine/lock/clusterLock";
+import { refuseHostLock } from "../../engine/lock/hostLock";
+import type { HostProgress } from "../../phases/hostScope";
 import { leavingBalancers } from "./leavingBalancers";
 import { type ServingLooks, servingSoon } from "./servingControlPlanes";
-import { takeTurn } from "./upTurn";
 
 /** A cluster as it is reached through its control planes. */
 export interface ChangedCluster {
@@ -43,26 +41,23 @@ export async function admitChange(
     { clock, stop, progress }: { readonly clock: Clock; readonly stop: StopRequest; readonly progress: HostProgress },
     io: Io,
 ): Promise<void> {
-    await refuseWhileClaimed([...request.controlPlanes, ...request.etcdHosts], looks.restores);
+    const hosts = [...request.controlPlanes, ...request.etcdHosts];
+    const refuse = () => refuseHostLock(hosts, async (host) => (await looks.restores(host)).claim);
+    await refuse();
     const { isNew, serving } = await servingSoon(request, looks, { clock, progress }, (seen) => !seen.isNew);
     const [first, ...others] = serving;
     if (isNew) return;
     if (first === undefined) {
-        progress.warn("nobody tells whether the cluster is under maintenance; `pulumi up` goes on");
+        progress.warn("no API server can tell whether the cluster is under maintenance; `pulumi up` continues");
         return;
     }
     const { lease, recorded, virtualAddress } = await looks.reach([first, ...others]);
-    const runs = runsFolder(request.cluster.name, io.environment);
-    const lock = await takeTurn(lease, { runId: CHANGE_RUN, runs, isNew: true, stop }, io);
-    await underLock(lock, async () => {
-        try {
-            const leaving = recorded ? await leavingBalancers(recorded, request, looks.traces) : [];
-            if (recorded === undefined || leaving.length === 0) return;
-            progress.report(`see that another load balancer has the virtual address: ${leaving.join(", ")} will leave`);
-            await lock.guard(() => virtualAddress(recorded).retire(leaving, (line) => progress.report(line)));
-        } finally {
-            // Where it cannot be given up, others take it when it has been silent for long enough.
-            await lock.release().catch(() => undefined);
-        }
+    const holder = { clusterName: request.cluster.name, runId: CHANGE_RUN, isNew: true };
+    const lock = new ClusterLock({ kind: "up", lease, refuseHostLock: refuse }, holder, { io, stop });
+    await lock.hold(async () => {
+        const leaving = recorded ? await leavingBalancers(recorded, request, looks.traces) : [];
+        if (recorded === undefined || leaving.length === 0) return;
+        progress.report(`moving the VIP to a load balancer that stays: ${leaving.join(", ")} will be removed`);
+        await lock.guard(() => virtualAddress(recorded).retire(leaving, (line) => progress.report(line)));
     });
 }

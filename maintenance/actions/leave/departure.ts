@@ -1,5 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
+import type { Action, Sequence, Steps } from "../../engine/action";
+import { equipRolling } from "../../engine/rolling";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { forgetBalancer } from "../../phases/departure/forgetBalancer";
@@ -14,8 +16,6 @@ import { evictRest } from "../../phases/pods/evictRest";
 import { evictStorage } from "../../phases/pods/evictStorage";
 import { surge } from "../../phases/pods/surge";
 import { volumesDetached } from "../../phases/pods/volumesDetached";
-import type { Action } from "../../engine/action";
-import type { Sequence, Steps } from "../../engine/sequence";
 
 /** What is still there of a host that leaves. */
 export interface Remains {
@@ -38,24 +38,22 @@ export interface Remains {
  */
 export function departureOf(remains: Remains): Action | undefined {
     const sequence = sequenceOf(remains);
-    if (sequence === undefined) return undefined;
-    return {
-        name: "leave",
-        noun: "departure",
-        command: "pulumi up",
-        goOn: "pulumi up",
-        sequences: { [remains.role]: sequence },
-        movesPods: false,
-        hostsReturn: false,
-        words: {
-            would: "Would take out",
-            nothing: "Nothing to take out.",
-            finished: "the host has left the cluster",
-            left: "still in the cluster",
-            hadTo: "had to leave",
-        },
-    };
+    return sequence && { ...LEAVE, sequences: { [remains.role]: sequence } };
 }
+
+/** A host removal with nothing left to do. */
+export const LEAVE: Action = {
+    name: "leave",
+    noun: "removal",
+    command: "pulumi up",
+    goOn: "pulumi up",
+    sequences: {},
+    equip: equipRolling,
+    summary: (outcome) =>
+        outcome.kind === "finished"
+            ? "the host has left the cluster"
+            : `${outcome.why}; ${outcome.left.join(", ")} is still in the cluster, as it was`,
+};
 
 const emptied: Steps = [[cordon], [surge], [evictStorage], [evictRest], [volumesDetached]];
 

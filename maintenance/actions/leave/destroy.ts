@@ -1,26 +1,31 @@
 import pLimit from "p-limit";
-import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
-import type { HostProgress } from "../../phases/hostScope";
-import type { HostTeardown } from "../../adapters/host/hostTeardown";
-import { runPhases, type Phase } from "../../base/phase";
-import type { StopRequest } from "../../base/stopRequest";
-import type { HostTraces } from "../../adapters/host/hostTraces";
 import type { DestroyRequest, LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
+import type { HostTeardown } from "../../adapters/host/hostTeardown";
+import type { HostTraces } from "../../adapters/host/hostTraces";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { systemClock } from "../../base/clock";
+import type { Phase } from "../../base/phase";
+import type { Action } from "../../engine/action";
+import { type Proposal, run } from "../../engine/run";
+import type { Session } from "../../engine/session";
+import type { Context, Scope } from "../../phases/hostScope";
 import { agreedCaHash, ownership, proved, untouched } from "./ownership";
 
 /** Hosts worked on at once: SSH handshakes cost the operator's machine its processor. */
 const PARALLEL_HOSTS = 50;
 
-interface DestroyScope {
+interface DestroySettings {
     readonly hosts: readonly LeavingHost[];
     readonly cluster: RequestingCluster | undefined;
     readonly teardown: HostTeardown;
-    readonly progress: HostProgress;
     /** Hosts that are this cluster's, once that has been looked at. */
     readonly ours: LeavingHost[];
     /** Grows while hosts are reset: one that fails must not keep the others. */
     readonly failures: string[];
 }
+
+type DestroyContext = Context & { readonly settings: DestroySettings };
+type DestroyScope = Scope<DestroyContext>;
 
 const balances = ({ role }: LeavingHost) => role === "load-balancer";
 const serves = (host: LeavingHost) => !balances(host);
@@ -29,17 +34,18 @@ const serves = (host: LeavingHost) => !balances(host);
 const lookAtOwners: Phase<DestroyScope> = {
     name: "look-at-owners",
     purpose: "check",
-    title: ({ hosts }) => `look whose ${names(hosts)} are`,
+    title: () => "check which hosts belong to this cluster",
 
     async run(scope) {
-        const { hosts, cluster, teardown, progress } = scope;
+        const { settings, progress } = scope;
+        const { hosts, cluster, teardown } = settings;
         const traces = new Map<LeavingHost, HostTraces>();
         await onEach(scope, hosts, async (host) => void traces.set(host, await teardown.traces(host)));
         const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
         const proof = { caHash: agreedCaHash(controlPlanes.map((host) => traces.get(host))), controlPlanes };
         for (const [host, found] of traces) {
             const owner = proved(host, found, ownership(host, found, cluster), proof);
-            if (owner.kind === "ours") scope.ours.push(host);
+            if (owner.kind === "ours") scope.settings.ours.push(host);
             else if ("what" in owner) progress.warn(untouched(host, owner.what));
         }
     },
@@ -48,21 +54,23 @@ const lookAtOwners: Phase<DestroyScope> = {
 const resetNodes: Phase<DestroyScope> = {
     name: "reset-nodes",
     purpose: "change",
-    title: ({ ours }) => `reset ${names(ours.filter(serves))}`,
-    shouldRun: ({ ours }) => ours.some(serves),
-    isFinal: true,
-    run: (scope) => onEach(scope, scope.ours.filter(serves), (host) => scope.teardown.reset(host, scope.cluster)),
+    title: () => "reset the nodes and etcd hosts",
+    shouldRun: ({ settings }) => settings.ours.some(serves),
+    run: (scope) =>
+        onEach(scope, scope.settings.ours.filter(serves), (host) =>
+            scope.settings.teardown.reset(host, scope.settings.cluster),
+        ),
 };
 
 const resetLoadBalancers: Phase<DestroyScope> = {
     name: "reset-load-balancers",
     purpose: "change",
-    title: ({ ours }) => `reset ${names(ours.filter(balances))}`,
-    shouldRun: ({ ours }) => ours.some(balances),
+    title: () => "reset the load balancers",
+    shouldRun: ({ settings }) => settings.ours.some(balances),
     run: (scope) =>
-        onEach(scope, scope.ours.filter(balances), async (host) => {
-            await scope.teardown.stopKeepalived(host);
-            await scope.teardown.reset(host, scope.cluster);
+        onEach(scope, scope.settings.ours.filter(balances), async (host) => {
+            await scope.settings.teardown.stopKeepalived(host);
+            await scope.settings.teardown.reset(host, scope.settings.cluster);
         }),
 };
 
@@ -72,20 +80,37 @@ const resetLoadBalancers: Phase<DestroyScope> = {
  * @throws Error naming every host that answers and could not be reset
  * @throws InterruptedError when it was asked to stop before the first reset
  */
-export async function destroy(
-    { hosts, cluster }: DestroyRequest,
-    teardown: HostTeardown,
-    progress: HostProgress,
-    stop?: StopRequest,
-): Promise<void> {
-    const scope: DestroyScope = { hosts, cluster, teardown, progress, ours: [], failures: [] };
-    await runPhases([lookAtOwners, resetNodes, resetLoadBalancers], scope, (title) => progress.report(title), stop);
-    if (scope.failures.length > 0) {
-        throw new Error(
-            `${scope.failures.join("\n")}\nexpected every host that answers to be reset; mend these hosts and run again`,
-        );
-    }
+export function destroy({ hosts, cluster }: DestroyRequest, teardown: HostTeardown, session: Session): Promise<number> {
+    const settings: DestroySettings = { hosts, cluster, teardown, ours: [], failures: [] };
+    const inventory = { clusterName: cluster?.name ?? "unknown", hosts: [] };
+    const proposal: Proposal<DestroyContext> = {
+        action: DESTROY,
+        context: { inventory, settings, ports: { clock: systemClock } },
+        plan: { steps: [{ sequence: "all hosts", hosts: [] }] },
+        text: `Would reset ${hosts.map(({ name }) => name).join(", ")}.`,
+        result() {
+            if (settings.failures.length === 0) return { text: "every reachable host of the cluster is reset" };
+            throw new Error(
+                `${settings.failures.join("\n")}\nexpected every reachable host to be reset; fix these hosts and run again`,
+            );
+        },
+    };
+    return run(
+        { ...inventory, clock: systemClock, lock: { kind: "none" }, plan: () => Promise.resolve(proposal) },
+        session,
+    );
 }
+
+/** `pulumi destroy` */
+export const DESTROY: Action<DestroyContext> = {
+    name: "destroy",
+    noun: "destruction",
+    command: "pulumi destroy",
+    goOn: "pulumi destroy",
+    sequences: {
+        "all hosts": { lockstep: true, away: [[lookAtOwners]], change: resetNodes, back: [[resetLoadBalancers]] },
+    },
+};
 
 async function onEach(
     scope: DestroyScope,
@@ -102,13 +127,9 @@ async function onEach(
                     const { message } = error as Error;
                     const isGone = error instanceof UnreachableError || error instanceof HostKeyError;
                     if (isGone) scope.progress.warn(`${message}; skipped`);
-                    else scope.failures.push(message);
+                    else scope.settings.failures.push(message);
                 }
             }),
         ),
     );
-}
-
-function names(hosts: readonly LeavingHost[]): string {
-    return hosts.map(({ name }) => name).join(", ");
 }

@@ -35,10 +35,10 @@ export async function answersOrIsGone(
     nodes: Nodes,
     { clock, progress }: Waiting,
 ): Promise<void> {
-    const contradiction = `${host.name} does not answer SSH, but its kubelet reports`;
+    const contradiction = `${host.name} is unreachable over SSH, but its kubelet reports`;
     try {
         await until({
-            what: `${host.name} to answer SSH, or its kubelet to fall silent`,
+            what: `${host.name} to be reachable over SSH, or its kubelet to stop reporting`,
             deadline: DEADLINE,
             clock,
             async observe() {
@@ -51,8 +51,8 @@ export async function answersOrIsGone(
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        const next = "let it answer, so that it can be drained and reset, or turn it off, then run again";
-        throw new RefusedError(`departure of ${host.name}`, [`${contradiction}, so it lives`], next);
+        const next = "make it reachable, so that it can be drained and reset, or turn it off, then run again";
+        throw new RefusedError(`removal of ${host.name}`, [`${contradiction}, so it is alive`], next);
     }
 }
 
@@ -70,7 +70,7 @@ export async function isReadySoon(host: LeavingHost, nodes: Nodes, { clock, prog
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        progress.warn(`${error.message}; ${host.name} goes without drain`);
+        progress.warn(`${error.message}; ${host.name} is removed without a drain`);
         return false;
     }
 }

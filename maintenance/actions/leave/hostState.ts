@@ -24,7 +24,7 @@ export async function hostState(
 ): Promise<HostState> {
     const own = gone ? `${host.name}: known to be gone` : await tracesOrNone(host, traces);
     if (typeof own === "string") {
-        progress.warn(`${own}; it goes without drain and reset; should it come back, run ${RESET} on it`);
+        progress.warn(`${own}; it is removed without drain and reset; if it comes back, run ${RESET} on it`);
         return "unreachable";
     }
     const claim = ownership(host, own, cluster);

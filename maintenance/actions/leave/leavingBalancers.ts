@@ -24,9 +24,7 @@ export async function leavingBalancers(
     if (leaving.length === 0 || going.length < before.length) return leaving;
     throw new RefusedError(
         "replacement of all load balancers at once",
-        [
-            `${leaving.join(" and ")} would keep the virtual address until the new ones are there, and these would take it, too`,
-        ],
+        [`${leaving.join(" and ")} would keep the VIP until the new ones are there, and these would take it, too`],
         "keep one of them in `hosts`, and replace it with the next `pulumi up`",
     );
 }

@@ -36,11 +36,7 @@ export class LeavingCluster implements DepartureLooks {
         const recorded = await readInventoryRecord(openApiCaller(access, access.forwards, API_TIMEOUT));
         if (recorded === undefined) {
             const next = "run `pulumi up` without --target, which records it before any host leaves";
-            throw new RefusedError(
-                `departure of ${host.name}`,
-                ["the cluster has no inventory of its hosts yet"],
-                next,
-            );
+            throw new RefusedError(`removal of ${host.name}`, ["the cluster has no inventory of its hosts yet"], next);
         }
         const inventory = leavingInventory(recorded, this.request);
         const ports = openClusterPorts(isOurs ? this.remote : withoutHost(this.remote, host), access, {

@@ -28,7 +28,7 @@ export interface DepartureLooks extends ServingLooks {
 export interface Departure extends ReachedCluster {
     /**
      * What there is to do, as seen now: others may have had their turn since the first look. Undefined when nothing is left.
-     * @throws RefusedError when etcd does not tell its members
+     * @throws RefusedError when etcd does not list its members
      */
     action(): Promise<Action | undefined>;
 }
@@ -92,7 +92,7 @@ async function hasMember(
 ): Promise<boolean> {
     try {
         const members = await until({
-            what: "etcd to tell its members",
+            what: "etcd to list its members",
             deadline: API_DEADLINE,
             clock,
             observe: () => etcd.view().then(({ members }) => members, errorLine),
@@ -104,8 +104,8 @@ async function hasMember(
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
         throw new RefusedError(
-            `departure of ${name}`,
-            [`etcd does not tell its members through consensus (${error.lastObservation})`],
+            `removal of ${name}`,
+            [`etcd does not list its members through consensus (${error.lastObservation})`],
             "bring the other members back to quorum first, then run again",
         );
     }
@@ -114,7 +114,7 @@ async function hasMember(
 function noCluster({ name }: LeavingHost, seen: readonly string[]): RefusedError {
     const reasons = seen.length === 0 ? ["no other control plane would be left"] : seen;
     return new RefusedError(
-        `departure of ${name}`,
+        `removal of ${name}`,
         reasons,
         "bring a control plane's API server back, then run again; to give up the whole cluster, run `pulumi destroy`",
     );

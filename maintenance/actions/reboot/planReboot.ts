@@ -1,13 +1,13 @@
 import type { InventoryHost } from "../../../model/inventory";
-import { PODS, TAKE_OUT, WARNINGS } from "../../checks/checks";
 import type { Check } from "../../checks/check";
+import { PODS, TAKE_OUT, WARNINGS } from "../../checks/checks";
 import { judge, reasons } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import type { Planned, PlanStep } from "../../engine/plan";
+import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
-import { oneByOne } from "../../engine/oneByOne";
-import { type Planned, type PlanStep } from "../../engine/plan";
 
 /** Who is meant. Empty lists mean all. */
 export interface RebootSelection {

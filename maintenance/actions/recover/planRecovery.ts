@@ -1,5 +1,5 @@
-import type { LogEntry, MemberData } from "../../cluster/recovery";
 import { RefusedError } from "../../base/refusedError";
+import type { LogEntry, MemberData } from "../../cluster/recovery";
 
 /** What is left of etcd on a host with a member. */
 export interface Remnant {
@@ -36,30 +36,33 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
     const quorum = Math.floor(remnants.length / 2) + 1;
     if (alive.length >= quorum)
         throw refusal(
-            `${namesOf(alive)} answer and have their data, which is enough for quorum`,
-            `${readLog}, why etcd does not run; if a member's data is lost for good, name its host with --gone`,
+            `${namesOf(alive)} are reachable and have their data, which is enough for quorum`,
+            `to see why etcd is not running, ${readLog}; if a member's data is permanently lost, name its host with --gone`,
         );
     const silent = alive.filter(({ last }) => last === undefined);
     if (alive.length > 1 && silent.length > 0)
         throw refusal(
-            `nobody knows how new the data of ${namesOf(silent)} is, for etcd does not run there`,
+            `it is unknown how new the data of ${namesOf(silent)} is, because etcd is not running there`,
             "run again when it does, which may take ten minutes after an interruption, or name these hosts with --gone",
         );
     const [best] = alive.toSorted((a, b) => newness(b.last, a.last));
     const learners = remnants.filter(({ data, isLearner = false }) => data !== undefined && isLearner);
     if (best === undefined && learners.length > 0)
         throw refusal(
-            `only ${namesOf(learners)} has data of etcd, and that member is a learner, which cannot be elected`,
+            `only ${namesOf(learners)} has etcd data, and that member is a learner, which cannot be elected`,
             "bring a voting member back, or reinstall the hosts and restore a snapshot",
         );
     if (best === undefined)
-        throw refusal("no host that answers has data of etcd", "install the hosts anew and restore a snapshot");
+        throw refusal(
+            "no reachable host has etcd data",
+            "restore a snapshot with `quorate restore`, after reinstalling any lost hosts",
+        );
     // The copy that is read, one for each member that stands in, and what is made of them.
     const wanted = best.data.size * (2 + Math.floor(remnants.length / 2));
     if (best.data.free < wanted)
         throw refusal(
-            `${best.host} has ${mebi(best.data.free)} free where etcd's data lies`,
-            `make room for ${mebi(wanted)}`,
+            `${best.host} has ${mebi(best.data.free)} free on the disk of its etcd data`,
+            `free up ${mebi(wanted)}`,
         );
     return planAround(best.host, remnants);
 }

@@ -1,54 +1,315 @@
-import type { BalancerChanges } from "../../cluster/balancers";
-import type { Recovery } from "../../cluster/recovery";
-import type { Report } from "../../cluster/report";
-import type { RestoreChanges, RestoreReadings } from "../../cluster/restore";
+import { hasApiServer, inventoryMembers } from "../../../model/inventory";
+import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
-import { exchange, hasNewData } from "../restore/exchange";
-import { together } from "../../base/onAllHosts";
-import type { RecoveryPlan } from "./planRecovery";
+import { onAllHosts } from "../../base/onAllHosts";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { readMemberLog } from "../../checks/memberWords";
+import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
+import { lockedCommand } from "../../cluster/restore";
+import { restoreId } from "../../cluster/restoreRevision";
+import type { Action } from "../../engine/action";
+import { RESUME } from "../../engine/rolling";
+import { hostJob, type Job, type Proposal } from "../../engine/run";
+import type { SshCluster } from "../../engine/session";
+import { alarmAdvice, refuseExpired, requireMember } from "../../phases/etcd/preflight";
+import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
+import {
+    hasNewData,
+    reportFor,
+    startApiServers,
+    startEtcd,
+    stopApiServers,
+    stopEtcd,
+    swapData,
+    type SwapSettings,
+} from "../../phases/etcd/swapData";
+import type { RecoveryContext, Scope } from "../../phases/hostScope";
+import { planAround, planRecovery, type RecoveryPlan, type Remnant } from "./planRecovery";
 
-export interface Recovering extends RecoveryPlan {
-    /** Names the recovery, the same when it goes on after an interruption. */
-    readonly id: string;
-    /** Control planes that answer and have no member, where etcd has hosts of its own. */
-    readonly apiServers: readonly string[];
-    readonly recovery: Recovery;
-    readonly servers: Pick<RestoreChanges, "stop" | "startEtcd" | "start" | "exchangeData" | "giveDataBack"> &
-        Pick<RestoreReadings, "traces">;
-    readonly balancers: Pick<BalancerChanges, "setApi">;
-    /** Has a member begin anew from the new cluster, and returns when its API server is ready. */
-    readonly replace: (host: string) => Promise<void>;
-    readonly report: Report;
+interface RecoverSettings extends SwapSettings {
+    /** The hosts whose members the API servers of external etcd may use. */
+    readonly endpoints: readonly string[];
+    /** Hosts that are given up. */
+    readonly gone: readonly string[];
+}
+
+type RecoverContext = RecoveryContext<RecoverSettings>;
+type RecoverPhase = Phase<Scope<RecoverContext>>;
+
+const SUBJECT = "recovery of etcd";
+
+/** First of all, because a lost host may come back at any time. */
+const limitEndpoints: RecoverPhase = {
+    name: "limit-endpoints",
+    purpose: "traffic",
+    title: () => "remove the lost members from the endpoints of external etcd's API servers",
+    shouldRun: ({ settings }) => settings.servers.length > 0,
+    run: ({ settings, ports }) =>
+        onAllHosts(settings.servers, (host) => ports.recovery.askOnly(host, settings.endpoints)),
+};
+
+const keepBinary: RecoverPhase = {
+    name: "keep-binary",
+    purpose: "check",
+    title: () => "copy the etcd binary on the survivor",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    run: ({ settings: { members, id }, ports }) => onAllHosts(members, (host) => ports.recovery.keepProgram(host, id)),
+};
+
+const drainLost: RecoverPhase = {
+    name: "drain-lost",
+    purpose: "traffic",
+    title: () => "take the lost control planes out of the API's rotation",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    async run({ inventory, settings, ports, progress }) {
+        for (const host of settings.gone.filter((name) => hasApiServer(inventory, name))) {
+            await ports.balancers.setApi(host, "drain").catch((error: unknown) => {
+                progress.warn(`${errorLine(error)}; make sure that ${host} never comes back with its disk`);
+            });
+        }
+    },
+};
+
+const replayLog: RecoverPhase = {
+    name: "replay-log",
+    purpose: "change",
+    title: () => "create the data of a new cluster from the survivor's database and log",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    async run(scope) {
+        const { members, id } = scope.settings;
+        await onAllHosts(members, (host) => scope.ports.recovery.makeData(host, id, reportFor(scope, host)));
+        // That may take longer than a kubelet stays stopped.
+        await stopApiServers.run(scope);
+        await stopEtcd.run(scope);
+    },
+};
+
+const forgetLost: RecoverPhase = {
+    name: "forget-lost",
+    purpose: "traffic",
+    title: () => "remove the other API servers from the kubernetes Service",
+    run: ({ settings: { members, servers }, ports }) =>
+        onAllHosts(members, (host) => ports.recovery.forgetOthers(host, [host, ...servers])),
+};
+
+const startMembers: RecoverPhase = {
+    name: "start-members",
+    purpose: "control-plane",
+    title: () => "start the members that an interrupted command has stopped",
+    run: ({ together, ports }) => onAllHosts(together, (host) => ports.recovery.wake(host)),
+};
+
+const rollBack: RecoverPhase = {
+    name: "roll-back",
+    purpose: "control-plane",
+    title: () => "discard what the interrupted recovery has prepared, and restart the old cluster",
+    async run(scope) {
+        const { together, inventory, settings, ports } = scope;
+        await onAllHosts(together, async (host) => {
+            await ports.restore.giveDataBack(host, settings.id);
+            await ports.restore.start(host, reportFor(scope, host));
+            if (hasApiServer(inventory, host)) await ports.balancers.setApi(host, "ready");
+        });
+        await limitEndpoints.run(scope);
+        await onAllHosts(settings.servers, (host) => ports.restore.start(host, reportFor(scope, host)));
+    },
+};
+
+/** `quorate recover`: creates a new cluster from the best surviving member, which the other survivors then join. It only goes forward. */
+export const RECOVER: Action<RecoverContext> = {
+    name: "recover",
+    noun: "recovery",
+    command: "quorate recover",
+    goOn: RESUME,
+    sequences: {
+        survivor: {
+            lockstep: true,
+            away: [],
+            change: limitEndpoints,
+            back: [
+                keepBinary,
+                stopApiServers,
+                stopEtcd,
+                drainLost,
+                replayLog,
+                swapData,
+                startEtcd,
+                startApiServers,
+                forgetLost,
+            ].map((phase): RecoverPhase[] => [phase]),
+        },
+        "other survivor": REPLACE_MEMBER,
+        "after an interruption": { lockstep: true, away: [], change: startMembers, back: [] },
+        "quorum is back": { lockstep: true, away: [], change: rollBack, back: [] },
+    },
+};
+
+/** @param request `gone`: hosts whose data is lost although they respond @throws ConfigError, RefusedError */
+export function recoverJob(
+    cluster: SshCluster,
+    { gone, abort = false }: { readonly gone: readonly string[]; readonly abort?: boolean },
+): Job<RecoverContext> {
+    const { inventory, recovery: ports } = cluster;
+    gone.forEach((host) => requireMember(inventory, host));
+    if (inventory.etcd.topology === "stacked") refuseMissingHook(RECOVER.command, inventory);
+    const command = [RECOVER.command, ...(gone.length === 0 ? [] : ["--gone", ...gone])].join(" ");
+    // Kubelets come back by themselves, and start their members; the units of external etcd do not.
+    let mayBeStopped = inventory.etcd.topology === "external";
+    // A replacement cannot continue without quorum.
+    return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
+        const { interrupted, traces } = found;
+        await refuseExpired(SUBJECT, { inventory, ports });
+        const remnants = await readRemnants(cluster, found, gone);
+        const living = remnants.filter(({ isGone }) => !isGone).map(({ host }) => host);
+        const all = remnants.map(({ host }) => host);
+        const servers = [...traces.keys()].filter((host) => !all.includes(host));
+        const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
+        const ids = [...traces.values()].flatMap(({ made, kept }) => [...made, ...kept]);
+        const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
+        // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
+        const [swapping, swapTraces] = [...traces].find(([, { kept }]) => kept.includes(id)) ?? [];
+        const settings = { id, servers, members: living, stopping: [], endpoints: all, gone: [] };
+        const base = { action: RECOVER, settings, hostLock: { hosts: [...living, ...servers], id } };
+
+        // A stopped member reports nothing, and lost hosts that have come back may need it for quorum.
+        if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
+            const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
+            const steps = [{ sequence: "after an interruption", hosts: living, mode: "finish" as const }];
+            const text = `An interrupted command may have stopped etcd on ${living.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
+            return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
+        }
+        const isSwapped = swapTraces !== undefined && hasNewData(swapTraces, id);
+        if (!isSwapped && (await hasQuorum(all, ports))) {
+            if (own === undefined) throw await refusalWithQuorum(ports);
+            const steps = [{ sequence: "quorum is back", hosts: living, mode: "finish" as const }];
+            const text = "etcd has quorum again. Would roll back the interrupted recovery.";
+            return {
+                ...base,
+                steps,
+                text,
+                result: () => ({ text: "the recovery is rolled back; etcd runs with its previous data" }),
+            };
+        }
+        if (abort && swapping === undefined)
+            throw new RefusedError(
+                "rollback of the recovery",
+                ["the old etcd cluster has no quorum"],
+                `bring its hosts back first, or finish with \`${RESUME}\``,
+            );
+        const plan =
+            swapping === undefined
+                ? planRecovery(await withLogs(remnants, ports), readMemberLog(inventory))
+                : planAround(swapping, remnants);
+        const { survivor, others } = plan;
+        const endpoints = [survivor, ...others];
+        return {
+            ...base,
+            settings: {
+                id,
+                servers,
+                members: [survivor],
+                stopping: isSwapped ? [] : endpoints,
+                endpoints,
+                gone: plan.gone,
+            },
+            steps: endpoints.map((host) => ({
+                sequence: host === survivor ? "survivor" : "other survivor",
+                hosts: [host],
+                mode: "finish",
+            })),
+            ...recoveryTexts(plan, id),
+        };
+    });
+}
+
+function recoveryTexts(
+    { survivor, others, gone }: RecoveryPlan,
+    id: string,
+): Pick<Proposal<RecoverContext>, "text" | "result"> {
+    const lost = gone.join(", ");
+    const text = [
+        `Would create a new etcd cluster from the data of ${survivor}.`,
+        ...(others.length === 0 ? [] : [`${others.join(", ")} would join it as new members.`]),
+        ...(lost
+            ? [
+                  `${lost} would be given up permanently. Writes that only they had are lost, and they must never start again with their disks.`,
+              ]
+            : []),
+    ].join("\n");
+    const next = lost && `; next, reinstall ${lost} or configure other hosts instead, and run \`pulumi up\``;
+    return {
+        text,
+        result: () => ({
+            text: `etcd is recovered from ${survivor}, which keeps its previous data as /var/lib/etcd/before-${id}${next}`,
+        }),
+    };
+}
+
+/** What each member's host still has. @throws RemoteError for a host that responds, but not to this */
+async function readRemnants(
+    { inventory, recovery: ports }: SshCluster,
+    { failures }: Survey,
+    gone: readonly string[],
+): Promise<Remnant[]> {
+    // A host with another key was reinstalled.
+    for (const error of failures.values())
+        if (!(error instanceof UnreachableError || error instanceof HostKeyError)) throw error;
+    return Promise.all(
+        inventoryMembers(inventory).map(async ({ name: host }) => {
+            if (failures.has(host)) return { host, isGone: true, data: undefined };
+            const { isMember, data } = await ports.recovery.remains(host);
+            return { host, isGone: !isMember, data: gone.includes(host) ? undefined : data };
+        }),
+    );
+}
+
+/** Adds which members are learners and, where there is a choice, the last entries of their logs. */
+function withLogs(remnants: readonly Remnant[], ports: RecoveryPorts): Promise<Remnant[]> {
+    const hasChoice = remnants.filter(({ data }) => data !== undefined).length > 1;
+    return Promise.all(
+        remnants.map(async (remnant) => {
+            if (remnant.data === undefined) return remnant;
+            const isLearner = await ports.memberStatus(remnant.host).then(
+                ({ learner }) => learner,
+                () => false,
+            );
+            return {
+                ...remnant,
+                isLearner,
+                last: hasChoice ? await ports.recovery.lastEntry(remnant.host) : undefined,
+            };
+        }),
+    );
 }
 
 /**
- * Makes a cluster of one of all that a member has, and lets the other members whose hosts live begin anew from it. The API of the old
- * cluster has ended everywhere before the new one begins. Should hosts that are gone come back, balancers send nothing to them, and API
- * servers on other hosts do not ask them. May be done again after an interruption anywhere.
+ * Whether etcd responds through consensus within the time of an election, or a voter at least follows a leader after it: with slow disks that is
+ * all that can be seen of a quorum. Learners remember the last leader.
  */
-export async function recover(recovering: Recovering): Promise<void> {
-    const { survivor, others, apiServers, id, recovery, servers, replace, report } = recovering;
-    // At once: whoever is gone may come back at any time.
-    await together(apiServers, (host) => recovery.askOnly(host, [survivor, ...others]));
-    if (!hasNewData(await servers.traces(survivor), id)) await prepare(recovering);
-    await exchange({ hosts: [survivor], servers: apiServers, id, changes: servers, report });
-    await recovery.forgetOthers(survivor, [survivor, ...apiServers]);
-    for (const host of others) await replace(host);
+export async function hasQuorum(
+    hosts: readonly string[],
+    ports: Pick<RecoveryPorts, "etcd" | "memberStatus" | "clock">,
+): Promise<boolean> {
+    const end = ports.clock.monotonic() + 15_000;
+    do {
+        if (
+            await ports.etcd.view().then(
+                () => true,
+                () => false,
+            )
+        )
+            return true;
+        await ports.clock.pause(1000);
+    } while (ports.clock.monotonic() < end);
+    const statuses = await Promise.all(hosts.map((host) => ports.memberStatus(host).catch(() => undefined)));
+    return statuses.some((status) => status?.learner === false && status.leaderId !== undefined);
 }
 
-/** Ends the old cluster, and makes the data of the new one. */
-async function prepare(recovering: Recovering): Promise<void> {
-    const { survivor, others, apiServers, gone, id, recovery, servers, balancers, report } = recovering;
-    const tell = (host: string) => (line: string) => report(`${host}: ${line}`);
-    await recovery.keepProgram(survivor, id);
-    report("API servers and etcd end on all hosts that answer");
-    await together(apiServers, (host) => servers.stop(host, tell(host)));
-    await together([survivor, ...others], (host) => servers.stop(host, tell(host)));
-    for (const host of gone) {
-        await balancers.setApi(host, "drain").catch((error: unknown) => {
-            report(`${errorLine(error)}; see to it that ${host} never comes back with its disk`);
-        });
-    }
-    report(`all that the etcd member of ${survivor} has becomes data of a new cluster`);
-    await recovery.makeData(survivor, id, tell(survivor));
+async function refusalWithQuorum({ etcd }: RecoveryPorts): Promise<RefusedError> {
+    const advice =
+        (await etcd.view().then(alarmAdvice, () => undefined)) ??
+        "for a single member, use `quorate etcd replace` or `quorate etcd remove`; to return to an earlier state, use `quorate restore`";
+    return new RefusedError(SUBJECT, ["it has quorum"], `nothing was changed; ${advice}`);
 }

@@ -1,15 +1,14 @@
-import { inventoryNodes, type ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { Version } from "../../../model/version";
-import type { Report } from "../../cluster/report";
-import type { AdoptionChanges, OtherCluster, RestoreChanges } from "../../cluster/restore";
+import type { OtherCluster } from "../../cluster/restore";
 
 /** What objects of a cluster hold, or its users dial, and no restore changes. */
 const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> = {
     endpoint: ({ endpoint }) => `${endpoint.address}:${endpoint.port}`,
-    "network of pods": ({ network }) => network.pods,
-    "network of services": ({ network }) => network.services,
-    "domain of services": ({ network }) => network.domain,
-    "pod network": ({ network }) => (network.mode === "none" ? "brought by its owner" : "quorate's"),
+    "pod CIDR": ({ network }) => network.pods,
+    "Service CIDR": ({ network }) => network.services,
+    "cluster domain": ({ network }) => network.domain,
+    "pod network": ({ network }) => (network.mode === "none" ? "the operator's own" : "quorate's"),
 };
 
 /** Every reason against giving a cluster the state of another one. */
@@ -17,7 +16,7 @@ export function objectionsTo(theirs: ClusterInventory, own: ClusterInventory): r
     const other = Object.entries(FIXED).flatMap(([what, read]) =>
         read(theirs) === read(own)
             ? []
-            : [`its ${what} was ${read(theirs)}, here it is ${read(own)}: set up this cluster with that of then`],
+            : [`its ${what} was ${read(theirs)}, here it is ${read(own)}: create this cluster with the same value`],
     );
     return [...other, ...versionObjection(theirs.versions.kubernetes, own.versions.kubernetes)];
 }
@@ -28,7 +27,7 @@ function versionObjection(theirs: string, own: string): readonly string[] {
     const steps = now.minor - then.minor;
     if (now.major === then.major && (steps === 0 || steps === 1)) return [];
     return [
-        `it had Kubernetes ${theirs}, this cluster has ${own}: set up this one with ${theirs}, restore, then upgrade`,
+        `it had Kubernetes ${theirs}, this cluster has ${own}: create this one with ${theirs}, restore, then upgrade`,
     ];
 }
 
@@ -41,38 +40,4 @@ export function otherCluster(theirs: ClusterInventory, own: ClusterInventory): O
         sameNodes: nodes.filter((name) => here.has(name)),
         lostNodes: nodes.filter((name) => !here.has(name)),
     };
-}
-
-interface Adoption {
-    /** Control planes. */
-    readonly hosts: readonly string[];
-    /** Of the restore. */
-    readonly id: string;
-    /** Of the snapshot. */
-    readonly revision: number;
-    readonly changes: Omit<AdoptionChanges, "keepOwn"> & Pick<RestoreChanges, "startEtcd" | "start">;
-    readonly report: Report;
-}
-
-/** Lets etcd begin alone, and puts into the other cluster's data what is this one's own: kubelets and controllers never see it without. */
-export async function adoptOwn({ hosts, id, revision, changes, report }: Adoption): Promise<void> {
-    report("etcd begins alone, and gets what is this cluster's own");
-    await changes.startEtcd(hosts, report);
-    await changes.adoptOwn(hosts[0] ?? "", id, revision);
-}
-
-/**
- * Has everything written anew that keys of the other cluster have made, and only then takes these from the API servers, one after the other:
- * after it they have what `pulumi up` gave them. No etcd member ends for it.
- */
-export async function leaveOtherKeys({ hosts, revision, changes, report }: Adoption): Promise<void> {
-    report("Secrets and tokens are written anew with this cluster's keys");
-    await changes.renewSecrets(hosts[0] ?? "", revision);
-    for (const host of hosts) {
-        const tell = (line: string) => report(`${host}: ${line}`);
-        report(`${host}: its API server begins again without the other cluster's keys`);
-        await changes.stopServer(host, tell);
-        await changes.forgetKeys(host);
-        await changes.start(host, tell);
-    }
 }

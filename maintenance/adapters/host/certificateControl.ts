@@ -36,7 +36,11 @@ const RENEWAL: Omit<DetachedStep, "script"> = {
 /** Certificates of hosts, over SSH; the cluster's API signs those of kubelets. */
 export function openCertificateControl(
     remote: Remote,
-    { inventory, api, clock }: { readonly inventory: ClusterInventory; readonly api: ApiCaller; readonly clock: Clock },
+    {
+        inventory,
+        api,
+        clock,
+    }: { readonly inventory: ClusterInventory; readonly api?: ApiCaller; readonly clock: Clock },
 ): CertificateControl {
     const host = (name: string) => inventoryHost(inventory, name);
     const change = async (name: string, step: DetachedStep, report?: Report) => {
@@ -60,6 +64,7 @@ export function openCertificateControl(
                 await run(signKubeletScript(name), "signing a certificate of its kubelet");
                 return;
             }
+            if (api === undefined) throw new Error(`only the API can sign a certificate for the worker ${name}`);
             const request = await run(kubeletRequestScript(name), "asking for a certificate of its kubelet");
             const certificate = await signKubeletRequest(api, name, request, clock);
             await run(keepCertificateScript(certificate), "keeping the new certificate of its kubelet");

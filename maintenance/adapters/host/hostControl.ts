@@ -1,10 +1,5 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { HostControl, IngressRoute, Proof } from "../../cluster/hosts";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { unreadyApiServer } from "./apiServerOnHost";
-import { unservedByBalancer } from "../haproxy/balancerService";
-import type { DetachedStep } from "../ssh/detachedStep";
 import {
     API_SERVER_START_DEADLINE,
     API_SERVER_STOP_DEADLINE,
@@ -15,15 +10,22 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
+import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import type { HostControl, IngressRoute, Proof } from "../../cluster/hosts";
+import { unservedByBalancer } from "../haproxy/balancerService";
+import type { ApiCaller } from "../kubernetes/apiCaller";
+import { openAllBalancers } from "../pound/loadBalancers";
+import { ingressPods } from "../proofs/ingressPods";
+import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
+import { podNetworkProof } from "../proofs/podNetworkProof";
+import type { DetachedStep } from "../ssh/detachedStep";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { HostKeyError, type Remote, RemoteError, UnreachableError } from "../ssh/remote";
+import { unreadyApiServer } from "./apiServerOnHost";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
-import { ingressPods } from "../proofs/ingressPods";
-import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { openAllBalancers } from "../pound/loadBalancers";
-import { podNetworkProof } from "../proofs/podNetworkProof";
-import { HostKeyError, RemoteError, UnreachableError, type Remote } from "../ssh/remote";
+import { parseTraces } from "./restoreOutput";
 
 const SHORT = Duration.seconds(10);
 /** Asked again and again while a host boots; one that hangs is asked anew. */
@@ -66,6 +68,7 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "asking whether `pulumi up` is at work there")).trim();
         },
+        hostLock: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
         async stopApiServer(host, { withIngress, report }) {
             const script = stopApiServerScript(withIngress ? await ingressPods(api, inventory, host) : []);

@@ -7,6 +7,7 @@ import {
     exchangeDataScript,
     giveDataBackScript,
     keepNodesScript,
+    markDrainedScript,
     REGISTER_DEADLINE,
     releaseScript,
     restoreNodesScript,
@@ -51,6 +52,9 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         },
         async release(host, claim) {
             await run(host, releaseScript(claimText(claim), claim.id), "ending the restore");
+        },
+        async markDrained(host, isDrained) {
+            await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
         },
         async keepNodes(host, id) {
             await run(host, keepNodesScript(id), "keeping labels and taints");

@@ -28,7 +28,10 @@ export function parseClaim(text: string, host: string): RestoreClaim | undefined
 
 /** Reads the answer to `SHOW_RESTORES`. @throws StoredFormatError */
 export function parseTraces(stdout: string, host: string): RestoreTraces {
+    const adopting = /^adopting (\S+)$/m.exec(stdout)?.[1];
     return {
+        ...(adopting !== undefined && { adopting }),
+        ...(/^drained$/m.test(stdout) && { isDrained: true }),
         claim: parseClaim(/^claim (.*)$/m.exec(stdout)?.[1] ?? "", host),
         made: [...stdout.matchAll(/^restored (\S+)$/gm)].map(([, id = ""]) => id),
         kept: [...stdout.matchAll(/^before (\S+)$/gm)].map(([, id = ""]) => id),

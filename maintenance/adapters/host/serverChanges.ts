@@ -1,17 +1,16 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import {
     API_SERVER_START_DEADLINE,
-    API_SERVER_STOP_DEADLINE,
     START_API_SERVER_UNIT,
     STOP_API_SERVER_UNIT,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
-import { START_CONTROL_PLANE } from "../../../steps/restore/otherClusterScripts";
+import { START_CONTROL_PLANE, STOP_CONTROL_PLANE_UNIT } from "../../../steps/restore/otherClusterScripts";
 import {
     CONTROL_PLANE_STOP_DEADLINE,
     MEMBER_STOP_DEADLINE,
-    STOP_CONTROL_PLANE,
     STOP_MEMBER,
+    stopControlPlaneScript,
 } from "../../../steps/restore/restoreScripts";
 import type { RestoreChanges } from "../../cluster/restore";
 import type { DetachedStep } from "../ssh/detachedStep";
@@ -19,56 +18,36 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import type { HostScripts } from "./hostScripts";
 import { startMemberStep } from "./startEtcd";
 
-/** How what a host has of the cluster's servers ends, and begins again. */
-interface Servers {
-    readonly stop: DetachedStep;
-    readonly start: DetachedStep;
-}
-
-/** An API server and its etcd member, one of them alone, whatever a host has. */
+/** Stops and starts what a host has of API server and etcd member. */
 export function serverChanges(
     { change }: HostScripts,
     inventory: ClusterInventory,
 ): Pick<RestoreChanges, "stop" | "start"> {
-    const on = (name: string): Servers => {
-        if (inventoryHost(inventory, name).role === "etcd") return MEMBER_ALONE(inventory);
-        return inventory.etcd.topology === "external" ? SERVER_ALONE : BOTH;
+    const isMemberAlone = (host: string) => inventoryHost(inventory, host).role === "etcd";
+    const isStacked = inventory.etcd.topology !== "external";
+    const stopStep = (host: string, isImmediate: boolean): DetachedStep => {
+        if (isMemberAlone(host))
+            return {
+                unit: "quorate-stop-etcd",
+                script: STOP_MEMBER,
+                what: "stopping etcd",
+                deadline: MEMBER_STOP_DEADLINE,
+            };
+        return {
+            unit: isStacked ? STOP_CONTROL_PLANE_UNIT : STOP_API_SERVER_UNIT,
+            script: isStacked ? stopControlPlaneScript(isImmediate) : stopApiServerScript([], isImmediate),
+            what: isStacked ? "stopping the API server and etcd" : "stopping the API server",
+            deadline: CONTROL_PLANE_STOP_DEADLINE,
+        };
+    };
+    const startServers: DetachedStep = {
+        unit: START_API_SERVER_UNIT,
+        script: START_CONTROL_PLANE,
+        what: isStacked ? "starting etcd and the API server" : "starting the API server",
+        deadline: API_SERVER_START_DEADLINE,
     };
     return {
-        stop: (host, report) => change(host, on(host).stop, report),
-        start: (host, report) => change(host, on(host).start, report),
+        stop: (host, report, how) => change(host, stopStep(host, how?.isImmediate === true), report),
+        start: (host, report) => change(host, isMemberAlone(host) ? startMemberStep(inventory) : startServers, report),
     };
 }
-
-const startServer = (what: string): DetachedStep => ({
-    unit: START_API_SERVER_UNIT,
-    script: START_CONTROL_PLANE,
-    what,
-    deadline: API_SERVER_START_DEADLINE,
-});
-
-const BOTH: Servers = {
-    stop: {
-        unit: "quorate-stop-control-plane",
-        script: STOP_CONTROL_PLANE,
-        what: "stopping API server and etcd",
-        deadline: CONTROL_PLANE_STOP_DEADLINE,
-    },
-    start: startServer("starting etcd and the API server"),
-};
-
-/** etcd has hosts of its own. */
-const SERVER_ALONE: Servers = {
-    stop: {
-        unit: STOP_API_SERVER_UNIT,
-        script: stopApiServerScript([]),
-        what: "stopping the API server",
-        deadline: API_SERVER_STOP_DEADLINE,
-    },
-    start: startServer("starting the API server"),
-};
-
-const MEMBER_ALONE = (inventory: ClusterInventory): Servers => ({
-    stop: { unit: "quorate-stop-etcd", script: STOP_MEMBER, what: "stopping etcd", deadline: MEMBER_STOP_DEADLINE },
-    start: startMemberStep(inventory),
-});

@@ -1,19 +1,58 @@
-import { Command } from "commander";
-import { addClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { RUN_ID_OPTION, RUN_OPTIONS, type ContinueOptions } from "../../command/runOptions";
+import { addClusterOptions, type ClusterOptions, inGroup } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../../command/runOptions";
 
-/** `quorate resume`: goes on with a run of this machine that was killed or has stopped. */
+const work = () => require("./runResume") as typeof import("./runResume");
+
+/** `quorate resume`: finishes a run that was killed or has stopped. */
 export function resumeCommand(io: Io): Command {
-    const command = new Command("resume")
-        .summary("go on with a run that was interrupted")
-        .description("Goes on at the same host, with the plan and the settings that the run began with.");
-    addClusterOptions(command, { meaning: "longest wait for one answer", value: "10s" });
-    [RUN_ID_OPTION, ...RUN_OPTIONS].forEach((option) => command.addOption(option));
-    command.addHelpText("after", examples(command, [["--stack prod", "the newest run of this machine"]]));
-    return command.action(async (options: ContinueOptions) => {
-        const { runResume } = require("./runResume") as typeof import("./runResume");
-        io.exit(await runResume(options, io));
-    });
+    return continuing(new Command("resume"), [["--stack prod", "finish the interrupted run"]])
+        .summary("finish an interrupted run")
+        .description(
+            "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot or certificate renewal of this machine, with the plan and settings that it started with.",
+        )
+        .addOption(
+            new Option("--key <file>", "secret key of age, for a restore that has not staged its data yet").helpGroup(
+                "The run:",
+            ),
+        )
+        .action(async (options: ContinueOptions) => io.exit(await work().runResume("resume", options, io)));
+}
+
+/** `quorate abort`: rolls back exactly what a run has changed. */
+export function abortCommand(io: Io): Command {
+    return continuing(new Command("abort"), [["--stack prod --no-probe", "roll back the interrupted run"]])
+        .summary("roll back an interrupted run")
+        .description(
+            "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead.",
+        )
+        .action(async (options: ContinueOptions) => io.exit(await work().runResume("abort", options, io)));
+}
+
+function continuing(command: Command, lines: Parameters<typeof examples>[1]): Command {
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
+    [...inGroup("The run:", [run, yesOption(), takeOverOption()]), ...RUN_OPTIONS].forEach((option) =>
+        command.addOption(option),
+    );
+    return command.addHelpText("after", examples(command, lines));
+}
+
+/** `quorate unlock`: takes the lock from a run that can be neither resumed nor aborted. */
+export function unlockCommand(io: Io): Command {
+    const command = new Command("unlock")
+        .summary("release the lock of a run that cannot be finished")
+        .description(
+            "Releases the run's host lock, and its Lease once that has expired. Changes nothing else, so prefer `quorate resume` or `quorate abort`.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    return command
+        .addHelpText(
+            "after",
+            examples(command, [["--stack prod --run 20261121-220000-9f3a", "the machine of that run is lost"]]),
+        )
+        .requiredOption("--run <id>", "ID of the run that holds the lock, as `quorate status` shows it")
+        .action(async (options: ClusterOptions & { run: string }) => io.exit(await work().runUnlock(options, io)));
 }

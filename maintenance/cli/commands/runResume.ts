@@ -1,9 +1,125 @@
-import { carryOut } from "../../command/carryOut";
+import { join } from "node:path";
+import { interruptedJob, ROLLING_ACTIONS } from "../../actions/actions";
+import { AVOIDED_TAINT } from "../../adapters/kubernetes/nodeControl";
+import { systemClock } from "../../base/clock";
+import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
+import { parseHolder } from "../../cluster/lockHolder";
+import type { Survey } from "../../cluster/recoveryPorts";
+import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
+import { readAgeKeyFile } from "../../command/ageKeyFile";
+import type { ClusterOptions } from "../../command/commonOptions";
 import type { ContinueOptions } from "../../command/runOptions";
-import { withOpenRun } from "../openRun";
+import { carryOut, type Execution, takeBack } from "../../engine/execution";
+import { findRun } from "../../engine/journal/findRun";
+import { openJournalFile } from "../../engine/journal/journalFile";
+import { journalPath, runsFolder } from "../../engine/journal/runFolder";
+import { ClusterLock } from "../../engine/lock/clusterLock";
+import { firstLock } from "../../engine/lock/hostLock";
+import { isAliveHere, isDeadHere } from "../../engine/lock/lease";
+import { unlock } from "../../engine/lock/unlock";
+import { planSchema } from "../../engine/plan";
+import { openRolling } from "../../engine/rolling";
+import { run } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import { sessionOf, withCluster } from "../session";
 
-/** Goes on with a run and returns the exit status. @throws ConfigError, LockHeldError */
-export function runResume(options: ContinueOptions, io: Io): Promise<number> {
-    return withOpenRun(options, io, carryOut);
+/** Finishes or rolls back a run, and returns the exit status. @throws ConfigError, LockHeldError, LockLostError */
+export function runResume(verb: "resume" | "abort", options: ContinueOptions, io: Io): Promise<number> {
+    return withCluster(options, io, (cluster) => continueRun(cluster, verb, options, io));
+}
+
+/** The same on a cluster that is open. A host lock comes before any journal: the API that a rolling run needs may be down because of it. */
+export async function continueRun(
+    cluster: MaintenanceCluster,
+    verb: "resume" | "abort",
+    options: ContinueOptions,
+    io: Io,
+): Promise<number> {
+    const identities = options.key === undefined ? undefined : readAgeKeyFile(options.key);
+    const survey = await cluster.recovery.survey();
+    const lock = firstLock(survey);
+    if (lock === undefined || (options.run !== undefined && hostsLockedBy(survey, options.run).length === 0))
+        return workOnRun(cluster, options, io, verb === "abort" ? takeBack : carryOut);
+    const job = interruptedJob(cluster, lock, { abort: verb === "abort", identities });
+    return run(job, sessionOf({ ...options, probe: false }, io));
+}
+
+/** Opens a run of this machine under its lock, and works on it. @throws ConfigError, LockHeldError */
+export async function workOnRun(
+    cluster: MaintenanceCluster,
+    options: ContinueOptions,
+    io: Io,
+    work: (execution: Execution) => Promise<number>,
+): Promise<number> {
+    const { clusterName } = cluster.inventory;
+    const runs = runsFolder(clusterName, io.environment);
+    const { runId, begin, action } = findRun(runs, options.run, ROLLING_ACTIONS);
+    const plan = planSchema.parse(begin.plan);
+    const opened = openRolling(cluster, `run ${runId}`, action.journal.read(begin.settings), io);
+    const session = sessionOf(options, io);
+    const lock = new ClusterLock(opened.lock, { clusterName, runId, isNew: false }, session);
+    await lock.inspect();
+    return lock.hold(() => {
+        // Until now, the run may still have been alive and writing to it.
+        const journal = openJournalFile(journalPath(runs, runId), systemClock);
+        const { context, window, lanes } = opened;
+        return work({
+            ...context,
+            window,
+            lanes,
+            action,
+            plan,
+            session,
+            runId,
+            folder: join(runs, runId),
+            journal,
+            lock,
+        });
+    });
+}
+
+/** Releases the lock of a run, and reports what that run may have left. @throws ConfigError, RefusedError */
+export function runUnlock(options: ClusterOptions & { readonly run: string }, io: Io): Promise<number> {
+    return withCluster(options, io, (cluster) => unlockRun(cluster, options.run, io));
+}
+
+/** The same on a cluster that is open. */
+export async function unlockRun(cluster: MaintenanceCluster, runId: string, io: Io): Promise<number> {
+    const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
+    const survey = await cluster.recovery.survey();
+    const locked = hostsLockedBy(survey, runId);
+    const [[, lock] = []] = locked;
+    if (lock !== undefined) {
+        // Its Lease says that nobody has to resume it, so the next run takes that by itself.
+        if (isAliveHere(lock.holder))
+            throw new RefusedError("unlock", [`${lock.holder} is still running`], "interrupt it first");
+        for (const [host, claim] of locked) await cluster.recovery.restore.release(host, claim);
+        io.stdout.write(`the lock was taken from ${lock.holder}\n`);
+        report(
+            `\`${lockedCommand(lock)}\` was not finished, and may have left servers stopped or members with different data: see \`quorate status\``,
+        );
+        for (const host of survey.failures.keys()) report(`${host} is unreachable, and may still have the lock`);
+        return EXIT.ok;
+    }
+    const ports = cluster.ports(undefined, () => undefined);
+    const left = await ports.mirror.read();
+    const holder = await unlock({ store: ports.lease, clock: systemClock, runId, isDead: isDeadHere, report });
+    io.stdout.write(holder === undefined ? "nobody has the lock\n" : `the lock was taken from ${holder}\n`);
+    if (left !== undefined) {
+        report(`the run's last state: ${left}`);
+        report(
+            `hosts that are not done may be cordoned, tainted ${AVOIDED_TAINT}, or set to maint or drain on the load balancers: see \`quorate status\``,
+        );
+    }
+    const other = firstLock(survey);
+    if (other !== undefined) report(`the host lock of ${other.holder} remains`);
+    return EXIT.ok;
+}
+
+function hostsLockedBy({ traces }: Survey, runId: string): (readonly [string, RestoreClaim])[] {
+    return [...traces].flatMap(([host, { claim }]) =>
+        claim && parseHolder(claim.holder)?.runId === runId ? [[host, claim] as const] : [],
+    );
 }

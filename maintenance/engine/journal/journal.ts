@@ -76,7 +76,7 @@ export function parseJournal(text: string, path = "journal"): JournalEntry[] {
         const { data } = entrySchema.safeParse(values[index]);
         if (data !== undefined) return data;
         throw new Error(
-            `${path} line ${index + 1} is ${JSON.stringify(line.slice(0, 120))}; expected an entry of quorate's own: the file was changed or belongs to another version; look at the cluster with \`quorate status\` and go on by hand`,
+            `${path} line ${index + 1} is ${JSON.stringify(line.slice(0, 120))}; expected an entry of quorate's own: the file was changed or belongs to another version; check the cluster with \`quorate status\` and continue by hand`,
         );
     });
 }

@@ -2,8 +2,8 @@ import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync,
 import { dirname } from "node:path";
 import { STORED_FORMATS } from "../../../model/storedFormat";
 import type { Clock } from "../../base/clock";
-import { parseJournal, type Journal, type JournalEntry } from "./journal";
 import { LockLostError } from "../../base/lockErrors";
+import { type Journal, type JournalEntry, parseJournal } from "./journal";
 
 /**
  * A journal in a file, which is made or continued. Every entry is flushed to the disk before the next step. Once another process
@@ -25,7 +25,7 @@ export function openJournalFile(path: string, clock: Clock): JournalFile {
         entries,
         append(entry) {
             if (fstatSync(file).size !== bytes) {
-                return Promise.reject(new LockLostError("another process has gone on with this run meanwhile"));
+                return Promise.reject(new LockLostError("another process has continued this run meanwhile"));
             }
             const version = entry.kind === "run" && { formatVersion: STORED_FORMATS.journal.version };
             const stamped = { time: clock.now().toISOString(), ...version, ...entry } as JournalEntry;
@@ -43,4 +43,14 @@ function flushFolder(path: string): void {
     const folder = openSync(path, "r");
     fsyncSync(folder);
     closeSync(folder);
+}
+
+/** For a run whose progress is stored on the hosts. */
+export function memoryJournal(): JournalFile {
+    const entries: JournalEntry[] = [];
+    return {
+        entries,
+        append: (entry) => Promise.resolve(void entries.push({ time: "", ...entry })),
+        close: () => undefined,
+    };
 }

@@ -28,7 +28,7 @@ export function makeRunsFolder(runs: string): void {
         throw new ConfigError("environment", [
             {
                 path: runs,
-                message: `no run can be kept there: ${(error as Error).message}; set XDG_STATE_HOME to a folder of your own that stays`,
+                message: `runs cannot be stored there: ${(error as Error).message}; set XDG_STATE_HOME to a persistent directory of your own`,
             },
         ]);
     }

@@ -1,137 +1,199 @@
-import { StoredFormatError } from "../../../model/storedFormat";
-import type { RestoreChanges, RestoreClaim, RestoreReadings, RestoreTraces } from "../../cluster/restore";
-import { LockHeldError } from "../../base/lockErrors";
-import { parseHolder } from "../../cluster/lockHolder";
+import { Duration } from "../../../model/duration";
+import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
+import { fenced } from "../../base/fence";
+import { LockHeldError, LockLostError } from "../../base/lockErrors";
+import { machineName } from "../../base/machineName";
+import { onAllHosts } from "../../base/onAllHosts";
 import { RefusedError } from "../../base/refusedError";
-import { together } from "../../base/onAllHosts";
+import { holderText, parseHolder } from "../../cluster/lockHolder";
+import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recoveryPorts";
+import { lockedCommand, type RestoreClaim, storedCommand } from "../../cluster/restore";
+import { isAliveHere, ownHolder } from "./lease";
 
-/** Whether a process is known to be dead; of other machines nothing is known. */
-export type IsDead = (holder: { readonly machine: string; readonly pid: number }) => boolean;
-
-/** The restore that stands on control planes; most of them decide where one has broken off in the middle of beginning. */
-export function standingClaim(traces: readonly RestoreTraces[]): RestoreClaim | undefined {
-    return traces.find(({ claim }) => claim !== undefined)?.claim;
+/** A command that takes the host lock, and what it does about other commands that were interrupted. Its own it always takes over. */
+export interface Operation {
+    /** As the lock names it, with the arguments that `quorate resume` needs. */
+    readonly command: string;
+    /** Commands whose unfinished work it continues or supersedes. */
+    readonly takesOver?: RegExp;
+    /** Commands that may need this one before they can continue. They keep their lock. */
+    readonly unblocks?: RegExp;
+    /** It is no recovery, so a stopped run or an unreadable Lease refuses it. */
+    readonly isRoutine?: true;
 }
 
-/** A host lock that cannot be read is still a lock, and its host is not unreachable. @throws StoredFormatError */
-export function refuseUnreadableLock(answers: readonly PromiseSettledResult<RestoreTraces>[]): void {
-    for (const answer of answers) {
-        if (answer.status === "rejected" && answer.reason instanceof StoredFormatError) throw answer.reason;
-    }
+/** Commands that leave data half changed when they are interrupted. Any operation may take the lock of the others. */
+const UNFINISHED = /^quorate (restore|recover|etcd replace)\b/;
+
+/** What an operation finds on the hosts. */
+export interface LockState extends Survey {
+    /** The locks that it takes over. */
+    readonly replaced: readonly RestoreClaim[];
+    /** The one among them that has left data half changed. */
+    readonly interrupted: RestoreClaim | undefined;
 }
 
-/** The claim that stands on those of the hosts that answer. @throws StoredFormatError */
-export async function claimOnAny<Host>(
+/** Whether the command that has left a lock has left data half changed. */
+export function isUnfinished(lock: RestoreClaim): boolean {
+    return UNFINISHED.test(lockedCommand(lock));
+}
+
+/** A command that was killed while it took over a lock leaves two. The earlier ones here take over the later ones. */
+const PRECEDENCE = [/^quorate restore --undo/, /^quorate (restore|recover)/, UNFINISHED, /^/];
+
+/** The lock that `quorate resume` and `quorate abort` deal with. */
+export function firstLock(survey: Survey): RestoreClaim | undefined {
+    return PRECEDENCE.flatMap((pattern) => locksOf(survey).filter((lock) => pattern.test(lockedCommand(lock))))[0];
+}
+
+function locksOf({ traces }: Survey): RestoreClaim[] {
+    return [...traces.values()].flatMap(({ claim }) => claim ?? []);
+}
+
+/**
+ * Decides which of the locks on the hosts an operation takes over.
+ * @param takeOver whether the operator has confirmed that a holder on another machine is gone
+ * @throws LockHeldError for a holder that may be alive
+ * @throws RefusedError for an interrupted command that has to be finished first
+ */
+export function lockState(survey: Survey, { command, takesOver, unblocks }: Operation, takeOver: boolean): LockState {
+    const replaced = locksOf(survey).filter((lock) => {
+        const other = lockedCommand(lock);
+        if (!takeOver && !isGone(lock)) throw heldBy(lock);
+        if (other === command || !UNFINISHED.test(other) || takesOver?.test(other)) return true;
+        if (unblocks?.test(other)) return false;
+        // The member commands exit with 75 here, the others with 4.
+        if (/^quorate etcd (move-leader|promote|remove)/.test(command)) throw heldBy(lock);
+        const next = "finish it with `quorate resume`, or roll it back with `quorate abort`";
+        throw new RefusedError(command, [`\`${other}\` was interrupted`], next);
+    });
+    const interrupted = firstLock(survey);
+    const isOurs = interrupted !== undefined && isUnfinished(interrupted) && replaced.includes(interrupted);
+    return { ...survey, replaced, interrupted: isOurs ? interrupted : undefined };
+}
+
+/** For what takes no host lock itself. Unreachable hosts are left to the plan. @throws LockHeldError, StoredFormatError */
+export async function refuseHostLock<Host>(
     hosts: readonly Host[],
-    traces: (host: Host) => Promise<RestoreTraces>,
-): Promise<RestoreClaim | undefined> {
-    const answers = await Promise.allSettled(hosts.map((host) => traces(host)));
-    refuseUnreadableLock(answers);
-    return standingClaim(answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : [])));
-}
-
-/**
- * Refuses to go on beside somebody who restores.
- * @param takesOver whether a person has said that a process of another machine is dead
- * @throws LockHeldError
- */
-export function refuseBeside({ holder, snapshot, since }: RestoreClaim, isDead: IsDead, takesOver: boolean): void {
-    const found = parseHolder(holder);
-    if (takesOver || (found !== undefined && isDead(found))) return;
-    const next = `wait until \`${commandOf({ snapshot })}\` has ended; if that process does not run any more, run again with --take-over`;
-    throw new LockHeldError(holder, new Date(since), next);
-}
-
-/**
- * For what cannot take over what another command has left half-way.
- * @param except begins commands beside which it is right all the same
- * @throws LockHeldError while etcd may be getting other data: claims stand on the control planes, for no API server answers meanwhile
- */
-export async function refuseWhileClaimed<Host>(
-    hosts: readonly Host[],
-    traces: (host: Host) => Promise<RestoreTraces>,
-    except?: string,
+    read: (host: Host) => Promise<RestoreClaim | undefined>,
 ): Promise<void> {
-    const claim = await claimOnAny(hosts, traces);
-    if (claim === undefined || (except !== undefined && commandOf(claim).startsWith(except))) return;
-    const next = `wait until \`${commandOf(claim)}\` has ended, and run that again if it broke off`;
-    throw new LockHeldError(claim.holder, new Date(claim.since), next);
+    const [lock] = await hostLocks(hosts, read);
+    if (lock !== undefined) throw heldBy(lock);
 }
 
-const COMMAND = "quorate ";
-
-/** The command that has written a claim, and goes on when it is run again. */
-export function commandOf({ snapshot }: Pick<RestoreClaim, "snapshot">): string {
-    return snapshot.startsWith(COMMAND) ? snapshot : `quorate restore ${snapshot}`;
+function isGone({ holder }: RestoreClaim): boolean {
+    return parseHolder(holder)?.machine === machineName() && !isAliveHere(holder);
 }
 
-/** Where another command has left members half-way. @param own begins what may go on, or whose own refusal says more @throws RefusedError */
-export function refuseAfterOther(subject: string, claim: RestoreClaim, own: string): void {
-    const command = commandOf(claim);
-    if (`${command} `.startsWith(`${own} `)) return;
-    throw new RefusedError(subject, [`\`${command}\` broke off`], "run that again first: it goes on");
+function heldBy(lock: RestoreClaim): LockHeldError {
+    const command = `\`${lockedCommand(lock)}\``;
+    const next = isGone(lock)
+        ? `${command} was interrupted: finish it with \`quorate resume\`, or roll it back with \`quorate abort\``
+        : `wait until ${command} has finished; if that process is gone, run \`quorate resume --take-over\` or \`quorate abort --take-over\``;
+    return new LockHeldError(lock.holder, new Date(lock.since), next);
 }
 
-/**
- * Writes a claim onto all control planes, in place of one that broke off if there is any.
- * @throws LockHeldError when somebody was faster; nothing of ours is left then, and what broke off can still be found
- */
-export async function claimAll(
-    hosts: readonly string[],
-    claim: RestoreClaim,
-    instead: RestoreClaim | undefined,
-    changes: Pick<RestoreChanges, "claim" | "release">,
-): Promise<void> {
-    const standing = new Map<string, RestoreClaim>();
-    try {
-        await together(hosts, async (host) => standing.set(host, await changes.claim(host, claim, instead)));
-        const other = [...standing.values()].find(({ id, holder }) => id !== claim.id || holder !== claim.holder);
-        if (other !== undefined) refuseBeside(other, () => false, false);
-    } catch (error) {
-        await withdraw(hosts, claim, instead, changes);
-        throw error;
+/** The lock that a plan needs. */
+export interface HostLockRequest {
+    readonly hosts: readonly string[];
+    readonly command: string;
+    /** Names the data that the operation stages and sets aside. */
+    readonly id: string;
+}
+
+/** A command is sent only within this time of a check of the lock. So a holder that is taken over while alive has stopped soon after. */
+const TRUSTED = Duration.seconds(2);
+
+type Store = Pick<RecoveryPorts, "clock"> & {
+    readonly restore: Pick<RecoveryPorts["restore"], "traces" | "claim" | "release">;
+};
+
+/** A file on each of some hosts that names the command in progress. It stays when the process dies. */
+export class HostLock {
+    private confirmed: ClockReading | undefined;
+    private confirming: Promise<void> | undefined;
+    private lost: LockLostError | undefined;
+
+    private constructor(
+        private readonly store: Store,
+        private readonly hosts: readonly string[],
+        private readonly lock: RestoreClaim,
+    ) {}
+
+    /**
+     * Writes the lock, then reads the other hosts: of two commands that start at the same time, at least one finds the other.
+     * @throws LockHeldError when another command was faster; the hosts then have the locks that they had before
+     */
+    static async acquire(store: Store, wanted: HostLockRequest, runId: string, found: LockState): Promise<HostLock> {
+        const { restore, clock } = store;
+        const since = clock.now().toISOString();
+        const lock = {
+            id: wanted.id,
+            snapshot: storedCommand(wanted.command),
+            holder: holderText(ownHolder(runId)),
+            since,
+        };
+        const before = (host: string) => found.traces.get(host)?.claim;
+        const isReplaced = (host: string) => found.replaced.some((other) => other === before(host));
+        const hosts = [...found.traces.keys()].filter(
+            (host) => isReplaced(host) || (wanted.hosts.includes(host) && before(host) === undefined),
+        );
+        const others = [...found.traces.keys()].filter((host) => !hosts.includes(host) && before(host) === undefined);
+        try {
+            const written: RestoreClaim[] = [];
+            await onAllHosts(hosts, async (host) => written.push(await restore.claim(host, lock, before(host))));
+            const faster = written.find(({ holder }) => holder !== lock.holder);
+            if (faster !== undefined) throw heldBy(faster);
+            await refuseHostLock(others, async (host) => (await restore.traces(host)).claim);
+        } catch (error) {
+            await onAllHosts(hosts, (host) => {
+                const previous = before(host);
+                return previous === undefined ? restore.release(host, lock) : restore.claim(host, previous, lock);
+            }).catch(() => undefined);
+            throw error;
+        }
+        if (!found.replaced.every(isGone)) await clock.pause(TRUSTED.times(2).milliseconds);
+        return new HostLock(store, hosts, lock);
     }
-}
 
-/** Leaves nothing of a claim under which nothing was done. */
-function withdraw(
-    hosts: readonly string[],
-    claim: RestoreClaim,
-    instead: RestoreClaim | undefined,
-    changes: Pick<RestoreChanges, "claim" | "release">,
-): Promise<void> {
-    return together(hosts, (host) =>
-        instead === undefined ? changes.release(host, claim) : changes.claim(host, instead, claim),
-    ).catch(() => undefined);
-}
+    /** Checks the lock now, and again before the change's commands. @throws LockLostError */
+    async guard<T>(change: () => Promise<T>): Promise<T> {
+        this.confirmed = undefined;
+        await this.check();
+        try {
+            return await fenced(() => this.check(), change);
+        } catch (error) {
+            throw this.lost ?? error;
+        }
+    }
 
-/** What must never be done to two control planes at the same time. */
-export interface OneClaim {
-    readonly host: string;
-    /** The other control planes. */
-    readonly others: readonly string[];
-    readonly claim: RestoreClaim;
-    readonly instead: RestoreClaim | undefined;
-    /** Throws when it is no longer right: others may have changed the cluster since it was looked at. */
-    readonly check: () => Promise<void>;
-}
+    /** Leaves a lock in place that is no longer ours. */
+    release(): Promise<void> {
+        return onAllHosts(this.hosts, (host) => this.store.restore.release(host, this.lock));
+    }
 
-/**
- * Claims one control plane alone. Where no API server answers nobody can have the cluster's lock: of two who begin at once at least one
- * finds the other's claim.
- * @throws LockHeldError beside another claim, and what the check throws; nothing of ours is left then
- */
-export async function claimOne(
-    { host, others, claim, instead, check }: OneClaim,
-    changes: Pick<RestoreChanges, "claim" | "release"> & Pick<RestoreReadings, "traces">,
-): Promise<void> {
-    await claimAll([host], claim, instead, changes);
-    try {
-        const other = await claimOnAny(others, (name) => changes.traces(name));
-        if (other !== undefined) refuseBeside(other, () => false, false);
-        await check();
-    } catch (error) {
-        await withdraw([host], claim, instead, changes);
-        throw error;
+    private async check(): Promise<void> {
+        const isTrusted =
+            this.confirmed !== undefined && ageOf(this.confirmed, this.store.clock) < TRUSTED.milliseconds;
+        if (!isTrusted && !this.lost)
+            await (this.confirming ??= this.confirm().finally(() => (this.confirming = undefined)));
+        if (this.lost) throw this.lost;
+    }
+
+    /** Waits only for a majority, so that a host that has died does not slow down every command. */
+    private async confirm(): Promise<void> {
+        const asked = readClock(this.store.clock);
+        let confirmations = 0;
+        await new Promise<void>((resolve) => {
+            const reads = this.hosts.map(async (host) => {
+                const { claim } = await this.store.restore.traces(host);
+                if (claim?.holder !== this.lock.holder)
+                    this.lost ??= new LockLostError(`${claim?.holder ?? "nobody"} has it now on ${host}`);
+                if (this.lost || ++confirmations * 2 > this.hosts.length) resolve();
+            });
+            void Promise.allSettled(reads).then(() => resolve());
+        });
+        if (confirmations > 0 || this.hosts.length === 0) this.confirmed = asked;
+        else this.lost ??= new LockLostError(`none of ${this.hosts.join(", ")} confirms it`);
     }
 }

@@ -1,8 +1,8 @@
 import type { Clock } from "../../base/clock";
 import { LockHeldError } from "../../base/lockErrors";
-import { isPlanning, parseHolder, type LockHolder } from "../../cluster/lockHolder";
+import { isPlanning, type LockHolder, parseHolder } from "../../cluster/lockHolder";
 import type { LeaseRecord, RunLease } from "../../cluster/runStore";
-import { staysSilent, type SilenceWatch } from "./silence";
+import { type SilenceWatch, staysSilent } from "./silence";
 
 /** Who claims the lock, and what is known of other holders. */
 export interface LockOptions {
@@ -59,11 +59,11 @@ export function held(record: LeaseRecord, options: LockOptions): LockHeldError {
     const { acquiredAt, renewedAt } = record;
     // A borrower only has to end; what is in the way then is the run that has lent it.
     const holder = (options.borrows !== true && lenderOf(record, options)) || record.holder;
-    const heard = `last heard of at ${renewedAt.toISOString()}`;
+    const heard = `last renewed at ${renewedAt.toISOString()}`;
     const seen = isDead(holder, options)
-        ? `it does not run any more, ${heard}`
-        : `wait until it has ended, then run again; if it does not run any more (${heard}, by its own clock)`;
+        ? `it is no longer running, ${heard}`
+        : `wait until it has finished, then run again; if it is no longer running (${heard}, by its own clock)`;
     const run = parseHolder(holder)?.runId ?? "ID";
-    const next = `run \`quorate resume\` or \`quorate abort\` on its machine, or, when that is gone for good, \`quorate unlock --run ${run}\``;
+    const next = `run \`quorate resume\` or \`quorate abort\` on its machine, or, if that machine is permanently lost, \`quorate unlock --run ${run}\``;
     return new LockHeldError(holder, acquiredAt, `${seen}: ${next}`);
 }

@@ -1,11 +1,11 @@
 import { Duration } from "../../../model/duration";
+import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
 import { fenced } from "../../base/fence";
-import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 import { LockLostError } from "../../base/lockErrors";
-import { holderText, planningText, type LockHolder } from "../../cluster/lockHolder";
-import { ageOf, readClock, type ClockReading } from "../../base/clockReading";
+import { holderText, type LockHolder, planningText } from "../../cluster/lockHolder";
 import type { LeaseRecord } from "../../cluster/runStore";
+import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
 /** Longer than a control plane's reboot keeps the API away; the lock outlives its renewer by no more than this (F46). */
 const LIFETIME = Duration.seconds(60);
@@ -121,7 +121,7 @@ export class RunLock {
 
     private refuseWhenGone(): void {
         if (this.lost) throw this.lost;
-        if (this.isGivenUp) throw new LockLostError("this run has given it up");
+        if (this.isGivenUp) throw new LockLostError("this run has released it");
     }
 
     private async confirmPatiently(): Promise<void> {
@@ -177,6 +177,6 @@ function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "reso
 
 function unreleased({ runId }: LockHolder, patience: Duration, error: unknown): Error {
     return new Error(
-        `the lock could not be given up within ${patience}: ${errorLine(error)}; expected an API server to answer; run \`quorate unlock --run ${runId}\` when one does`,
+        `the lock could not be released within ${patience}: ${errorLine(error)}; expected an API server to respond; run \`quorate unlock --run ${runId}\` when one does`,
     );
 }

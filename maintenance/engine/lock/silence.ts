@@ -20,7 +20,7 @@ export interface SilenceWatch {
  */
 export async function staysSilent(found: LeaseRecord, { store, clock, report }: SilenceWatch): Promise<boolean> {
     const { holder, durationSeconds, resourceVersion } = found;
-    report(`the lock is held by ${holder}; watching for up to ${durationSeconds} s whether that still renews it`);
+    report(`the lock is held by ${holder}; watching for up to ${durationSeconds} s whether it is still renewed`);
     for (let second = 0; second < durationSeconds; second++) {
         await clock.pause(LOOK_MILLISECONDS);
         if ((await store.read())?.resourceVersion !== resourceVersion) return false;

@@ -1,6 +1,6 @@
 import type { Clock } from "../../base/clock";
-import { parseHolder } from "../../cluster/lockHolder";
 import { RefusedError } from "../../base/refusedError";
+import { parseHolder } from "../../cluster/lockHolder";
 import type { RunLease } from "../../cluster/runStore";
 import { staysSilent } from "./silence";
 
@@ -29,14 +29,14 @@ export async function unlock({ store, clock, runId, isDead, report }: UnlockOpti
     if (holder !== undefined && holder.runId !== runId && !isLender) {
         throw refused(
             `the lock is held by ${record.holder}, not by run ${runId}`,
-            `look whether it is alive, then run \`quorate unlock --run ${holder.runId}\``,
+            `check whether it is still running, then run \`quorate unlock --run ${holder.runId}\``,
         );
     }
     const isSilent = (holder !== undefined && isDead(holder)) || (await staysSilent(record, { store, clock, report }));
     if (!isSilent) {
         throw refused(
-            `${record.holder} has renewed the lock or given it up just now`,
-            "stop that run first: interrupt it and let it put its host back",
+            `${record.holder} has just renewed or released the lock`,
+            "stop that run first: interrupt it and let it roll back",
         );
     }
     const next = isLender ? "" : record.lender;

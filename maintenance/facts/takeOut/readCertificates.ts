@@ -1,7 +1,6 @@
 import pLimit from "p-limit";
-import type { HostCertificates } from "../../cluster/certificates";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { errorLine } from "../../base/errorLine";
+import type { CertificateReadings, HostCertificates } from "../../cluster/certificates";
 
 /** Hosts that are asked at the same time. */
 const PARALLEL = 20;
@@ -9,7 +8,7 @@ const PARALLEL = 20;
 /** The certificates of these hosts, in their order. */
 export async function readCertificates(
     hosts: readonly string[],
-    { certificates }: Pick<ClusterPorts, "certificates">,
+    { certificates }: { readonly certificates: CertificateReadings },
 ): Promise<HostCertificates> {
     const limit = pLimit(PARALLEL);
     const asked = hosts.map((host) =>

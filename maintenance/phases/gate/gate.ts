@@ -1,3 +1,5 @@
+import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
+import { lockedCommand } from "../../cluster/restore";
 import { Duration } from "../../../model/duration";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
 import { noteOwnWork, ownWorkToNote } from "../node/ownWorkNote";
@@ -122,7 +124,12 @@ async function found({ inventory, ports, host, together, runId }: HostScope, opt
 
 /** `pulumi up` may begin beside a run that has stopped, and changes workers beside any run. */
 async function stepsOfUp({ inventory, ports, host }: HostScope): Promise<string[]> {
-    const { step } = await upAtWork(ports.hosts, [...new Set([host.name, ...sharedHosts(inventory)])]);
+    const [{ step }, [lock]] = await Promise.all([
+        upAtWork(ports.hosts, [...new Set([host.name, ...sharedHosts(inventory)])]),
+        hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
+    ]);
+    // A recovery does not wait for a Lease that it cannot read.
+    if (lock !== undefined) return [`\`${lockedCommand(lock)}\` of ${lock.holder} holds the host lock`];
     return step === undefined ? [] : [`${step} is at work: wait until it has ended`];
 }
 

@@ -72,7 +72,7 @@ describe("a delete command that the released version stored", function () {
 
     it("for a host recognizes it as the cluster's, and refuses to remove the last control plane", async () => {
         const { code, stderr } = await run("leave");
-        assert.match(stderr, /departure of cp1 refused: no other control plane would be left/);
+        assert.match(stderr, /removal of cp1 refused: no other control plane would be left/);
         assert.deepEqual([code, host().calls()], [4, []]);
     });
 

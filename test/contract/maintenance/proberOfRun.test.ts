@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Prober, startProber } from "../../../maintenance/command/proberProcess";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
+import { startProber } from "../../../maintenance/command/proberProcess";
+import type { Prober } from "../../../maintenance/engine/session";
 import { Duration } from "../../../model/duration";
-import { testAuthority, type TestAuthority } from "../../fakes/testCertificates";
-import { pause, ProbedCluster } from "./probedCluster";
-import { badGateway } from "./probeServer";
+import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
+import { badGateway } from "./probeServer";
+import { pause, ProbedCluster } from "./probedCluster";
 
 describe("the prober beside a run", function () {
     this.timeout(10 * 60_000);

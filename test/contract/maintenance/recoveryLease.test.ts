@@ -3,12 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { besideNoRun } from "../../../maintenance/actions/restore/restoringCluster";
+import { openRecoveryPorts } from "../../../maintenance/adapters/openRecoveryPorts";
 import { LockHeldError } from "../../../maintenance/base/lockErrors";
 import { machineName } from "../../../maintenance/base/machineName";
+import { StopRequest } from "../../../maintenance/base/stopRequest";
+import { ClusterLock } from "../../../maintenance/engine/lock/clusterLock";
+import { Duration } from "../../../model/duration";
 import { fakeIo } from "../../fakes/fakeIo";
 import { FakeRemote } from "../../fakes/fakeRemote";
-import { leaseServer, type Fault, type LeaseServer } from "../../fakes/leaseServer";
+import { type Fault, leaseServer, type LeaseServer } from "../../fakes/leaseServer";
 import { sampleInventory } from "../../fakes/sampleCluster";
 
 const WEBHOOK = 'Internal error occurred: failed calling webhook "all.example.org": service "gone" not found';
@@ -34,8 +37,11 @@ describe("a recovery command on a cluster whose API server is ready and broken",
         const tunnels = { connect: () => Promise.resolve(connect(api.port, "127.0.0.1")) };
         const remote = Object.assign(new FakeRemote(script, ["cp2", "cp3"]), tunnels);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
-        const cluster = { remote, inventory: sampleInventory(), runId: "restore-0a", borrows };
-        assert.equal(await besideNoRun(cluster, io, () => Promise.resolve("done")), "done");
+        const ports = openRecoveryPorts(remote, sampleInventory(), Duration.seconds(10));
+        const operation = { command: "quorate recover", ...(!borrows && { isRoutine: true as const }) };
+        const holder = { clusterName: "sample", runId: "restore-0a", isNew: true };
+        const lock = new ClusterLock({ kind: "hosts", ports, operation }, holder, { io, stop: new StopRequest() });
+        assert.equal(await lock.hold(() => Promise.resolve("done")), "done");
         return printed().err;
     }
 

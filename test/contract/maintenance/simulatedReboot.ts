@@ -1,8 +1,8 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { rebootCluster } from "../../../maintenance/actions/reboot/runReboot";
-import { runProcess } from "../../../maintenance/cli/processIo";
 import { exitCodeOf, messageOf } from "../../../maintenance/base/exitCodes";
+import { runProcess } from "../../../maintenance/cli/processIo";
+import { rebootCluster } from "../../../maintenance/cli/session";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { simCluster } from "../../unit/maintenance/command/simExecution";

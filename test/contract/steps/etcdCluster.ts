@@ -1,14 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { openMembers } from "../../../maintenance/actions/members/membersOfCluster";
-import type { Remote } from "../../../maintenance/adapters/ssh/remote";
-import { UnreachableError } from "../../../maintenance/adapters/ssh/remote";
-import { parseInventory, type ClusterInventory } from "../../../model/inventory";
+import { type Remote, UnreachableError } from "../../../maintenance/adapters/ssh/remote";
+import { type ClusterInventory, parseInventory } from "../../../model/inventory";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
 import { etcdTools } from "./etcdTools";
 import { freePort } from "./freePort";
+import { sshCluster } from "./runOnHosts";
 import { startedForEachTest } from "./startedForEachTest";
 
 const NAMES = ["cp1", "cp2", "cp3"] as const;
@@ -114,7 +113,7 @@ export class EtcdCluster {
 
     /** Has the member of a host lead. */
     lead(name: string): Promise<void> {
-        return openMembers(this).membership.moveLeaderTo(name);
+        return sshCluster(this.remote, this.inventory).recovery.membership.moveLeaderTo(name);
     }
 
     log(name: string): string {

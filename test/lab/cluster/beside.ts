@@ -14,7 +14,7 @@ export class Beside {
     /** Its exit status, once it has ended. */
     readonly ended: Promise<number | null>;
 
-    constructor(private readonly child: ChildProcess) {
+    constructor(readonly child: ChildProcess) {
         for (const stream of [child.stdout, child.stderr]) {
             stream?.on("data", (data: Buffer) => (this.said += data.toString()));
         }

@@ -55,7 +55,7 @@ export async function assertRestored(lab: ClusterLab, { secret }: MarkedSnapshot
 export async function restore(lab: ClusterLab, snapshot: string): Promise<void> {
     const { status, stdout, stderr } = await lab.quorate("restore", snapshot, "--key", snapshotKey(lab), "--yes");
     assert.equal(status, 0, stderr + stdout);
-    assert.match(stdout, /its API was away for \d+ s/);
+    assert.match(stdout, /its API was down for \d+ s/);
     console.log(`      ${stdout.split("\n")[0]}`);
 }
 

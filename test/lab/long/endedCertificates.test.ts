@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { ClusterLab, untilPrinted } from "../clusterLab";
+import { ClusterLab } from "../clusterLab";
+import { EXPIRE_SOON, untilExpired } from "../cluster/broken";
 import { healthy } from "../cluster/healthy";
 import { bootIds } from "../cluster/traces";
 import { addHosts } from "../cluster/inventory";
@@ -7,11 +8,6 @@ import { applied, preparedCluster } from "../preparedCluster";
 
 const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
 const OTHERS = ["cp2", "cp3"];
-
-/** New certificates that live for half a minute. API servers and etcd read them again for every connection. */
-const SOON_ENDED = `
-sed '/^kind: ClusterConfiguration/a certificateValidityPeriod: 30s' /etc/kubernetes/quorate/cluster.yaml >/root/short.yaml
-kubeadm certs renew all --config /root/short.yaml >/dev/null && rm /root/short.yaml`;
 
 /** One cluster for all of it, in this order. */
 describe("a cluster whose certificates have ended", function () {
@@ -27,15 +23,12 @@ describe("a cluster whose certificates have ended", function () {
 
     async function revived(controlPlanes: string[]): Promise<void> {
         const boots = await bootIds(lab, controlPlanes);
-        await Promise.all(controlPlanes.map((host) => lab.on(host, SOON_ENDED)));
-        const ask = async () => {
-            const { stderr } = await lab.kubectl("get", "nodes");
-            return { status: 0, stdout: stderr, stderr };
-        };
-        await untilPrinted("the API to answer nobody", 120_000, ask, /certificate has expired/);
+        await Promise.all(controlPlanes.map((host) => lab.on(host, EXPIRE_SOON)));
+        await untilExpired(lab);
+
         const { status, stderr } = await lab.quorate("certs", "renew", "--no-probe");
         assert.equal(status, 0, stderr);
-        assert.match(stderr, /the API answers again/);
+        assert.match(stderr, /the API responds again/);
         await healthy(lab);
         assert.deepEqual(await bootIds(lab, controlPlanes), boots);
     }

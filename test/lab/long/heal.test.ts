@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { memberNames } from "../cluster/changed";
+import { FILL, SMALL_QUOTA_BYTES } from "../cluster/broken";
 import { heals, hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
@@ -10,8 +11,6 @@ import { API, whileProbing } from "../probing";
 
 const FOUNDERS = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1"];
 const SPARE = ["cp4", "cp5"];
-/** Small enough to be filled in seconds. */
-const QUOTA_BYTES = 64 * 1024 * 1024;
 
 /** One cluster for all of it, in this order: the last test leaves one of its first three control planes. */
 describe("etcd members that are ill", function () {
@@ -26,7 +25,7 @@ describe("etcd members that are ill", function () {
             Object.fromEntries([...FOUNDERS, ...SPARE].map((name) => [name, ""])),
             FOUNDERS,
         );
-        lab.configure((cluster) => ({ ...cluster, etcd: { quotaBackendBytes: QUOTA_BYTES } }));
+        lab.configure((cluster) => ({ ...cluster, etcd: { quotaBackendBytes: SMALL_QUOTA_BYTES } }));
         await applied(lab);
     });
     after(async () => lab.stop());
@@ -43,7 +42,7 @@ describe("etcd members that are ill", function () {
     async function healsUnwatched(from: RegExp, ...words: readonly string[]): Promise<void> {
         const { status, said } = await hungUp(lab, from, ...words);
         assert.equal(status, 0, said);
-        assert.match(said, /goes on to its end/);
+        assert.match(said, /stopping: /);
     }
 
     it("leads where it is told to, and no request of the API fails", async () => {
@@ -110,7 +109,7 @@ describe("etcd members that are ill", function () {
             await lab.on(host, `systemctl stop kubelet; pkill -KILL -x etcd; ${loss}; systemctl start kubelet`);
             const { status, stdout } = await lab.quorate("etcd", "members");
             assert.equal(status, 4, stdout);
-            await healsUnwatched(/its etcd member ends/, "etcd", "replace", host);
+            await healsUnwatched(/stop-member/, "etcd", "replace", host);
             await healthy(lab);
             assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
         });
@@ -140,7 +139,7 @@ describe("etcd members that are ill", function () {
     it("goes on alone when the two others are gone for ever, and gets new ones", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap before-loss`);
         for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
-        await healsUnwatched(/API servers and etcd end/, "recover");
+        await healsUnwatched(/stop-etcd/, "recover");
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap before-loss -o name`), "configmap/before-loss");
         replaceHost(lab, "cp2", "cp4");
         replaceHost(lab, "cp3", "cp5");
@@ -164,10 +163,3 @@ const STOP = "systemctl stop kubelet; pkill -KILL -x etcd";
 const ON_SMALL_DISK = `${STOP}; cp -a /var/lib/etcd /root/etcd && mount -t tmpfs -o size=600m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && systemctl start kubelet`;
 /** What it had before is older than what it has told the others. */
 const ON_OWN_DISK = `${STOP}; umount --lazy /var/lib/etcd; rm -rf /var/lib/etcd/member /root/etcd; systemctl start kubelet`;
-const PKI = "/etc/kubernetes/pki/etcd";
-/** Writes one key again and again until etcd refuses: old revisions are what repair can take away. */
-const FILL = `value=$(head -c 900000 /dev/zero | tr '\\0' x)
-for turn in $(seq 200); do
-    etcdctl --endpoints https://127.0.0.1:2379 --cacert ${PKI}/ca.crt --cert ${PKI}/server.crt --key ${PKI}/server.key put quorate-test/filled <<<"$value" >/dev/null 2>&1 || exit 0
-done
-echo "etcd took 200 writes of 900 kB" >&2; exit 1`;

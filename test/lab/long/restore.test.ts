@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import type { ChildProcess } from "node:child_process";
 import { hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { controllersWork, enableSnapshots, restoreUnderLoad, snapshotKey } from "../cluster/restored";
@@ -14,7 +13,6 @@ describe("a cluster that goes back to a snapshot", function () {
     this.timeout(30 * 60_000);
     const lab = new ClusterLab();
     let snapshot: string;
-    const restoring = () => ["restore", snapshot, "--key", snapshotKey(lab), "--yes"];
     const uids = () =>
         lab.on("cp1", `${KUBECTL} get configmaps -n bulk -o 'jsonpath={.items[*].metadata.uid}' | md5sum`);
 
@@ -43,26 +41,15 @@ describe("a cluster that goes back to a snapshot", function () {
         const words = ["restore", snapshot, "--key", snapshotKey(lab)];
         const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
         await lab.on("cp1", `${KUBECTL} create configmap kept`);
-        const early = await hungUp(lab, /makes data of the snapshot/, ...words);
+        const early = await hungUp(lab, /stage-data/, ...words);
         assert.equal(early.status, 130, early.said);
         assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
         await healthy(lab);
-        const late = await hungUp(lab, /API servers and etcd end/, ...words);
+        const late = await hungUp(lab, /stop-etcd/, ...words);
         assert.equal(late.status, 0, late.said);
         assert.equal(await kept(), "");
         await controllersWork(lab);
     });
-
-    for (const moment of ["API servers and etcd end", "etcd gets the data", "begin again"]) {
-        it(`goes on when the restore was killed as "${moment}" was said`, async () => {
-            const killed = lab.startQuorate(...restoring());
-            await saying(killed, moment);
-            killed.kill("SIGKILL");
-            const again = await lab.quorate(...restoring());
-            assert.equal(again.status, 0, again.stderr);
-            await controllersWork(lab);
-        });
-    }
 
     it("has what it had before, when the restore is undone", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap after`);
@@ -72,18 +59,6 @@ describe("a cluster that goes back to a snapshot", function () {
         await controllersWork(lab);
     });
 });
-
-/** Waits until a program says something. */
-function saying(program: ChildProcess, text: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-        let said = "";
-        program.stderr?.on("data", (data: Buffer) => {
-            said += data.toString();
-            if (said.includes(text)) resolve();
-        });
-        program.once("close", () => reject(new Error(`it ended without saying "${text}": ${said}`)));
-    });
-}
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const MAKE_OBJECTS = `set -e

@@ -1,35 +1,35 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { defragJob } from "../../../maintenance/actions/etcd/defrag";
 import { servingSoon } from "../../../maintenance/actions/leave/servingControlPlanes";
-import { refuseWhileClaimed } from "../../../maintenance/engine/lock/hostLock";
-import { tracesOfAll } from "../../../maintenance/actions/restore/restoringCluster";
-import { listSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotList";
-import { pruneSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotPrune";
-import { findSnapshot } from "../../../maintenance/cluster/findSnapshot";
-import { changeEtcd } from "../../../maintenance/actions/upkeep/keepingEtcd";
 import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
 import { openSnapshotLooks } from "../../../maintenance/adapters/host/snapshotLooks";
 import { openSnapshots } from "../../../maintenance/adapters/host/snapshotProgram";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { parseProbeReport } from "../../../maintenance/probe/reportShape";
+import { listSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotList";
+import { pruneSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotPrune";
+import { findSnapshot } from "../../../maintenance/cluster/findSnapshot";
+import { refuseHostLock } from "../../../maintenance/engine/lock/hostLock";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { unlock } from "../../../maintenance/engine/lock/unlock";
+import { parseProbeReport } from "../../../maintenance/probe/reportShape";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { parseLeaveRequest } from "../../../model/leaveRequest";
 import { STORED_FORMATS, versionProblem } from "../../../model/storedFormat";
 import { renderHostScript } from "../../../steps/hostScript";
 import { remoteTo } from "../../contract/maintenance/remoteTo";
+import { runJob, sshCluster } from "../../contract/steps/runOnHosts";
 import { fakeClock } from "../../fakes/fakeClock";
 import { fakeIo } from "../../fakes/fakeIo";
-import leaveRequest from "../../fakes/leaveRequest.json";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { ANN } from "../maintenance/engine/lock/lockInMemory";
 import { bashHost } from "../steps/bashHost";
 import { acceptable, assertRefused, contents } from "../steps/host/acceptableHost";
-import { MARK, OURS, PROGRAMS, resettable, script as resetScript } from "../steps/host/resettableHost";
+import { MARK, OURS, PROGRAMS, script as resetScript, resettable } from "../steps/host/resettableHost";
+import leaveRequest from "../../fakes/leaveRequest.json";
 import { apiWith } from "./objectStore";
 
 const NEWER = "2; this quorate reads 1: a newer quorate wrote it; use that version or a later one";
@@ -135,16 +135,12 @@ describe("the version of a stored format", () => {
             it(`stops every change, and is not mistaken for an unreachable host, when the host lock is ${what}`, async () => {
                 host().write("/var/lib/quorate/restore", text);
                 const control = openRestoreControl(remote(), { inventory, clock, timeout });
-                await assert.rejects(refuseWhileClaimed(["cp2", "cp1"], control.traces), refused);
-                await assert.rejects(tracesOfAll("restore", ["cp1"], control), refused);
-                const change = changeEtcd(
-                    { inventory, remote: remote() } as never,
-                    { command: "quorate etcd defrag" },
-                    { timeout, takeOver: true } as never,
-                    fakeIo().io,
-                    assert.fail as never,
+                const read = async (name: string) => (await control.traces(name)).claim;
+                await assert.rejects(refuseHostLock(["cp2", "cp1"], read), refused);
+                await assert.rejects(
+                    runJob(defragJob(sshCluster(remote(), inventory), { force: true }), { takeOver: true }),
+                    refused,
                 );
-                await assert.rejects(change, refused);
                 await assert.rejects(control.claim("cp1", claim), refused);
                 assert.equal(host().read("/var/lib/quorate/restore"), text);
             });

@@ -2,18 +2,18 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { loadActions } from "../../../maintenance/actions/actions";
-import { findRun, workOnRun } from "../../../maintenance/cli/openRun";
-import { takeBack } from "../../../maintenance/cli/commands/runAbort";
-import { carryOut } from "../../../maintenance/command/carryOut";
+import { ROLLING_ACTIONS } from "../../../maintenance/actions/actions";
 import { absentWork } from "../../../maintenance/adapters/kubernetes/nodeWork";
-import { plannedHosts, planSchema } from "../../../maintenance/engine/plan";
-import { readSettings, writeSettings } from "../../../maintenance/engine/settings";
+import { machineName } from "../../../maintenance/base/machineName";
+import { workOnRun } from "../../../maintenance/cli/commands/runResume";
+import { carryOut, takeBack } from "../../../maintenance/engine/execution";
+import { findRun } from "../../../maintenance/engine/journal/findRun";
 import { parseJournal } from "../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../maintenance/engine/journal/journalFile";
-import { machineName } from "../../../maintenance/base/machineName";
 import { hasEnded } from "../../../maintenance/engine/journal/runEnded";
 import { makeRunFolder, runsFolder } from "../../../maintenance/engine/journal/runFolder";
+import { plannedHosts, planSchema } from "../../../maintenance/engine/plan";
+import { readSettings, writeSettings } from "../../../maintenance/engine/settings";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { fakeClock } from "../../fakes/fakeClock";
@@ -104,7 +104,7 @@ describe("a journal of the released version", () => {
 
     it("that a killed process left on real hosts is found", () => {
         const { runId } = store(linesOf("lab-reboot"));
-        const found = findRun(runsFolder("lab", { XDG_STATE_HOME: home }), undefined);
+        const found = findRun(runsFolder("lab", { XDG_STATE_HOME: home }), undefined, ROLLING_ACTIONS);
         assert.deepEqual([found.runId, found.action.name], [runId, "reboot"]);
     });
 
@@ -119,7 +119,7 @@ describe("a journal of the released version", () => {
     it("exists for every action of that version", () => {
         const actions = new Set(SIMULATED.map((name) => JSON.parse(linesOf(name)[0]!).action));
         assert.deepEqual([...actions].sort(), ["certs", "certs-in-place", "reboot"]);
-        for (const action of actions) assert.ok(loadActions().some(({ name }) => name === action));
+        for (const action of actions) assert.ok(ROLLING_ACTIONS.some(({ name }) => name === action));
     });
 
     for (const name of SIMULATED) {
@@ -194,7 +194,7 @@ describe("a journal of the released version", () => {
                 older();
                 const { runs, runId, file } = store(lines, begin);
                 const message = `${file}: 1 problem\n  formatVersion: is 2; this quorate reads 1: a newer quorate wrote it; use that version or a later one`;
-                assert.throws(() => findRun(runs, undefined), { message });
+                assert.throws(() => findRun(runs, undefined, ROLLING_ACTIONS), { message });
                 assert.throws(() => hasEnded(runs, runId), { message });
             });
         }
@@ -202,7 +202,7 @@ describe("a journal of the released version", () => {
         it("is refused without its first line, and no older run is resumed instead", () => {
             older();
             const { runs } = store(rest, begin);
-            assert.throws(() => findRun(runs, undefined), /journal\.ndjson: .*\n.*has no "run" entry/);
+            assert.throws(() => findRun(runs, undefined, ROLLING_ACTIONS), /journal\.ndjson: .*\n.*has no "run" entry/);
         });
     });
 

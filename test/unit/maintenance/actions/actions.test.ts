@@ -2,78 +2,58 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import { preProcessFile } from "typescript";
 import { commandLinePage } from "../../../../docs/generate/commandLine";
 import { phasesPage } from "../../../../docs/generate/phases";
-import { loadActions } from "../../../../maintenance/actions/actions";
-import type { Action } from "../../../../maintenance/engine/action";
+import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../../../maintenance/actions/actions";
 
 const ROOT = path.resolve(__dirname, "../../../..");
-const FOLDER = path.join(ROOT, "maintenance/actions");
-const SIMULATIONS = path.join(ROOT, "test/unit/maintenance/engine/simulation");
 const load = createRequire(__filename);
 
 function sourcesIn(folder: string): string[] {
-    return readdirSync(folder, { encoding: "utf8", recursive: true })
+    return readdirSync(path.join(ROOT, folder), { encoding: "utf8", recursive: true })
         .filter((file) => file.endsWith(".ts"))
-        .map((file) => path.join(folder, file));
+        .map((file) => path.posix.join(folder, file));
 }
-
-function isAction(value: unknown): value is Action {
-    return typeof value === "object" && value !== null && "sequences" in value && "words" in value;
-}
-
-/** Every action with the folder that it stands in. */
-function found(): (readonly [folder: string, action: Action])[] {
-    return readdirSync(FOLDER, { withFileTypes: true })
-        .filter((entry) => entry.isDirectory())
-        .flatMap(({ name }) =>
-            sourcesIn(path.join(FOLDER, name)).flatMap((file) =>
-                Object.values(load(file) as object)
-                    .filter(isAction)
-                    .map((action) => [name, action] as const),
-            ),
-        );
-}
-
-const importedBy = (file: string): string[] =>
-    preProcessFile(readFileSync(file, "utf8")).importedFiles.map(({ fileName }) => path.join(file, "..", fileName));
 
 describe("an action", () => {
-    const actions = found();
-    const folders = [...new Set(actions.map(([folder]) => folder))];
+    const registered = [...ROLLING_ACTIONS, ...HOST_ACTIONS];
 
-    it("is in the registry, and so known to the help, resume, abort and the reference", () => {
-        const known = loadActions();
-        const missing = actions.filter(([, action]) => !known.includes(action)).map(([, { name }]) => name);
-        assert.deepEqual(missing, [], "add its command to ACTIONS in maintenance/actions/actions.ts");
-        const names = known.map(({ name }) => name);
+    it("is in the registry, and so known to resume, abort and the reference", () => {
+        const missing = sourcesIn("maintenance/actions")
+            .flatMap((file) => Object.values(load(path.join(ROOT, file)) as object))
+            .filter(
+                (value) =>
+                    value?.sequences !== undefined && value.goOn === "quorate resume" && !registered.includes(value),
+            );
+        assert.deepEqual(missing, [], "add it to maintenance/actions/actions.ts");
+        const names = registered.map(({ name }) => name);
         assert.deepEqual(names, [...new Set(names)], "journals tell them apart by their names");
     });
 
-    it("is named by the registry alone: nothing else of the program has to change for it", () => {
-        for (const folder of folders) {
-            const own = `${path.join(FOLDER, folder)}${path.sep}`;
-            const users = sourcesIn(path.join(ROOT, "maintenance"))
-                .filter((file) => !file.startsWith(own))
-                .filter((file) => importedBy(file).some((imported) => imported.startsWith(own)));
-            assert.deepEqual(users, [path.join(FOLDER, "actions.ts")], folder);
-        }
-    });
-
-    it("has a command and stands in the reference with its phases", () => {
+    it("has a command, and is in the reference with its phases", () => {
         const [commands, phases] = [commandLinePage(), phasesPage()].map((page) => page.split("\n"));
-        for (const [, { command, where }] of actions) {
+        for (const { command, where } of registered) {
             assert.ok(commands?.includes(`## ${command}`), command);
             const title = where === undefined ? command : `${command} ${where}`;
             assert.ok(phases?.includes(`## ${title}`), title);
         }
     });
 
-    for (const folder of folders) {
-        it(`such as ${folder} is simulated`, () => {
-            const file = path.join(SIMULATIONS, `${folder}.test.ts`);
-            assert.ok(existsSync(file), `${file} is missing; certs.test.ts beside it is an example`);
+    it("that is rolling has a simulation of its own", () => {
+        for (const { command } of ROLLING_ACTIONS) {
+            const file = path.join(ROOT, `test/unit/maintenance/engine/simulation/${command.split(" ")[1]}.test.ts`);
+            assert.ok(existsSync(file), `${file} is missing; certs.test.ts is an example`);
+        }
+    });
+
+    for (const [what, pattern, file] of [
+        ["prompts", /\b(saysYes\(|io\.ask\b)/, "engine/run.ts"],
+        ["reads --dry-run", /\bdryRun\b(?!\?:)/, "engine/run.ts"],
+        ["takes the lock", /\b(HostLock\.acquire|takeTurn : takeLock)\b/, "engine/lock/clusterLock.ts"],
+    ] as const)
+        it(`leaves it to the engine, where one place ${what}`, () => {
+            const sources = ["actions", "engine"].flatMap((folder) => sourcesIn(`maintenance/${folder}`));
+            const users = sources.filter((source) => pattern.test(readFileSync(path.join(ROOT, source), "utf8")));
+            assert.deepEqual(users, [`maintenance/${file}`]);
         });
-    }
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { hostname } from "node:os";
-import { isDeadHere } from "../../../../maintenance/engine/lock/runLockOf";
-import { holderText, parseHolder } from "../../../../maintenance/cluster/lockHolder";
 import { machineName } from "../../../../maintenance/base/machineName";
+import { holderText, parseHolder } from "../../../../maintenance/cluster/lockHolder";
+import { isDeadHere } from "../../../../maintenance/engine/lock/lease";
 
 const NOBODY = 999_999_999;
 

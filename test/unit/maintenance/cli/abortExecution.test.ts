@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { carryOut } from "../../../../maintenance/command/carryOut";
 import { EXIT, exitCodeOf } from "../../../../maintenance/base/exitCodes";
-import type { RunPlan } from "../../../../maintenance/engine/plan";
-import { takeBack } from "../../../../maintenance/cli/commands/runAbort";
 import { holderText } from "../../../../maintenance/cluster/lockHolder";
+import { carryOut, takeBack } from "../../../../maintenance/engine/execution";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { simExecution } from "../command/simExecution";
 import { assertNothingLeft } from "../engine/simulation/invariants";
@@ -41,7 +40,7 @@ describe("an abort with everything around it", () => {
         assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
         await assert.rejects(
             takeBack(await open()),
-            /w1 failed in phase reboot: .*the run keeps its lock: see to w1, then run `quorate abort` again; when w1 is gone for good, take it out of the configuration .*`quorate unlock --run run-1`/,
+            /w1 failed in phase reboot: .*keeps its lock: fix w1, then run `quorate abort` again; if w1 is permanently lost, first remove it from the configuration .*`quorate unlock --run run-1`/,
         );
         assert.deepEqual(tainted(world), []);
         assert.match(world.lease?.holder ?? "", /run run-1$/);
@@ -53,7 +52,7 @@ describe("an abort with everything around it", () => {
         world = { ...world, inventory: { ...inventory, hosts } };
         const { execution, printed } = await simExecution(world, folder, PLAN);
         assert.equal(await takeBack(execution), EXIT.ok);
-        assert.match(printed().err, /w1: skipped: it is no longer in the configuration\n[^]*run run-1 is over/);
+        assert.match(printed().err, /w1: skipped: it is no longer in the configuration\n[^]*run run-1 is aborted/);
         world.hosts.delete("w1");
         assertNothingLeft(world);
         assert.equal(world.lease?.holder, "");

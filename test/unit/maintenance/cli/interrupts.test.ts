@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { Interrupts } from "../../../../maintenance/cli/interrupts";
-import { leftBehind } from "../../../../maintenance/command/leftBehind";
+import { leftBehind } from "../../../../maintenance/engine/execution";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
+import { setUp } from "../engine/lock/lockInMemory";
 
 describe("signals to a command", () => {
     function setUp() {
@@ -85,12 +87,15 @@ describe("what a run would leave behind", () => {
             phase("w3", "node-ready"),
         ];
         assert.match(
-            leftBehind("run-1", entries),
-            /leaves behind w2 \(being taken out; evict-rest started\), w3 \(past the point of return; node-ready started\), and the lock of run run-1: `quorate resume` then finishes it/,
+            leftBehind({ action: REBOOT, runId: "run-1", journal: { entries: entries } }),
+            /leaves behind w2 \(can be rolled back; evict-rest started\), w3 \(past the point of no return; node-ready started\), and the lock of run run-1: `quorate resume` then finishes it/,
         );
     });
 
     it("says when there is none", () => {
-        assert.match(leftBehind("run-1", []), /leaves behind no host half done, and the lock of run run-1/);
+        assert.match(
+            leftBehind({ action: REBOOT, runId: "run-1", journal: { entries: [] } }),
+            /leaves behind no host half done, and the lock of run run-1/,
+        );
     });
 });

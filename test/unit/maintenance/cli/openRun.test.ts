@@ -1,18 +1,21 @@
 import assert from "node:assert/strict";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeSettings } from "../../../../maintenance/engine/settings";
-import { findRun, workOnRun } from "../../../../maintenance/cli/openRun";
+import { ROLLING_ACTIONS } from "../../../../maintenance/actions/actions";
+import { LockHeldError } from "../../../../maintenance/base/lockErrors";
+import { RefusedError } from "../../../../maintenance/base/refusedError";
+import { workOnRun } from "../../../../maintenance/cli/commands/runResume";
+import { findRun } from "../../../../maintenance/engine/journal/findRun";
 import type { NewEntry } from "../../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../../maintenance/engine/journal/journalFile";
-import { RefusedError } from "../../../../maintenance/base/refusedError";
-import { LockHeldError } from "../../../../maintenance/base/lockErrors";
 import { journalPath, makeRunFolder, runsFolder } from "../../../../maintenance/engine/journal/runFolder";
+import { writeSettings } from "../../../../maintenance/engine/settings";
 import { Duration } from "../../../../model/duration";
+import { fakeClock } from "../../../fakes/fakeClock";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../fakes/heldLease";
-import { fakeClock } from "../../../fakes/fakeClock";
 import { inventoryWithHook, sampleInventory } from "../../../fakes/sampleCluster";
 import { simCluster } from "../command/simExecution";
 import { random } from "../engine/simulation/random";
@@ -48,22 +51,31 @@ describe("the run that resume and abort go on with", () => {
         await write("20261021-220000-aaaa", STOPPED);
         await write("20261121-220000-bbbb", FINISHED);
         assert.throws(
-            () => findRun(runs, undefined),
+            () => findRun(runs, undefined, ROLLING_ACTIONS),
             /the newest run, 20261121-220000-bbbb, has ended and nothing of it is left to do; write --run ID/,
         );
-        assert.equal(findRun(runs, "20261021-220000-aaaa").runId, "20261021-220000-aaaa");
+        assert.equal(findRun(runs, "20261021-220000-aaaa", ROLLING_ACTIONS).runId, "20261021-220000-aaaa");
         await write("20261122-220000-cccc", STOPPED);
-        assert.equal(findRun(runs, undefined).runId, "20261122-220000-cccc");
+        assert.equal(findRun(runs, undefined, ROLLING_ACTIONS).runId, "20261122-220000-cccc");
         // Killed before its first entry.
         makeRunFolder(runs, "20261123-220000-dddd");
-        assert.equal(findRun(runs, undefined).runId, "20261122-220000-cccc");
+        assert.equal(findRun(runs, undefined, ROLLING_ACTIONS).runId, "20261122-220000-cccc");
     });
 
     it("is refused when it is not there or has ended", async () => {
-        assert.throws(() => findRun(runs, undefined), /there is no run in .*; run this on the machine/);
+        assert.throws(
+            () => findRun(runs, undefined, ROLLING_ACTIONS),
+            /there is no run in .*; run this on the machine/,
+        );
         await write("20261021-220000-aaaa", FINISHED);
-        assert.throws(() => findRun(runs, "20261021-220000-aaaa"), /run 20261021-220000-aaaa has ended/);
-        assert.throws(() => findRun(runs, "20261021-220000-ffff"), /there is no run 20261021-220000-ffff in/);
+        assert.throws(
+            () => findRun(runs, "20261021-220000-aaaa", ROLLING_ACTIONS),
+            /run 20261021-220000-aaaa has ended/,
+        );
+        assert.throws(
+            () => findRun(runs, "20261021-220000-ffff", ROLLING_ACTIONS),
+            /there is no run 20261021-220000-ffff in/,
+        );
     });
 
     it("is refused on a machine without the hook of the balancer, with its lock as it was", async () => {
@@ -99,6 +111,7 @@ describe("the run that resume and abort go on with", () => {
 
     it("keeps its journal as it is while its own process is alive", async () => {
         const { ended, before, text, world } = await resume(process.ppid);
+        await setImmediate();
         world.lease = { ...world.lease!, resourceVersion: "renewed" };
         await assert.rejects(ended, LockHeldError);
         assert.equal(text(), before);

@@ -4,17 +4,16 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { carryOut } from "../../../../maintenance/command/carryOut";
-import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { carryOut } from "../../../../maintenance/engine/execution";
+import { plannedHosts, type RunPlan } from "../../../../maintenance/engine/plan";
 import { readSettings, writeSettings } from "../../../../maintenance/engine/settings";
-import { plannedHosts } from "../../../../maintenance/engine/plan";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { assertNothingLeft } from "../engine/simulation/invariants";
-import { blindLaneSources } from "../probe/observe/simLaneSources";
 import { SETTINGS } from "../engine/simulation/simSession";
 import { quietWorld, type World } from "../engine/simulation/world";
-import { simExecution, type Change } from "./simExecution";
+import { blindLaneSources } from "../probe/observe/simLaneSources";
+import { type Change, simExecution } from "./simExecution";
 
 const PLAN: RunPlan = {
     steps: [
@@ -47,8 +46,8 @@ describe("a run with everything around it", () => {
     });
 
     it("resumes with a stored window whose zone is ambiguous, and says which zone applies", async () => {
-        const { execution, printed } = await start(quietWorld(sampleInventory()));
-        assert.equal(await carryOut({ ...execution, settings: { ...SETTINGS, window: "daily 00:00-24:00 BST" } }), 0);
+        const { execution, printed } = await start(quietWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
+        assert.equal(await carryOut(execution), 0);
         assert.match(printed().err, /warning: .*BST.*Asia\/Dhaka/);
     });
 
@@ -65,7 +64,7 @@ describe("a run with everything around it", () => {
         assert.equal(await carryOut(execution), 4);
         assert.match(
             printed().err,
-            /all hosts of the plan are rebooted; the cluster is not well after them: w2: the node is not Ready .*look at `quorate status`/,
+            /all hosts of the plan are rebooted; the cluster is not healthy afterwards: w2: the node is not Ready .*see `quorate status`/,
         );
         assert.equal(world.lease?.holder, "");
     });
@@ -84,9 +83,8 @@ describe("a run with everything around it", () => {
 
     it("goes on when nothing can be seen of the cluster", async () => {
         const world = quietWorld(sampleInventory());
-        const { execution } = await start(world);
-        const cluster = { ...execution.cluster, laneSources: () => blindLaneSources };
-        assert.equal(await carryOut({ ...execution, cluster }), 0);
+        const { execution } = await start(world, { cluster: { laneSources: () => blindLaneSources } });
+        assert.equal(await carryOut(execution), 0);
         const { lanes } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
         assert.ok(lanes.length > 0 && lanes.every(({ value }) => value === "no answer"));
     });
@@ -103,7 +101,7 @@ describe("a run with everything around it", () => {
         const { execution } = await start(world);
         await assert.rejects(
             carryOut(execution),
-            /w1 failed in phase reboot: .*no other host was touched.*quorate resume.*quorate abort.*when w1 is gone for good, take it out of the configuration .*quorate unlock --run run-1/,
+            /w1 failed in phase reboot: .*keeps its lock: fix w1.*quorate resume.*quorate abort.*if w1 is permanently lost, first remove it from the configuration .*quorate unlock --run run-1/,
         );
         assert.match(world.lease?.holder ?? "", /run run-1/);
         assert.equal(world.hosts.get("lb1")!.boots, 0);
@@ -134,7 +132,7 @@ describe("a run with everything around it", () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world, { interrupt: true });
         assert.equal(await carryOut(execution), 130);
-        assert.match(printed().err, /nothing is left half done; not rebooted: w1, lb1; `quorate resume` goes on/);
+        assert.match(printed().err, /nothing is left half done; not rebooted: w1, lb1; `quorate resume` continues/);
         assert.equal(world.lease?.holder, "");
     });
 
@@ -143,7 +141,7 @@ describe("a run with everything around it", () => {
         world.hosts.get("w1")!.avoided = true;
         world.mirror = "{}";
         const { execution } = await start(world, { probe: true });
-        await assert.rejects(carryOut(execution), /^Error: the prober ended with exit status/);
+        await assert.rejects(carryOut(execution), /^Error: the prober exited with status/);
         assertNothingLeft(world);
         assert.equal(world.lease?.holder, "");
         assert.deepEqual(
@@ -170,7 +168,7 @@ describe("a run with everything around it", () => {
             });
             assert.equal(await carryOut(execution), 0);
             assert.deepEqual(told, ["started", "finished"]);
-            assert.match(printed().err, /warning: the webhook answered 500/);
+            assert.match(printed().err, /warning: the webhook responded with 500/);
         } finally {
             server.closeAllConnections();
             server.close();

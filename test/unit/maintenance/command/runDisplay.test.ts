@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/sequences";
-import { openDisplay } from "../../../../maintenance/command/runDisplay";
+import { REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/reboot";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { openDisplay } from "../../../../maintenance/engine/runDisplay";
 import { fakeIo } from "../../../fakes/fakeIo";
 
 describe("a run on a terminal", () => {
@@ -17,7 +17,10 @@ describe("a run on a terminal", () => {
         const stderr = { isTTY: true, write: (text: string) => (shown += text) };
         const { io } = fakeIo({ environment: { TERM }, stderr });
         const plan: RunPlan = { steps: [{ role: "worker", hosts: ["w1"] }], skipped: [] };
-        const display = openDisplay({ folder, format: undefined, plan, sequences: REBOOT_SEQUENCES }, io);
+        const display = openDisplay(
+            { folder, format: undefined, plan, sequences: REBOOT_SEQUENCES, isRolling: true },
+            io,
+        );
         display.reporter.line("begun");
         display.close();
         return shown;

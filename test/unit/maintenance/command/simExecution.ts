@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import type { Execution } from "../../../../maintenance/command/execution";
-import type { MaintenanceCluster } from "../../../../maintenance/command/maintenanceCluster";
-import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { sessionOf } from "../../../../maintenance/cli/session";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
+import type { Execution } from "../../../../maintenance/engine/execution";
 import { openJournalFile } from "../../../../maintenance/engine/journal/journalFile";
 import { RunLock } from "../../../../maintenance/engine/lock/runLock";
-import { StopRequest } from "../../../../maintenance/base/stopRequest";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { openRolling } from "../../../../maintenance/engine/rolling";
+import type { MaintenanceCluster } from "../../../../maintenance/engine/session";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { random } from "../engine/simulation/random";
@@ -22,6 +23,8 @@ export interface Change {
     readonly probe?: true;
     readonly hookBefore?: string;
     readonly hookAfter?: string;
+    readonly window?: string;
+    readonly cluster?: Partial<MaintenanceCluster>;
 }
 
 /** A simulated cluster that is open. */
@@ -31,7 +34,7 @@ export function simCluster(world: World, ports: ClusterPorts): MaintenanceCluste
         ports: () => ports,
         laneSources: () => simLaneSources(world),
         ownCertificates: () => [],
-        close: () => undefined,
+        recovery: { survey: () => Promise.resolve({ traces: new Map(), failures: new Map() }) },
     };
 }
 
@@ -47,19 +50,19 @@ export async function simExecution(world: World, folder: string, plan: RunPlan, 
         hasEnded: () => false,
     });
     const { notify, json = false, probe = false, hookBefore, hookAfter } = change;
+    const options = { cwd: "/", json, timeout: Duration.seconds(1), probe, ...(notify ? { notify } : {}) };
+    const settings = { ...SETTINGS, hookBefore, hookAfter, window: change.window };
+    const cluster = { ...simCluster(world, ports), ...change.cluster };
+    const { context, window, lanes } = openRolling(cluster, "run-1", settings, io);
     const execution: Execution = {
-        cluster: simCluster(world, ports),
-        ports,
-        options: { cwd: "/", json, timeout: Duration.seconds(1), probe, ...(notify ? { notify } : {}) },
-        io,
+        ...{ ...context, window, lanes },
+        session: sessionOf(options, io),
         runId: "run-1",
         folder,
         journal: openJournalFile(join(folder, "journal.ndjson"), ports.clock),
         lock,
-        stop: new StopRequest(),
         action: REBOOT,
         plan,
-        settings: { ...SETTINGS, hookBefore, hookAfter },
     };
     return { execution, printed };
 }

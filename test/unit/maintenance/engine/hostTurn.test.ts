@@ -74,7 +74,7 @@ describe("a host whose driver was killed right before the order to reboot", () =
         const stuck = (error: unknown) =>
             error instanceof TurnFailed &&
             !/was put back/.test(error.message) &&
-            /^cp1 failed in phase gate: cp3: no answer: .*; cp1 stays out: mend this, then run `quorate resume`$/.test(
+            /^cp1 failed in phase gate: cp3: no answer: .*; it stays out of service: fix this, then run `quorate resume`$/.test(
                 error.message,
             );
         const resumed = await turn.session();
@@ -193,7 +193,7 @@ describe("a host that cannot be put back", () => {
         session.ports.nodes.uncordon = () => Promise.reject(new Error("denied"));
         await assert.rejects(
             session.run(turn.plan),
-            /^TurnFailed: cp1 failed in phase undo-cordon: waited 60s for cp1 to be uncordoned; last seen: denied; it was to be put back, because .*Ctrl-C/,
+            /^TurnFailed: cp1 failed in phase undo-cordon: waited 60s for cp1 to be uncordoned; last seen: denied; it was being rolled back, because .*Ctrl-C/,
         );
     });
 });
@@ -215,7 +215,7 @@ describe("a host whose driver stands still for minutes between the last gate and
         it(`is not rebooted when ${other} has failed meanwhile, and is when the run is resumed`, async () => {
             const turn = new Turn(name);
             const session = await pausing(turn, () => (turn.world.hosts.get(other)!.upAt = Infinity));
-            const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*${name} stays out`);
+            const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*it stays out`);
             await assert.rejects(session.run(turn.plan), stuck);
             assert.equal(turn.host.boots, 0);
             mend(turn.world);

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
-import { fencedPorts } from "../../../../maintenance/engine/fencedPorts";
-import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import { REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/sequences";
-import { withHooks } from "../../../../maintenance/engine/hooks";
-import type { RunPlan } from "../../../../maintenance/engine/plan";
-import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
+import { REBOOT, REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/reboot";
 import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { runPlan, type PlanRun } from "../../../../maintenance/engine/runPlan";
-import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
 import { InterruptedError } from "../../../../maintenance/base/interruptedError";
-import type { Journal, JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { LockLostError } from "../../../../maintenance/base/lockErrors";
-import { mirroredJournal } from "../../../../maintenance/engine/journal/mirroredJournal";
 import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { parseWindow } from "../../../../maintenance/base/window";
+import { virtualAddress } from "../../../../maintenance/checks/virtualAddress";
+import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
+import { fencedPorts } from "../../../../maintenance/engine/fencedPorts";
+import { withHooks } from "../../../../maintenance/engine/hooks";
+import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
+import type { Journal, JournalEntry } from "../../../../maintenance/engine/journal/journal";
+import { mirroredJournal } from "../../../../maintenance/engine/journal/mirroredJournal";
+import type { RunPlan } from "../../../../maintenance/engine/plan";
+import { type PlanRun, runPlan } from "../../../../maintenance/engine/runPlan";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { assertNothingLeft } from "./simulation/invariants";
 import { random } from "./simulation/random";
@@ -158,7 +158,7 @@ describe("a run of a reboot plan", () => {
         );
         await assert.rejects(runPlan({ ...run, ports }), {
             name: "LockLostError",
-            message: /lost: bob has it; this run changes nothing more and leaves half done: w1 in phase [a-z-]+; look/,
+            message: /lost: bob has it; this run changes nothing more and leaves half done: w1 in phase [a-z-]+; check/,
         });
         assert.equal(world.hosts.get("w1")!.cordonedBy, RUN_ID);
     });

@@ -2,24 +2,24 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { CertsOptions } from "../../../../../maintenance/actions/certs/certsCommand";
-import { listCerts } from "../../../../../maintenance/actions/certs/runCertsList";
-import { renewCerts } from "../../../../../maintenance/actions/certs/runCertsRenew";
-import { run } from "../../../../../maintenance/cli/main";
-import { EXIT } from "../../../../../maintenance/base/exitCodes";
 import { ownCertificates } from "../../../../../maintenance/adapters/kubernetes/ownCertificates";
+import { EXIT } from "../../../../../maintenance/base/exitCodes";
+import { listCerts } from "../../../../../maintenance/cli/commands/runCertsList";
+import { run } from "../../../../../maintenance/cli/main";
+import { renewCerts } from "../../../../../maintenance/cli/session";
 import type { CertificateList } from "../../../../../maintenance/report/certificateList";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { simCluster } from "../../command/simExecution";
+import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 
 const limit = Duration.seconds(60);
-const OPTIONS: CertsOptions = {
+const OPTIONS = {
     ...{ cwd: "/", json: false, timeout: limit, probe: false, dryRun: false, host: [], readyTimeout: limit },
 };
 
@@ -38,7 +38,7 @@ describe("quorate certs", () => {
     it("renew: plans, and renews every control plane and worker in a run of its own", async () => {
         const { world, cluster, io, printed } = setUp();
         assert.equal(await renewCerts(cluster, { ...OPTIONS, dryRun: true }, io), EXIT.ok);
-        assert.match(printed().out, /^Would renew certificates, one step after the other:\n {2}1\. cp/);
+        assert.match(printed().out, /^Would renew certificates, one step at a time:\n {2}1\. cp/);
         assert.equal(await renewCerts(cluster, OPTIONS, io), EXIT.ok);
         assert.match(printed().err, /every certificate of the plan is new/);
         const nodes = [...world.hosts.values()].filter(({ host }) => host.role !== "load-balancer");
@@ -51,10 +51,7 @@ describe("quorate certs", () => {
     it("renew: goes on with a single control plane, and says before that the API will be away", async () => {
         const { world, cluster, io, printed } = setUp(sampleInventory({ isAlone: true }));
         assert.equal(await renewCerts(cluster, OPTIONS, io), EXIT.ok);
-        assert.match(
-            printed().err,
-            /warning: cp1 is the only control plane: nobody can change the cluster for about a/,
-        );
+        assert.match(printed().err, /warning: cp1 is the only control plane: the API is down for about a/);
         assert.ok(world.hosts.get("cp1")!.certificatesEnd > world.now);
     });
 

@@ -84,7 +84,7 @@ describe("the plan of a certificate renewal", () => {
         const apiServers = { ...sampleTakeOutFacts().apiServers, cp1: "etcd failed" };
         assert.match(
             steps(plan({ cp1: -1 }, undefined, [], { apiServers })).at(-1) ?? "",
-            /^certificates of cp1 have ended, .* run `quorate certs renew --host cp1` first$/,
+            /^certificates of cp1 have expired, .* run `quorate certs renew --host cp1` first$/,
         );
         assert.deepEqual(steps(plan({ cp1: -1 }, undefined, ["cp1"], { apiServers })), ["cp1"]);
     });

@@ -113,7 +113,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         cluster.restoring.add("cp2");
         await assert.rejects(cluster.admit(["lb1"]), (error) => {
             assert.ok(error instanceof LockHeldError);
-            assert.match(error.message, /by ann@here.* wait until `quorate restore sample-1` has ended/);
+            assert.match(error.message, /by ann@here.* wait until `quorate restore sample-1` has finished/);
             return true;
         });
     });
@@ -173,7 +173,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         await cluster.admit(["lb1"]);
         assert.match(
             cluster.hosts.warnings.join(),
-            /waited 60s for an API server .*cp1: \/readyz says 500.*nobody tells whether .*; `pulumi up` goes on/,
+            /waited 60s for an API server .*cp1: \/readyz says 500.*no API server can tell whether .*; `pulumi up` continues/,
         );
         assert.deepEqual(cluster.retired, []);
         const { clock } = cluster;

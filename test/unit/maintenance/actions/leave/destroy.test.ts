@@ -1,17 +1,24 @@
 import assert from "node:assert/strict";
 import { destroy } from "../../../../../maintenance/actions/leave/destroy";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import type { DestroyRequest } from "../../../../../model/leaveRequest";
+import { fakeIo } from "../../../../fakes/fakeIo";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 const HOSTS = sampleInventory().hosts.map(({ name }) => name);
 
+/** Collects the warnings in the cluster. */
+async function destroyed(request: DestroyRequest, cluster: LeaveCluster): Promise<void> {
+    const write = (text: string) =>
+        cluster.warnings.push(...(/^quorate: warning: (?!this run has no)(.*)/.exec(text)?.slice(1) ?? []));
+    const { io } = fakeIo({ environment: { XDG_STATE_HOME: "/dev/null" }, stderr: { write } });
+    await destroy(request, cluster.teardown, { io, stop: new StopRequest() });
+}
+
 function destroying(cluster: LeaveCluster, { old = false } = {}): Promise<void> {
     const hosts = HOSTS.map((name) => cluster.host(name));
-    return destroy(
-        { purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) },
-        cluster.teardown,
-        cluster.progress,
-    );
+    return destroyed({ purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) }, cluster);
 }
 
 describe("destroying a cluster", () => {
@@ -48,11 +55,23 @@ describe("destroying a cluster", () => {
         cluster.failAt = "reset w2";
         await assert.rejects(
             destroying(cluster),
-            /^Error: test: reset w2 was interrupted\nexpected every host that answers to be reset/,
+            /^Error: test: reset w2 was interrupted\nexpected every reachable host to be reset/,
         );
         assert.deepEqual([...cluster.installed], ["w2"]);
         await destroying(cluster);
         assert.equal(cluster.installed.size, 0);
+    });
+
+    it("is finished by the next attempt, wherever the first one was interrupted", async () => {
+        const undisturbed = new LeaveCluster();
+        await destroying(undisturbed);
+        for (const change of undisturbed.changes) {
+            const cluster = new LeaveCluster();
+            cluster.failAt = change;
+            await assert.rejects(destroying(cluster));
+            await destroying(cluster);
+            assert.equal(cluster.installed.size, 0, change);
+        }
     });
 
     it("leaves hosts alone that are not this cluster's, and says whose they are", async () => {
@@ -84,11 +103,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w1", { mark: { cluster: "sample", host: "w1", founding: "" } });
         const identity = { ...cluster.identity, foundingId: "" };
-        await destroy(
-            { purpose: "destroy", hosts: [cluster.host("w1")], cluster: identity },
-            cluster.teardown,
-            cluster.progress,
-        );
+        await destroyed({ purpose: "destroy", hosts: [cluster.host("w1")], cluster: identity }, cluster);
         assert.deepEqual(cluster.changes, []);
     });
 
@@ -126,7 +141,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         const found = ["/usr/local/lib/quorate/reset", "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key"];
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [], found });
-        await destroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster.teardown, cluster.progress);
+        await destroyed({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
         assert.deepEqual(cluster.changes, []);
         assert.match(cluster.warnings[0] ?? "", /no control plane could tell this cluster's CA; nothing was done/);
     });
@@ -134,7 +149,7 @@ describe("destroying a cluster", () => {
     it("resets the single control plane that an earlier version has founded", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("cp1", { mark: undefined });
-        await destroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster.teardown, cluster.progress);
+        await destroyed({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
         assert.deepEqual(cluster.changes, ["reset cp1"]);
     });
 

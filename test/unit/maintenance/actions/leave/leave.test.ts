@@ -69,7 +69,7 @@ describe("the phases of a departure", () => {
         assert.deepEqual(await leaving(cluster, "lb1"), []);
         assert.match(
             cluster.warnings[0] ?? "",
-            /^w3: no SSH at 10\.89\.0\.33:22; it goes without drain and reset; should it come back/,
+            /^w3: no SSH at 10\.89\.0\.33:22; it is removed without drain and reset; if it comes back/,
         );
     });
 
@@ -85,7 +85,7 @@ describe("the phases of a departure", () => {
         assert.deepEqual(cluster.reached?.isOurs, true);
         await assert.rejects(
             leaving(cluster, "w2"),
-            /w2 does not answer SSH, but its kubelet reports, so it lives; let/,
+            /w2 is unreachable over SSH, but its kubelet reports, so it is alive; make/,
         );
         cluster.clock.pause = (milliseconds) => {
             cluster.notReady.add("w2");
@@ -188,7 +188,7 @@ describe("a host that leaves", () => {
         const cluster = new LeaveCluster();
         await assert.rejects(leaving(cluster, "cp1", { controlPlanes: ["cp1"] }), /no other control plane would be/);
         cluster.members = undefined;
-        await assert.rejects(leaving(cluster, "cp3"), /etcd does not tell its members through consensus \(context/);
+        await assert.rejects(leaving(cluster, "cp3"), /etcd does not list its members through consensus \(context/);
     });
 
     it("has nothing to do after the whole cluster was destroyed, whether it answers or not", async () => {

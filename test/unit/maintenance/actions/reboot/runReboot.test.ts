@@ -3,14 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { RebootOptions } from "../../../../../maintenance/actions/reboot/rebootOptions";
-import { rebootCluster } from "../../../../../maintenance/actions/reboot/runReboot";
+import type { RebootRequest } from "../../../../../maintenance/actions/reboot/reboot";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import type { Io } from "../../../../../maintenance/base/io";
+import { rebootCluster } from "../../../../../maintenance/cli/session";
+import type { RunOptions } from "../../../../../maintenance/command/runOptions";
 import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../command/simExecution";
+import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
@@ -30,7 +32,7 @@ describe("a reboot from its first request on", () => {
             onInterrupt: (stop) => (interrupt = stop),
         };
         const { io, printed } = fakeIo(change);
-        const reboot = (options: Partial<RebootOptions> = {}, more: Partial<Io> = {}) =>
+        const reboot = (options: Partial<RebootRequest & RunOptions> = {}, more: Partial<Io> = {}) =>
             rebootCluster(simCluster(world, ports), { ...REBOOT_W1, ...options }, { ...io, ...more });
         const runs = runsFolder(world.inventory.clusterName, io.environment);
         return { world, ports, reboot, printed, runs, interrupt: () => interrupt() };
@@ -109,7 +111,7 @@ describe("a reboot from its first request on", () => {
         ports.nodes.list = () =>
             world.now > goneAt && world.now < goneAt + 2000 ? Promise.reject(new Error("socket hang up")) : list();
         assert.equal(await reboot(), EXIT.ok);
-        assert.match(printed().err, /waiting: it cannot be asked \(socket hang up\)/);
+        assert.match(printed().err, /waiting: it cannot be queried \(socket hang up\)/);
     });
 
     it("refuses to begin while pulumi up is at work on a host that serves, also between two of its steps", async () => {
@@ -129,7 +131,7 @@ describe("a reboot from its first request on", () => {
     it("refuses to begin where it could not keep its journal, before it takes the lock", async () => {
         const { world, reboot } = setUp();
         writeFileSync(join(folder, "quorate"), "a file where the folder should be");
-        await assert.rejects(reboot(), /no run can be kept there: .*; set XDG_STATE_HOME to a folder/);
+        await assert.rejects(reboot(), /runs cannot be stored there: .*; set XDG_STATE_HOME to a persistent/);
         assert.equal(world.lease, undefined);
     });
 
@@ -157,14 +159,14 @@ describe("a reboot from its first request on", () => {
             return {
                 ...run,
                 questions,
-                reboot: (options: Partial<RebootOptions> = {}) => run.reboot(options, { ask }),
+                reboot: (options: Partial<RebootRequest & RunOptions> = {}) => run.reboot(options, { ask }),
             };
         }
 
         it("shows its plan and begins after a yes", async () => {
             const { world, reboot, questions } = answering(() => "yes");
             assert.equal(await reboot(), EXIT.ok);
-            assert.match(questions.join(""), /1\. w1 \(worker\)\n[^]*Begin\? Only "yes" begins: $/);
+            assert.match(questions.join(""), /1\. w1 \(worker\)\n[^]*Continue\? Only "yes" is accepted: $/);
             assert.equal(world.hosts.get("w1")!.boots, 1);
         });
 
@@ -173,7 +175,7 @@ describe("a reboot from its first request on", () => {
                 const { world, reboot, runs } = answering(() => answer);
                 const error: unknown = await reboot().catch((thrown: unknown) => thrown);
                 assert.equal(exitCodeOf(error), EXIT.interrupted);
-                assert.match(String(error), /the plan was not agreed to; nothing was changed/);
+                assert.match(String(error), /the plan was not confirmed; nothing was changed/);
                 assert.deepEqual([world.lease, world.hosts.get("w1")!.boots, runIds(runs)], [undefined, 0, []]);
             }
         });
@@ -204,7 +206,7 @@ describe("a reboot from its first request on", () => {
                 return asked === 1 ? "yes" : "no";
             });
             run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w1");
-            await assert.rejects(run.reboot({ host: [], onlyRequired: true }), /was not agreed to/);
+            await assert.rejects(run.reboot({ host: [], onlyRequired: true }), /was not confirmed/);
             assert.match(run.questions[1] ?? "", /1\. w2 \(worker\)/);
             assert.equal(run.world.hosts.get("w1")!.boots, 0);
         });

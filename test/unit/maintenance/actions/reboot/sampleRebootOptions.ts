@@ -1,10 +1,11 @@
-import type { RebootOptions } from "../../../../../maintenance/actions/reboot/rebootOptions";
+import type { RebootRequest } from "../../../../../maintenance/actions/reboot/reboot";
+import type { RunOptions } from "../../../../../maintenance/command/runOptions";
 import { Duration } from "../../../../../model/duration";
 
 const limit = Duration.seconds(60);
 
 /** What the command line gives for `quorate reboot --host w1 --no-probe`, with other time limits. */
-export const REBOOT_W1: RebootOptions = {
+export const REBOOT_W1: RebootRequest & RunOptions = {
     cwd: "/",
     json: false,
     timeout: limit,

@@ -38,18 +38,18 @@ describe("what becomes of etcd when most members are gone", () => {
     it("is refused while enough members could come back, or none is left", () => {
         assert.throws(
             () => planRecovery([gone("cp1"), left("cp2"), left("cp3")]),
-            /which is enough for quorum.*read its log, why etcd does not run/s,
+            /which is enough for quorum.*to see why etcd is not running, read its log/s,
         );
         assert.throws(() => planRecovery([gone("cp1"), gone("cp2"), gone("cp3")]), /restore a snapshot/);
     });
 
     it("is refused where nobody knows whose log is newer", () => {
         const all = [left("cp1", [3, 7]), left("cp2"), gone("cp3"), gone("cp4"), gone("cp5")];
-        assert.throws(() => planRecovery(all), /nobody knows how new the data of cp2 is/);
+        assert.throws(() => planRecovery(all), /it is unknown how new the data of cp2 is/);
     });
 
     it("is refused without room for what is made on the way", () => {
         const full = left("cp1", undefined, { data: { size: 2 ** 30, free: 2 ** 30 } });
-        assert.throws(() => planRecovery([full, gone("cp2"), gone("cp3")]), /make room for 3072 MiB/);
+        assert.throws(() => planRecovery([full, gone("cp2"), gone("cp3")]), /free up 3072 MiB/);
     });
 });

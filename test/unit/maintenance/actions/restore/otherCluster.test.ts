@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { leaveOtherKeys, objectionsTo, otherCluster } from "../../../../../maintenance/actions/restore/otherCluster";
+import { objectionsTo, otherCluster } from "../../../../../maintenance/actions/restore/otherCluster";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
@@ -20,15 +20,15 @@ describe("another cluster's state", () => {
         };
         const [endpoint, pods, network, ...others] = objectionsTo(theirs, own);
         assert.match(endpoint ?? "", /^its endpoint was 10\.1\.1\.1:6443, here it is 10\.89\.0\.10:6443/);
-        assert.match(pods ?? "", /^its network of pods was 10\.9\.0\.0\/16/);
-        assert.match(network ?? "", /^its pod network was brought by its owner, here it is quorate's/);
+        assert.match(pods ?? "", /^its pod CIDR was 10\.9\.0\.0\/16/);
+        assert.match(network ?? "", /^its pod network was the operator's own, here it is quorate's/);
         assert.deepEqual(others, []);
     });
 
     it("is read by API servers of its minor version and the next one", () => {
         assert.deepEqual(objectionsTo(at("v1.36.9"), at("v1.36.3")), []);
         assert.deepEqual(objectionsTo(at("v1.35.0"), at("v1.36.3")), []);
-        assert.match(objectionsTo(at("v1.34.0"), at("v1.36.3"))[0] ?? "", /set up this one with v1\.34\.0/);
+        assert.match(objectionsTo(at("v1.34.0"), at("v1.36.3"))[0] ?? "", /create this one with v1\.34\.0/);
         assert.equal(objectionsTo(at("v1.37.0"), at("v1.36.3")).length, 1);
     });
 
@@ -39,21 +39,5 @@ describe("another cluster's state", () => {
             sameNodes: ["cp1", "cp2", "cp3", "w1", "w2"],
             lostNodes: ["w3"],
         });
-    });
-
-    it("leaves its keys behind when nothing needs them, one API server after the other", async () => {
-        const done: string[] = [];
-        const note = (what: string) => (host: string) => Promise.resolve(void done.push(`${what} ${host}`));
-        const changes = {
-            startEtcd: () => assert.fail("no member restarts"),
-            adoptOwn: note("adopt at"),
-            renewSecrets: note("renew at"),
-            stopServer: note("stop"),
-            forgetKeys: note("forget"),
-            start: note("start"),
-        };
-        await leaveOtherKeys({ hosts: ["cp1", "cp2"], id: "0a", revision: 7, changes, report: () => undefined });
-        const turn = (host: string) => [`stop ${host}`, `forget ${host}`, `start ${host}`];
-        assert.deepEqual(done, ["renew at cp1", ...turn("cp1"), ...turn("cp2")]);
     });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { refuseUnknownMembers } from "../../../../../maintenance/actions/restore/refuseUnknownMembers";
+import { refuseUnknownMembers } from "../../../../../maintenance/actions/restore/restore";
 
 const member = (host: string, id: string) => ({ host, id, started: true, learner: false, unhealthy: "" });
 const refuse = (...members: readonly ReturnType<typeof member>[]) =>

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
+import { type PlanOptions, planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
-import { planReboot, type PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
-import { planText } from "../../../../../maintenance/engine/planText";
-import { planSchema } from "../../../../../maintenance/engine/plan";
 import type { SinglePod } from "../../../../../maintenance/cluster/rollouts";
+import { planSchema } from "../../../../../maintenance/engine/plan";
+import { planText } from "../../../../../maintenance/engine/rolling";
 import { samplePod, sampleTakeOutFacts } from "./sampleTakeOutFacts";
 
 const single = (name: string, node: string, owner: string, obstacle = ""): SinglePod => ({

@@ -1,112 +1,136 @@
 import assert from "node:assert/strict";
-import { claimAll, claimOne, refuseWhileClaimed } from "../../../../../maintenance/engine/lock/hostLock";
-import type { RestoreClaim } from "../../../../../maintenance/cluster/restore";
-import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { defragJob } from "../../../../../maintenance/actions/etcd/defrag";
+import { moveLeaderJob, replaceJob } from "../../../../../maintenance/actions/etcd/members";
+import { recoverJob } from "../../../../../maintenance/actions/recover/recover";
+import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
+import { machineName } from "../../../../../maintenance/base/machineName";
+import { unlockRun } from "../../../../../maintenance/cli/commands/runResume";
+import { rebootCluster } from "../../../../../maintenance/cli/session";
+import type { SshCluster } from "../../../../../maintenance/engine/session";
+import { fakeIo } from "../../../../fakes/fakeIo";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { REBOOT_W1 } from "../../actions/reboot/sampleRebootOptions";
+import { simCluster } from "../../command/simExecution";
+import { EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "../simulation/etcdWorld";
+import { random } from "../simulation/random";
+import { simPorts } from "../simulation/simPorts";
+import { quietWorld } from "../simulation/world";
 
-const HOSTS = ["cp1", "cp2", "cp3"];
-const claimOf = (holder: string, id = "0a"): RestoreClaim => ({
-    id,
-    snapshot: "sample-1",
-    holder,
-    since: "2026-11-28T10:00:00Z",
-});
+const restore = (cluster: SshCluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
+const replace = (host: string) => (cluster: SshCluster) => replaceJob(cluster, host, { evenHealthy: true });
+const lockOf = (holder: string, snapshot = SNAPSHOT) => ({ id: "0a", snapshot, holder, since: "2026-11-28T10:00:00Z" });
+const ELSEWHERE = "bob@laptop pid 12 run restore-0a";
 
-/** Control planes that keep claims as claim.sh and release.sh do; one of them may give no answer. */
-function controlPlanes(standing: Readonly<Record<string, RestoreClaim>>, silent?: string) {
-    const kept = new Map(Object.entries(standing));
-    const answer = (host: string) => (host === silent ? Promise.reject(new Error("no answer")) : Promise.resolve());
-    return {
-        kept,
-        changes: {
-            async traces(host: string) {
-                await answer(host);
-                return { claim: kept.get(host), made: [], kept: [] };
-            },
-            async claim(host: string, claim: RestoreClaim, instead?: RestoreClaim) {
-                await answer(host);
-                const found = kept.get(host);
-                if (found === undefined || found.holder === claim.holder || found.holder === instead?.holder)
-                    kept.set(host, claim);
-                return kept.get(host) ?? claim;
-            },
-            async release(host: string, claim: RestoreClaim) {
-                await answer(host);
-                if (kept.get(host)?.holder === claim.holder) kept.delete(host);
-            },
-        },
-    };
-}
+describe("the host lock", () => {
+    let world: EtcdWorld;
+    beforeEach(() => (world = new EtcdWorld()));
+    const holders = () => [...world.hosts.values()].map(({ lock }) => lock?.holder);
 
-describe("the claims of a restore", () => {
-    const brokenOff = claimOf("dead");
-
-    it("are gone when a control plane did not take one", async () => {
-        const { kept, changes } = controlPlanes({}, "cp3");
-        await assert.rejects(claimAll(HOSTS, claimOf("me"), undefined, changes), /no answer/);
-        assert.deepEqual([...kept], []);
+    it("is withdrawn when a host does not take it", async () => {
+        assert.match((await world.run(restore, failing(/^claim cp3/))).error, /it failed/);
+        assert.deepEqual([world.locks, world.changes], [[], []]);
     });
 
-    it("are those of what broke off again when it cannot be gone on with: its data is on the hosts", async () => {
-        const { kept, changes } = controlPlanes({ cp1: brokenOff, cp2: brokenOff, cp3: brokenOff }, "cp3");
-        await assert.rejects(claimAll(HOSTS, claimOf("me"), brokenOff, changes), /no answer/);
-        assert.deepEqual([...kept.values()], [brokenOff, brokenOff, brokenOff]);
+    it("goes back to the interrupted command then, whose data is on the hosts", async () => {
+        await killAt(world, restore, /^stop /);
+        const before = holders();
+        await world.run(restore, failing(/^claim cp3/));
+        assert.deepEqual(holders(), before);
     });
 
-    it("leave to another one what it has taken over", async () => {
-        const { kept, changes } = controlPlanes({ cp1: brokenOff, cp2: claimOf("faster"), cp3: claimOf("faster") });
-        await assert.rejects(claimAll(HOSTS, claimOf("me"), brokenOff, changes), LockHeldError);
-        assert.deepEqual(
-            [...kept.values()].map(({ holder }) => holder),
-            ["dead", "faster", "faster"],
-        );
-    });
-});
-
-describe("the claim of one control plane", () => {
-    const agreed = () => Promise.resolve();
-    const one = (holder: string, change: Partial<Parameters<typeof claimOne>[0]> = {}) => ({
-        host: "cp1",
-        others: ["cp2", "cp3"],
-        claim: claimOf(holder),
-        instead: undefined,
-        check: agreed,
-        ...change,
+    it("stays with a command that was faster to take it over", async () => {
+        await killAt(world, restore, /^stop /);
+        const [dead] = holders();
+        const before = () => ["cp2", "cp3"].forEach((host) => (world.host(host).lock = lockOf(ELSEWHERE)));
+        assert.equal((await world.run(restore, { before })).code, 75);
+        assert.deepEqual(holders(), [dead, ELSEWHERE, ELSEWHERE]);
     });
 
-    it("is given up beside that of another one, so that two who begin at once never end two members", async () => {
-        const { kept, changes } = controlPlanes({});
-        const both = [one("me"), one("other", { host: "cp2", others: ["cp1", "cp3"] })];
-        const ends = await Promise.allSettled(both.map((wanted) => claimOne(wanted, changes)));
-        const refused = ends.filter((end) => end.status === "rejected" && end.reason instanceof LockHeldError);
-        assert.ok(refused.length > 0);
-        assert.equal(kept.size, both.length - refused.length);
+    it("never lets two replacements that start at once stop two members", async () => {
+        const ends = await Promise.all([world.run(replace("cp1")), world.run(replace("cp2"))]);
+        assert.ok(ends.some(({ code }) => code === 75));
+        assert.ok(world.changes.filter((change) => change.startsWith("stop")).length < 2);
+        world.assertHealthy("own");
     });
 
-    it("is given up when things have changed since they were agreed to", async () => {
-        const { kept, changes } = controlPlanes({ cp1: claimOf("dead") });
-        const check = () => Promise.reject(new Error("cp3 has died"));
-        await assert.rejects(claimOne(one("me", { check, instead: claimOf("dead") }), changes), /cp3 has died/);
-        assert.deepEqual([...kept], [["cp1", claimOf("dead")]]);
+    it("is released when a member has died between the plan and the gate", async () => {
+        const before = (change: string) => void (change.startsWith("claim") && (world.host("cp3").etcdRuns = false));
+        const { code, error } = await world.run(replace("cp1"), { before });
+        assert.deepEqual([code, world.changes, world.locks], [4, [], []], error);
     });
-});
 
-describe("a change of etcd's members", () => {
-    const traces = (snapshot: string) => {
-        const { changes } = controlPlanes({ cp2: { ...claimOf("me"), snapshot } }, "cp1");
-        return (host: string) => changes.traces(host);
-    };
+    it("of another machine is taken over only with --take-over", async () => {
+        for (const host of world.hosts.values()) host.lock = lockOf(ELSEWHERE);
+        const { code, error } = await world.run(restore);
+        assert.deepEqual([code, /`quorate resume --take-over`/.test(error)], [75, true]);
+        assert.equal((await world.continue("resume", { options: { takeOver: true, key: KEY_FILE } })).code, 0);
+        world.assertHealthy("snapshot");
+    });
 
-    it("is refused while other data comes to them, also when no API server knows of that", async () => {
-        for (const command of ["quorate recover", "quorate restore sample-1"])
+    it("of an interrupted replacement stays while a member command unblocks that", async () => {
+        await killAt(world, replace("cp2"), /^removeMember/);
+        assert.equal((await world.run((cluster) => moveLeaderJob(cluster, "cp3"))).code, 0);
+        assert.deepEqual([world.leader, world.locks], ["cp3", ["quorate etcd replace cp2"]]);
+    });
+
+    it("of a killed defragmentation does not block a recovery", async () => {
+        await killAt(world, (cluster) => defragJob(cluster, { force: true }), /^defragment/);
+        world.lose("cp2", "cp3");
+        assert.equal((await world.run((cluster) => recoverJob(cluster, { gone: [] }))).code, 0);
+    });
+
+    it("is released by quorate unlock, but not from a running process of this machine", async () => {
+        const unlockWith = (holder: string) => {
+            for (const host of world.hosts.values()) host.lock = lockOf(holder);
+            return world.process({}, (cluster, _, io) => unlockRun(cluster, "restore-0a", io));
+        };
+        assert.equal((await unlockWith(`ann@${machineName()} pid ${process.ppid} run restore-0a`)).code, 4);
+        assert.equal(world.locks.length, 3);
+        assert.match((await unlockWith(ELSEWHERE)).out, /the lock was taken from bob@laptop/);
+        assert.deepEqual(world.locks, []);
+    });
+
+    describe("and a rolling run", () => {
+        let home: string;
+        beforeEach(() => (home = mkdtempSync(join(tmpdir(), "state-"))));
+        afterEach(() => rmSync(home, { recursive: true }));
+
+        function rolling() {
+            const hosts = quietWorld(sampleInventory());
+            const ports = simPorts(hosts, random(1), () => undefined);
+            ports.hosts.hostLock = (name) => Promise.resolve(world.host(name).lock);
+            const { io } = fakeIo({ environment: { XDG_STATE_HOME: home } });
+            return { hosts, ports, io, reboot: () => rebootCluster(simCluster(hosts, ports), REBOOT_W1, io) };
+        }
+
+        it("refuses a reboot, and names the command that finishes the restore", async () => {
+            await killAt(world, restore, /^settle/);
+            const { hosts, reboot } = rolling();
             await assert.rejects(
-                refuseWhileClaimed(HOSTS, traces(command), "quorate etcd replace"),
-                (error) =>
-                    error instanceof LockHeldError && error.message.includes(`wait until \`${command}\` has ended`),
+                reboot(),
+                /`quorate restore sample-\S+` was interrupted: finish it with `quorate resume`/,
             );
-        await refuseWhileClaimed(HOSTS, controlPlanes({}).changes.traces, "quorate etcd replace");
-    });
+            assert.deepEqual([hosts.lease, hosts.hosts.get("w1")!.boots], [undefined, 0]);
+        });
 
-    it("may be what a replacement that broke off waits for", async () => {
-        await refuseWhileClaimed(HOSTS, traces("quorate etcd replace cp2"), "quorate etcd replace");
+        it("stops a reboot at its next gate", async () => {
+            const { hosts, ports, reboot } = rolling();
+            const { create } = ports.lease;
+            ports.lease.create = (record) => ((world.host("cp2").lock = lockOf(ELSEWHERE)), create(record));
+            assert.equal(await reboot(), 4);
+            assert.equal(hosts.hosts.get("w1")!.boots, 0);
+        });
+
+        it("makes resume finish the restore, not an older stopped reboot", async () => {
+            const { hosts, io, reboot } = rolling();
+            hosts.hosts.get("w1")!.trouble = "never-back";
+            await assert.rejects(reboot(), /failed in phase reboot/);
+            await killAt(world, restore, /^settle/);
+            assert.equal((await world.continue("resume", { io: { environment: io.environment } })).code, 0);
+            world.assertHealthy("snapshot");
+        });
     });
 });

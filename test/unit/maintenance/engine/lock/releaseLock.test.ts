@@ -48,7 +48,7 @@ describe("releasing the lock of a run", () => {
         const before = clock.monotonic();
         await assert.rejects(
             lock.release(),
-            /could not be given up within 60s: connection refused;.*`quorate unlock --run run-1`/,
+            /could not be released within 60s: connection refused;.*`quorate unlock --run run-1`/,
         );
         assert.equal(clock.monotonic() - before, 60 * SECONDS);
     });

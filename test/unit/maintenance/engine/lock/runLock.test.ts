@@ -11,7 +11,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(ANN));
         await assert.rejects(RunLock.acquire(options(BOB)), (error: Error) => {
             assert.ok(error instanceof LockHeldError);
-            assert.match(error.message, /by ann@bastion pid 4711 run run-1, since 2026-.*wait until it has ended/);
+            assert.match(error.message, /by ann@bastion pid 4711 run run-1, since 2026-.*wait until it has finished/);
             return true;
         });
     });
@@ -69,7 +69,7 @@ describe("the lock of a run", () => {
         await clock.pause(3600 * SECONDS);
         await assert.rejects(
             RunLock.acquire(options(BOB)),
-            /if it does not run any more \(last heard of at 2026.*quorate resume.*quorate unlock --run run-1/,
+            /if it is no longer running \(last renewed at 2026.*quorate resume.*quorate unlock --run run-1/,
         );
     });
 
@@ -77,7 +77,7 @@ describe("the lock of a run", () => {
         const { options } = setUp();
         await RunLock.acquire(options(ANN));
         const next = options({ ...ANN, pid: 4712, runId: "run-2" }, { isAlive: () => false });
-        await assert.rejects(RunLock.acquire(next), /does not run any more.*quorate resume/);
+        await assert.rejects(RunLock.acquire(next), /is no longer running.*quorate resume/);
     });
 
     it("goes to its own run at once when the process before is dead, and after its time otherwise", async () => {
@@ -118,7 +118,7 @@ describe("the lock of a run", () => {
         const seen = await Promise.all([0, 1].map(() => lock.guard(() => Promise.resolve(store.record?.holder))));
         assert.deepEqual(seen, [holderText(ANN), holderText(ANN)]);
         const next = options({ ...ANN, pid: 4712, runId: "run-2" }, { isAlive: () => false });
-        await assert.rejects(RunLock.acquire(next), /does not run any more.*quorate resume/);
+        await assert.rejects(RunLock.acquire(next), /is no longer running.*quorate resume/);
     });
 
     it("says so although a renewal is under way, or the answer to the one before was lost", async () => {
@@ -147,11 +147,11 @@ describe("the lock of a run", () => {
         const { options, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const change = () => assert.fail("it was changed");
-        const waiting = (await clock.pause(31 * SECONDS), assert.rejects(lock.guard(change), /has given it up/));
+        const waiting = (await clock.pause(31 * SECONDS), assert.rejects(lock.guard(change), /has released it/));
         const release = lock.release();
         await assert.rejects(lock.guard(change), LockLostError);
         await Promise.all([release, waiting]);
-        await assert.rejects(lock.guard(change), /the lock was lost: this run has given it up/);
+        await assert.rejects(lock.guard(change), /the lock was lost: this run has released it/);
         await RunLock.acquire(options(BOB));
     });
 

@@ -33,14 +33,14 @@ describe("unlocking", () => {
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const asked = { store, clock, isDead, report };
         await assert.rejects(unlock({ ...asked, runId: "run-9" }), /held by ann@bastion.*not by run run-9/);
-        await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has renewed the lock.*stop that run first/);
+        await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has just renewed.*stop that run first/);
     });
 
     it("leaves a living run its lock on a machine whose clock is 100 s ahead", async () => {
         const { options, store, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const ahead = { ...clock, now: () => new Date(clock.now().getTime() + 100 * SECONDS) };
-        await assert.rejects(unlock({ store, clock: ahead, runId: "run-1", isDead, report }), /has renewed the lock/);
+        await assert.rejects(unlock({ store, clock: ahead, runId: "run-1", isDead, report }), /has just renewed/);
         assert.equal(store.record?.holder, holderText(ANN));
     });
 
@@ -54,7 +54,7 @@ describe("unlocking", () => {
             if (++looks === 3) await lock.renew();
         };
         const waiting = unlock({ store, clock: { ...clock, pause: asleep }, runId: "run-1", isDead, report });
-        await assert.rejects(waiting, /has renewed the lock/);
+        await assert.rejects(waiting, /has just renewed/);
         assert.equal(store.record?.holder, holderText(ANN));
     });
 

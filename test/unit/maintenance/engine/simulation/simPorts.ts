@@ -224,6 +224,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         }),
         rebootRequired: request(() => true),
         stepUnderWay: request(() => ""),
+        hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {
             host(name).apiStoppedAt = world.now;

@@ -49,7 +49,7 @@ describe("the gate before the pods of a host that leaves", () => {
         await assert.rejects(run(), {
             name: "RefusedError",
             message:
-                /^departure of w1 refused: pod shop\/db-0 on w1 has the volume d; .*`kubectl drain w1`.*run `pulumi up` again$/,
+                /^removal of w1 refused: pod shop\/db-0 on w1 has the volume d; .*`kubectl drain w1`.*run `pulumi up` again$/,
         });
         assert.ok(seconds() > 50 && seconds() <= 60, `${seconds()} s`);
     });

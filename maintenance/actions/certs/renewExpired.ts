@@ -1,0 +1,149 @@
+import { Duration } from "../../../model/duration";
+import { groupBy } from "../../../model/groupBy";
+import { StoredFormatError } from "../../../model/storedFormat";
+import { ApiError } from "../../adapters/kubernetes/apiCaller";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { onAllHosts } from "../../base/onAllHosts";
+import { RefusedError } from "../../base/refusedError";
+import { until } from "../../base/until";
+import { parseWindow } from "../../base/window";
+import { type HostCertificates, NEEDED_TO_SERVE, SHOWN_BY_API } from "../../cluster/certificates";
+import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
+import { lockedCommand } from "../../cluster/restore";
+import type { Action } from "../../engine/action";
+import type { RunPlan } from "../../engine/plan";
+import { RESUME } from "../../engine/rolling";
+import { hostJob, type Job } from "../../engine/run";
+import type { MaintenanceCluster, SshCluster } from "../../engine/session";
+import { readCertificates } from "../../facts/takeOut/readCertificates";
+import { expiredHosts } from "../../phases/etcd/preflight";
+import { reportFor } from "../../phases/etcd/swapData";
+import type { RecoveryContext } from "../../phases/hostScope";
+
+const SUBJECT = "renewal of expired certificates";
+
+type RenewalContext = RecoveryContext<null>;
+
+/** `quorate certs renew` when no API server responds: all hosts with expired certificates are renewed at once, since they serve nobody. */
+export const RENEW_EXPIRED: Action<RenewalContext> = {
+    name: "certs-expired",
+    noun: SUBJECT,
+    command: "quorate certs renew",
+    where: "after certificates have expired",
+    goOn: RESUME,
+    sequences: {
+        renew: {
+            lockstep: true,
+            rollback: "always",
+            away: [
+                [
+                    {
+                        name: "prepare-certificates",
+                        purpose: "check",
+                        title: () => "check the CAs, and sign the kubelets' certificates",
+                        run: ({ together, ports }) =>
+                            onAllHosts(together, (host) => ports.certificates.prepare(host)).catch((error: unknown) => {
+                                if (error instanceof LockLostError) throw error;
+                                throw new RefusedError(
+                                    SUBJECT,
+                                    [errorLine(error)],
+                                    "nothing was stopped; fix this and run again",
+                                );
+                            }),
+                    },
+                ],
+            ],
+            change: {
+                name: "renew-in-place",
+                purpose: "change",
+                title: () => "renew the certificates, and restart etcd, the API servers and the kubelets",
+                run: (scope) =>
+                    onAllHosts(scope.together, (host) =>
+                        scope.ports.certificates.renewInPlace(host, reportFor(scope, host)),
+                    ),
+            },
+            back: [
+                [
+                    {
+                        name: "api-ready",
+                        purpose: "proof",
+                        title: () => "wait for an API server",
+                        async run({ inventory, ports }) {
+                            await until({
+                                what: "an API server to be ready",
+                                deadline: Duration.seconds(60),
+                                clock: ports.clock,
+                                observe: () => servingHosts(inventory, ports),
+                                satisfied: (hosts) => hosts.length > 0,
+                                describe: () => "none is ready",
+                            });
+                        },
+                    },
+                ],
+            ],
+        },
+    },
+};
+
+/** Whether the API cannot be used because certificates of these hosts have expired, or their renewal was interrupted. Empty means all hosts. */
+export async function needsExpiredRenewal(cluster: MaintenanceCluster, hosts: readonly string[]): Promise<boolean> {
+    const locks = [...(await cluster.recovery.survey()).traces.values()].flatMap(({ claim }) => claim ?? []);
+    if (locks.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command)) return true;
+    try {
+        await cluster.ports(undefined, () => undefined).lease.read();
+        return false;
+    } catch (error) {
+        // A refusal is a response, too.
+        if (error instanceof StoredFormatError || (error instanceof ApiError && error.code < 500)) return false;
+        return (await findExpired(cluster, hosts)).expired.length > 0;
+    }
+}
+
+/** @param request `host` empty means all */
+export function expiredCertificatesJob(
+    cluster: SshCluster,
+    request: { readonly host: readonly string[]; readonly window?: string | undefined },
+): Job<RenewalContext> {
+    const { inventory } = cluster;
+    // No other command could restart a server before this one has run.
+    return hostJob(cluster, { command: RENEW_EXPIRED.command, unblocks: /^/ }, async ({ replaced }) => {
+        const { expired, found } = await findExpired(cluster, request.host);
+        if (!replaced.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command))
+            await refuseWhileServing(cluster, found);
+        const roles = groupBy(
+            inventory.hosts.filter(({ name }) => expired.includes(name)),
+            ({ role }) => role,
+        );
+        const data: RunPlan = {
+            steps: [...roles].map(([role, hosts]) => ({ role, hosts: hosts.map(({ name }) => name) })),
+            skipped: [],
+        };
+        return {
+            action: RENEW_EXPIRED,
+            settings: null,
+            steps: expired.length === 0 ? [] : [{ sequence: "renew", hosts: expired }],
+            window: request.window === undefined ? undefined : parseWindow(request.window),
+            text: `Would renew certificates over SSH: no API server responds, and certificates of ${expired.join(", ")} have expired.\nThe API servers, etcd members and kubelets of these hosts restart at the same time; pods keep running.`,
+            data,
+            result: () => ({
+                text: "the API responds again; if the certificate in your kubeconfig has expired too, run `pulumi up` for a new one; then run `quorate certs renew --within 30d` for the other hosts",
+            }),
+        };
+    });
+}
+
+async function findExpired({ inventory, recovery }: SshCluster, hosts: readonly string[]) {
+    const found = await readCertificates(lockableHosts(inventory), recovery);
+    const expired = expiredHosts(found, NEEDED_TO_SERVE, recovery.clock.now());
+    return { found, expired: expired.filter((host) => hosts.length === 0 || hosts.includes(host)) };
+}
+
+/** This machine may have no route to an API that others use. */
+async function refuseWhileServing({ inventory, recovery }: SshCluster, found: HostCertificates): Promise<void> {
+    const rejected = expiredHosts(found, [SHOWN_BY_API], recovery.clock.now());
+    const serving = (await servingHosts(inventory, recovery)).filter((host) => !rejected.includes(host));
+    if (serving.length === 0) return;
+    const next = "nothing was changed; run it on a machine that reaches the API, where hosts are renewed one at a time";
+    throw new RefusedError(SUBJECT, [`the API responds on ${serving.join(", ")}, but not from here`], next);
+}

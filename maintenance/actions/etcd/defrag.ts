@@ -1,0 +1,307 @@
+import { Duration } from "../../../model/duration";
+import { hasApiServer } from "../../../model/inventory";
+import { mebibytes } from "../../../model/mebibytes";
+import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { errorLine } from "../../base/errorLine";
+import { onAllHosts } from "../../base/onAllHosts";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { DeadlineError, until } from "../../base/until";
+import { MEMBERSHIP } from "../../checks/checks";
+import { reasons } from "../../checks/judge";
+import { settableBalancers } from "../../cluster/balancers";
+import type { MemberDatabase } from "../../cluster/etcdUpkeep";
+import type { Action, LockstepSequence } from "../../engine/action";
+import type { LockState } from "../../engine/lock/hostLock";
+import { type Step, withLast } from "../../engine/plan";
+import { RESUME } from "../../engine/rolling";
+import { hostJob, type Job } from "../../engine/run";
+import type { SshCluster } from "../../engine/session";
+import { requireQuorum } from "../../phases/etcd/preflight";
+import type { HostScope, RecoveryContext, Scope } from "../../phases/hostScope";
+
+/** A member's database size in bytes, before and after its defragmentation. */
+export interface Defragmented {
+    readonly host: string;
+    readonly before: number;
+    readonly after: number;
+}
+
+/** `quorate etcd defrag -o json` */
+export interface DefragResult {
+    readonly members: Defragmented[];
+}
+
+/** `quorate etcd defrag --dry-run -o json`, in the order of the defragmentation. */
+export interface DefragPlan {
+    readonly members: readonly (MemberDatabase & { readonly host: string; readonly defragment: boolean })[];
+}
+
+/** `quorate etcd compact -o json` */
+export interface CompactResult {
+    readonly revision: number | null;
+    readonly host: string;
+    readonly bytes: number;
+    readonly bytesInUse: number;
+}
+
+type MemberScope = HostScope<RecoveryContext<DefragResult>>;
+
+/** Until a member has caught up after its defragmentation. */
+const HEALTHY_DEADLINE = Duration.seconds(60);
+
+/** All members are healthy, and no alarm forbids it (TRAPS 8). */
+const gateMembers: Phase<MemberScope> = {
+    name: "gate",
+    purpose: "check",
+    title: () => "check that all etcd members are healthy",
+    async run({ host, inventory, ports, progress }) {
+        await until({
+            what: "all etcd members to be healthy",
+            deadline: HEALTHY_DEADLINE,
+            clock: ports.clock,
+            observe: async () =>
+                reasons(MEMBERSHIP, {
+                    inventory,
+                    etcd: await ports.etcd.view().catch(errorLine),
+                    going: [],
+                    runId: "",
+                }),
+            satisfied: (why) => why.length === 0,
+            describe: (why) => why.join("; "),
+            report: (why) => progress.report(why),
+        }).catch((error: unknown) => {
+            if (!(error instanceof DeadlineError)) throw error;
+            const next = "nothing was done to it; fix this and run again";
+            throw new RefusedError(`defragmentation of ${host.name}`, [error.lastObservation], next);
+        });
+    },
+};
+
+/** An API server gets no response from a member that is being defragmented. A backend that the operator has drained stays as it is. */
+const drainApi: Phase<MemberScope> = {
+    name: "withdraw-api",
+    purpose: "traffic",
+    title: ({ host }) => `take ${host.name} out of the API's rotation`,
+    shouldRun: ({ host, inventory }) => hasApiServer(inventory, host.name) && settableBalancers(inventory).length > 0,
+    async run({ host: { name }, ports, notes, progress }) {
+        const canGo = (await ports.balancers.observe()).every(({ unreachable, servers }) => {
+            const ready = servers.filter(
+                ({ purpose, administrative }) => purpose === "api" && administrative === "ready",
+            );
+            return (
+                unreachable === "" &&
+                ready.some(({ host }) => host === name) &&
+                ready.some(({ host, up }) => host !== name && up)
+            );
+        });
+        if (!canGo)
+            return progress.warn(
+                "the load balancers stay as they are: it is drained already, or no other server is ready",
+            );
+        // On the host too, for a run that takes over from this one.
+        await ports.restore.markDrained(name, true);
+        await notes.write("drained", "yes");
+        await ports.balancers.setApi(name, "drain");
+        await ports.balancers.endApiConnections(name);
+    },
+    undo: (scope) => undrainApi.run(scope),
+};
+
+const undrainApi: Phase<MemberScope> = {
+    name: "restore-api",
+    purpose: "traffic",
+    title: ({ host }) => `return ${host.name} to the API's rotation`,
+    shouldRun: ({ notes }) => notes.read("drained") !== undefined,
+    async run({ host, ports, notes }) {
+        if (notes.read("drained") === undefined) return;
+        await ports.balancers.setApi(host.name, "ready");
+        await ports.restore.markDrained(host.name, false).catch(() => undefined);
+    },
+};
+
+/** Returns when the member responds again. */
+export const defragment: Phase<MemberScope> = {
+    name: "defragment",
+    purpose: "change",
+    title: ({ host }) => `transfer leadership away from ${host.name}, and defragment its database`,
+    async run({ host: { name: host }, ports: { etcd, upkeep, clock }, settings }) {
+        const { members } = await etcd.view();
+        if (members.filter(({ learner }) => !learner).length > 1) await etcd.moveLeaderAway(host);
+        const before = (await upkeep.database(host)).bytes;
+        await upkeep.defragment(host);
+        await until({
+            what: `the etcd member of ${host} to respond`,
+            deadline: HEALTHY_DEADLINE,
+            clock,
+            observe: () =>
+                etcd.view().then((now) => now.members.find((member) => member.host === host)?.unhealthy, errorLine),
+            satisfied: (why) => why === "",
+            describe: (why) => why ?? "it is not listed",
+        });
+        settings.members.push({ host, before, after: (await upkeep.database(host)).bytes });
+    },
+};
+
+/** A sequence of a single phase that leaves nothing half done. */
+export function singlePhase<Settings>(
+    change: Phase<Scope<RecoveryContext<Settings>>>,
+): LockstepSequence<RecoveryContext<Settings>> {
+    return { lockstep: true, away: [], change, back: [], rollback: "always" };
+}
+
+/** Reverts what an interrupted defragmentation has changed on the load balancers, and nothing else. */
+export const CLEAN_UP: LockstepSequence<RecoveryContext<unknown>> = {
+    lockstep: true,
+    away: [],
+    change: {
+        name: "restore-api",
+        purpose: "traffic",
+        title: () => "return an API server to rotation if an interrupted defragmentation has drained it",
+        run: ({ together, ports }) =>
+            onAllHosts(together, async (host) => {
+                if (!(await ports.restore.traces(host)).isDrained) return;
+                await ports.balancers.setApi(host, "ready");
+                await ports.restore.markDrained(host, false);
+            }),
+    },
+    back: [],
+};
+
+/** The first step of a run that takes over a host lock. */
+export function cleanUpSteps({ replaced, traces }: LockState): Step[] {
+    return replaced.length === 0 ? [] : [{ sequence: "clean-up", hosts: [...traces.keys()], mode: "finish" }];
+}
+
+export const DEFRAG: Action<RecoveryContext<DefragResult>> = {
+    name: "defrag",
+    noun: "defragmentation",
+    command: "quorate etcd defrag",
+    goOn: RESUME,
+    sequences: {
+        "clean-up": CLEAN_UP,
+        member: { away: [[gateMembers], [drainApi]], change: defragment, back: [[undrainApi]], rollback: "always" },
+    },
+};
+
+/** One member at a time, the leader last. */
+export function defragJob(
+    cluster: SshCluster,
+    { force }: { readonly force: boolean },
+): Job<RecoveryContext<DefragResult>> {
+    const { inventory, recovery: ports } = cluster;
+    refuseMissingHook(DEFRAG.command, inventory);
+    return hostJob(
+        cluster,
+        { command: `${DEFRAG.command}${force ? " --force" : ""}`, isRoutine: true },
+        async (found) => {
+            const { leader } = await requireQuorum(DEFRAG.noun, { inventory, ports });
+            const hosts = withLast(
+                inventory.etcd.members.map(({ host }) => host),
+                leader,
+            );
+            const members = await Promise.all(
+                hosts.map(async (host) => {
+                    const database = await ports.upkeep.database(host);
+                    return { host, ...database, defragment: force || needsDefrag(database) };
+                }),
+            );
+            const steps = members
+                .filter((member) => member.defragment)
+                .map(({ host }) => ({ sequence: "member", hosts: [host] }));
+            const lines = members.map(
+                (member) => `would ${member.defragment ? "defragment" : "skip"} ${member.host}: ${freeSpace(member)}`,
+            );
+            const data: DefragResult = { members: [] };
+            const nothing = "no database has much free space; --force defragments all";
+            return {
+                action: DEFRAG,
+                settings: data,
+                steps: [...cleanUpSteps(found), ...steps],
+                text: lines.join("\n"),
+                data: { members } satisfies DefragPlan,
+                result: () => ({ text: data.members.map(freedText).join("\n") || nothing, data }),
+            };
+        },
+    );
+}
+
+/** As etcd's own alert etcdDatabaseHighFragmentationRatio: less than half is in use, and at least 100 MiB is free. */
+function needsDefrag({ bytes, bytesInUse }: MemberDatabase): boolean {
+    return bytesInUse < bytes / 2 && bytes - bytesInUse >= 100 * 2 ** 20;
+}
+
+function freeSpace({ bytes, bytesInUse }: Pick<MemberDatabase, "bytes" | "bytesInUse">): string {
+    return `${mebibytes(bytes - bytesInUse)} of ${mebibytes(bytes)} are free`;
+}
+
+/** One line of a result. */
+export function freedText({ host, before, after }: Defragmented): string {
+    return `${host}: from ${mebibytes(before)} to ${mebibytes(after)}, ${mebibytes(before - after)} freed`;
+}
+
+type CompactContext = RecoveryContext<{ result: CompactResult }>;
+
+export const COMPACT: Action<CompactContext> = {
+    name: "compact",
+    noun: "compaction",
+    command: "quorate etcd compact",
+    goOn: RESUME,
+    sequences: {
+        "clean-up": CLEAN_UP,
+        compact: singlePhase<CompactContext["settings"]>({
+            name: "compact",
+            purpose: "change",
+            title: () => "discard old revisions",
+            async run({ settings, ports: { upkeep } }) {
+                const { host, revision } = settings.result;
+                if (revision !== null) await upkeep.compact(host, revision);
+                const { bytes, bytesInUse } = await upkeep.database(host);
+                settings.result = { revision, host, bytes, bytesInUse };
+            },
+        }),
+    },
+};
+
+/** Discards the revisions that are older than `keep`. */
+export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Duration }): Job<CompactContext> {
+    const { inventory, recovery: ports } = cluster;
+    refuseMissingHook(COMPACT.command, inventory);
+    return hostJob(cluster, { command: `${COMPACT.command} --keep ${keep}`, isRoutine: true }, async (found) => {
+        const { members } = await requireQuorum(COMPACT.noun, { inventory, ports });
+        const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === "")?.host;
+        const why = members.map((member) => `${member.host}: ${member.unhealthy}`);
+        if (host === undefined) throw new RefusedError(COMPACT.noun, why, "nothing was changed; see `quorate status`");
+        const revision = (await ports.upkeep.revisionBefore(host, keep.milliseconds)) ?? null;
+        const settings = { result: { revision, host, bytes: 0, bytesInUse: 0 } };
+        const done =
+            revision === null
+                ? `everything older than ${keep} is compacted already`
+                : `etcd is compacted to revision ${revision}`;
+        const next = "`quorate etcd defrag` returns that space to the file system";
+        return {
+            action: COMPACT,
+            settings,
+            steps: [...cleanUpSteps(found), { sequence: "compact", hosts: [] }],
+            text: revision === null ? `Nothing to do: ${done}.` : `Would compact etcd to revision ${revision}.`,
+            result: () => ({
+                text: `${done}; ${freeSpace(settings.result)} in the database of ${host}; ${next}`,
+                data: settings.result,
+            }),
+        };
+    });
+}
+
+/** Aborts an interrupted command that has left no data half changed. */
+export function releaseJob(cluster: SshCluster, command: string): Job<RecoveryContext<DefragResult>> {
+    return hostJob(cluster, { command }, (found) =>
+        Promise.resolve({
+            action: DEFRAG,
+            settings: { members: [] },
+            steps: cleanUpSteps(found),
+            hostLock: { hosts: [] },
+            text: `Would release the lock of \`${command}\`.`,
+            result: () => ({ text: `\`${command}\` is aborted, and its lock is released` }),
+        }),
+    );
+}

@@ -1,0 +1,244 @@
+import { hasApiServer } from "../../../model/inventory";
+import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { type EtcdMemberView, type EtcdView, isHealthyVoter, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
+import { lockedCommand } from "../../cluster/restore";
+import { restoreId } from "../../cluster/restoreRevision";
+import type { Action, Sequence } from "../../engine/action";
+import type { Step } from "../../engine/plan";
+import { RESUME } from "../../engine/rolling";
+import { hostJob, type Job } from "../../engine/run";
+import type { SshCluster } from "../../engine/session";
+import {
+    alarmAdvice,
+    corruptHosts,
+    lackOfQuorum,
+    refuseExpired,
+    requireMember,
+    requireQuorum,
+} from "../../phases/etcd/preflight";
+import { checkReplacement, promoteLearner, REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
+import type { RecoveryContext } from "../../phases/hostScope";
+import { CLEAN_UP, cleanUpSteps, singlePhase } from "./defrag";
+
+/** A host, or the ID of a member that has none. */
+type MemberContext = RecoveryContext<{ readonly member: string }>;
+
+/** An interrupted replacement may need one of these commands before it can continue, such as the removal of a dead member. */
+function memberJob(
+    cluster: SshCluster,
+    action: Action<MemberContext>,
+    argument: string | undefined,
+    propose: (
+        isResumed: boolean,
+    ) => Promise<{ readonly member: string; readonly would?: string; readonly done: string }>,
+): Job<MemberContext> {
+    const command = `${action.command} ${argument ?? ""}`.trim();
+    return hostJob(cluster, { command, unblocks: /^quorate etcd replace/ }, async (found) => {
+        const { member, would, done } = await propose(found.replaced.some((lock) => lockedCommand(lock) === command));
+        const hosts = action === PROMOTE ? [member] : [];
+        const steps = [...cleanUpSteps(found), ...(would === undefined ? [] : [{ sequence: action.name, hosts }])];
+        return {
+            action,
+            settings: { member },
+            steps,
+            text: would ?? `Nothing to do: ${done}.`,
+            result: () => ({ text: done }),
+        };
+    });
+}
+
+function memberAction(name: string, noun: string, sequence: Sequence<MemberContext>): Action<MemberContext> {
+    const sequences = { "clean-up": CLEAN_UP, [name]: sequence };
+    return { name, noun, command: `quorate etcd ${name}`, goOn: RESUME, sequences };
+}
+
+export const MOVE_LEADER = memberAction(
+    "move-leader",
+    "transfer of etcd's leadership",
+    singlePhase<MemberContext["settings"]>({
+        name: "move-leader",
+        purpose: "change",
+        title: () => "transfer the leadership",
+        run: ({ settings, ports }) => ports.membership.moveLeaderTo(settings.member),
+    }),
+);
+
+/** Transfers leadership to a host's member, or to any other one. @throws ConfigError */
+export function moveLeaderJob(cluster: SshCluster, to: string | undefined): Job<MemberContext> {
+    if (to !== undefined) requireMember(cluster.inventory, to);
+    return memberJob(cluster, MOVE_LEADER, to, async () => {
+        const { leader, successors } = await cluster.recovery.membership.leadership();
+        const member = to ?? successors[0];
+        const next = "see `quorate etcd members`";
+        if (member === undefined || leader === undefined)
+            throw new RefusedError(MOVE_LEADER.noun, ["no other member can lead"], next);
+        if (member === leader) return { member, done: `${leader} is the etcd leader already` };
+        if (!successors.includes(member))
+            throw new RefusedError(
+                MOVE_LEADER.noun,
+                [`the member of ${member} does not respond, or is a learner`],
+                next,
+            );
+        return {
+            member,
+            would: `Would transfer etcd's leadership from ${leader} to ${member}.`,
+            done: `${member} is the etcd leader`,
+        };
+    });
+}
+
+export const PROMOTE = memberAction("promote", "promotion", {
+    away: [],
+    change: promoteLearner,
+    back: [],
+    rollback: "always",
+});
+
+/** Promotes a learner to a voting member. @throws ConfigError */
+export function promoteJob(cluster: SshCluster, member: string): Job<MemberContext> {
+    const { inventory, recovery: ports } = cluster;
+    requireMember(inventory, member);
+    return memberJob(cluster, PROMOTE, member, async () => {
+        const subject = `promotion of ${member}`;
+        const { learner, started } = memberNamed(await requireQuorum(subject, { inventory, ports }), member);
+        const done = `the etcd member of ${member} is a voting member`;
+        if (!learner) return { member, done: `${done} already` };
+        if (started) return { member, would: `Would promote the learner on ${member} to a voting member.`, done };
+        const next = "run `pulumi up`, which finishes its join, or `quorate etcd replace`";
+        throw new RefusedError(subject, ["its etcd member was added and has never started"], next);
+    });
+}
+
+export const REMOVE = memberAction(
+    "remove",
+    "removal",
+    singlePhase<MemberContext["settings"]>({
+        name: "remove-member",
+        purpose: "change",
+        title: () => "remove the member if it stays unresponsive",
+        async run({ settings: { member }, ports }) {
+            // One that is only slow, or is starting, is not dead. `pulumi up` waits as long.
+            if (memberNamed(await ports.etcd.view(), member).host !== "") await ports.clock.pause(15_000);
+            await ports.membership.remove(planRemoval(await ports.etcd.view(), member));
+        },
+    }),
+);
+
+/** Removes a member that is dead or unknown. */
+export function removeJob(cluster: SshCluster, name: string): Job<MemberContext> {
+    const { inventory, recovery: ports } = cluster;
+    return memberJob(cluster, REMOVE, name, async (isResumed) => {
+        const view = await requireQuorum(`removal of etcd member ${name}`, { inventory, ports });
+        const isListed = view.members.some(({ host, id }) => host === name || id === name.toLowerCase());
+        if (isResumed && !isListed) return { member: name, done: `${name} is removed` };
+        const { id, host } = planRemoval(view, name);
+        const who = host === "" ? `member ${id}` : `member ${id} of ${host}`;
+        return { member: id, would: `Would remove ${who} from etcd.`, done: `${who} is removed` };
+    });
+}
+
+/** By host or ID. Pure. @throws RefusedError naming all members when there is none */
+export function memberNamed({ members }: Pick<EtcdView, "members">, name: string): EtcdMemberView {
+    const found = members.find(({ host, id }) => host === name || id === name.toLowerCase());
+    if (found !== undefined) return found;
+    const all = members.map(({ host, id }) => (host === "" ? id : `${host} (${id})`)).join(", ");
+    throw new RefusedError(`etcd member ${name}`, ["etcd has no member with that host or ID"], `it has ${all}`);
+}
+
+/** The member that may be removed by itself: one that is dead, or on no configured host. Pure. @throws RefusedError */
+export function planRemoval(view: EtcdView, name: string): EtcdMemberView {
+    const member = memberNamed(view, name);
+    const subject = `removal of etcd member ${name}`;
+    if (member.host !== "" && isHealthyVoter(member))
+        throw new RefusedError(
+            subject,
+            [`it is healthy, and its host ${member.host} is in the configuration`],
+            "remove the host from `hosts` and run `pulumi up`, which also drains and resets it",
+        );
+    const lack = lackOfQuorum(view, member.id);
+    if (lack !== "") throw new RefusedError(subject, [lack], "bring other members back first");
+    return member;
+}
+
+type ReplaceContext = RecoveryContext<{ readonly id: string }>;
+
+export const REPLACE: Action<ReplaceContext> = {
+    name: "replace",
+    noun: "replacement",
+    command: "quorate etcd replace",
+    goOn: RESUME,
+    sequences: { "clean-up": CLEAN_UP, member: REPLACE_MEMBER },
+};
+
+/** Replaces a host's member with a new one that gets its data from the others. @throws ConfigError, RefusedError */
+export function replaceJob(
+    cluster: SshCluster,
+    host: string,
+    { evenHealthy, abort = false }: { readonly evenHealthy: boolean; readonly abort?: boolean },
+): Job<ReplaceContext> {
+    const { inventory, recovery: ports } = cluster;
+    requireMember(inventory, host);
+    if (hasApiServer(inventory, host)) refuseMissingHook(REPLACE.command, inventory);
+    const subject = `replacement of the etcd member of ${host}`;
+    return hostJob(cluster, { command: `${REPLACE.command} ${host}` }, async (found) => {
+        const { interrupted } = found;
+        if (!found.traces.has(host))
+            throw new RefusedError(
+                subject,
+                [errorLine(found.failures.get(host))],
+                "nothing was changed; bring the host back, or replace it in `hosts` and run `pulumi up`; without quorum, run `quorate recover` first",
+            );
+        const { aside, begun } = interrupted
+            ? await ports.replacement.traces(host, interrupted.id)
+            : { aside: false, begun: false };
+        const proposal = (id: string, mode: Step["mode"], text: string, done: string) => ({
+            action: REPLACE,
+            settings: { id },
+            steps: [...(interrupted ? [] : cleanUpSteps(found)), { sequence: "member", hosts: [host], mode }],
+            hostLock: { hosts: [host], id },
+            text,
+            result: () => ({ text: done }),
+        });
+        if (abort && interrupted && !aside)
+            return proposal(
+                interrupted.id,
+                "undo",
+                `Would restart the etcd member of ${host} with its data.`,
+                `the ${subject} is rolled back`,
+            );
+
+        await refuseExpired(subject, { inventory, ports });
+        const view = await requireQuorum(subject, { inventory, ports });
+        checkReplacement(view, { host, evenHealthy: evenHealthy || interrupted !== undefined, hasNewMember: begun });
+        if (interrupted === undefined) refuseOtherAlarm(subject, view, host);
+        if (!aside) await ports.replacement.checkRoom(host);
+        // A new member that has been removed since has data that no member can use.
+        const isVoid = begun && !view.members.some((member) => member.host === host);
+        const id = interrupted && !isVoid ? interrupted.id : restoreId(ports.clock.now());
+        const downtime = hasApiServer(inventory, host) ? " Its API server is down meanwhile." : "";
+        return proposal(
+            id,
+            interrupted && "finish",
+            `Would replace the etcd member of ${host} with a new one that gets its data from the others.${downtime} The old data is kept on the host.`,
+            `the etcd member of ${host} is replaced; its old data is kept there as /var/lib/etcd/replaced-${id}`,
+        );
+    });
+}
+
+/** The new member's API server could not start while etcd refuses writes for a cause that the replacement does not remove. */
+function refuseOtherAlarm(subject: string, view: EtcdView, host: string): void {
+    const advice = alarmAdvice(view);
+    const corrupt = corruptHosts(view);
+    const isDown = !view.members.some((member) => member.host === host && isHealthyVoter(member));
+    const hasOwnCause =
+        corrupt.includes(host) || corrupt.includes(UNIDENTIFIED_MEMBER) || (corrupt.length > 0 && isDown);
+    if (advice === undefined || hasOwnCause) return;
+    const alarms = new Set(view.alarms.map(({ alarm }) => alarm));
+    throw new RefusedError(
+        subject,
+        [`etcd has the alarm ${[...alarms].join(" and ")}`],
+        `nothing was changed; ${advice}`,
+    );
+}

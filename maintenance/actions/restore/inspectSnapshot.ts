@@ -1,0 +1,109 @@
+import { parseInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../cluster/findSnapshot";
+import type { Report } from "../../cluster/report";
+import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
+import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
+import { restorePlan, type RestorePlan } from "../../report/restoreText";
+import { objectionsTo, otherCluster } from "./otherCluster";
+
+/** A snapshot that can be restored, and what that would change. */
+export interface SnapshotInspection {
+    readonly snapshot: SnapshotManifest;
+    /** Where it lies whole. */
+    readonly place: SnapshotPlace;
+    readonly identities: string;
+    readonly plan: RestorePlan;
+    /** Missing when it is a snapshot of this cluster. */
+    readonly other?: OtherCluster | undefined;
+    /** The greatest that etcd is known to have had. */
+    readonly revision: number;
+    /** UIDs of its namespaces; empty when no etcd member answers. */
+    readonly uids: Readonly<Record<string, string>>;
+}
+
+interface Wanted {
+    readonly name: string;
+    /** Secret keys of age, one per line. */
+    readonly identities: string;
+    readonly options: { readonly fromCluster?: string | undefined };
+    /** The operator has already confirmed whose snapshot it is. */
+    readonly isResumed?: boolean;
+    readonly hosts: readonly string[];
+}
+
+/**
+ * Reads and opens a snapshot, and changes nothing.
+ * @throws ConfigError for an unknown name
+ * @throws RefusedError for one that cannot be restored here
+ */
+export async function inspectSnapshot(
+    { inventory, snapshots }: SnapshotCluster,
+    ports: Pick<RestoreReadings, "newerThan">,
+    { name, identities, options, hosts, isResumed = false }: Wanted,
+    report: Report,
+): Promise<SnapshotInspection> {
+    const cluster = isResumed ? name.replace(/-\d{8}T\d{6}Z-.*$/, "") : options.fromCluster;
+    const { snapshot, places } = findSnapshot(await snapshots.contents(cluster), inventory, name);
+    // Its errors say what is wrong with the file or the key.
+    const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
+    const isOther = snapshot.founding !== (inventory.foundingId ?? "");
+    if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(whoseItIs(snapshot, isOther));
+    const damaged: string[] = [];
+    for (const place of places) {
+        const found = await snapshots.checksum(place, snapshot, report).catch(errorLine);
+        if (found === snapshot.sha256) {
+            const { opened, today } = await open(
+                { inventory, snapshots },
+                ports,
+                { snapshot, place, identities, hosts },
+                report,
+            ).catch((error: unknown) => {
+                throw refuse(errorLine(error));
+            });
+            const theirs = isOther ? parseInventory(JSON.parse(opened.inventory), `inventory in ${name}`) : undefined;
+            const wrong = [...whatIsWrong(opened, snapshot), ...(theirs ? objectionsTo(theirs, inventory) : [])];
+            if (wrong.length > 0) throw refuse(...wrong);
+            const other = theirs && otherCluster(theirs, inventory);
+            const plan = restorePlan(snapshot, hosts, opened.objects, today, other);
+            const revision = Math.max(snapshot.database.revision, today?.revision ?? 0);
+            return { snapshot, place, identities, plan, other, revision, uids: opened.uids };
+        }
+        damaged.push(`${place.name} has no intact copy: ${found}, expected sha256 ${snapshot.sha256}`);
+    }
+    throw refuse(...damaged);
+}
+
+/** Why `--from-cluster` is missing, or wrong. */
+function whoseItIs({ cluster }: SnapshotManifest, isOther: boolean): string {
+    return isOther
+        ? `it is of an earlier cluster named ${cluster}, with other keys and hosts; to restore its state here, add --from-cluster ${cluster}`
+        : "it is a snapshot of this cluster; leave --from-cluster out";
+}
+
+interface Found {
+    readonly snapshot: SnapshotManifest;
+    readonly place: SnapshotPlace;
+    readonly identities: string;
+    readonly hosts: readonly string[];
+}
+
+/** Counts its objects as well while an etcd member answers, and says what is newer. */
+async function open(
+    { inventory, snapshots }: SnapshotCluster,
+    ports: Pick<RestoreReadings, "newerThan">,
+    { snapshot, place, identities, hosts }: Found,
+    report: Report,
+): Promise<{ readonly opened: OpenedSnapshot; readonly today: NewerObjects | undefined }> {
+    const hasStores = (inventory.snapshotPolicy?.stores ?? []).length > 0;
+    const isBeside = inventory.etcd.topology === "external";
+    // Without a member any control plane asks those of others.
+    for (const host of hasStores && !isBeside ? hosts : [place.host]) {
+        const today = await ports.newerThan(host, snapshot.database.revision).catch(() => undefined);
+        if (today === undefined) continue;
+        const where = { ...place, host };
+        return { opened: await snapshots.open(where, snapshot, { identities, deep: true }, report), today };
+    }
+    return { opened: await snapshots.open(place, snapshot, { identities, deep: false }, report), today: undefined };
+}

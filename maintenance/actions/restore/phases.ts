@@ -1,0 +1,166 @@
+import { inventoryNodes } from "../../../model/inventory";
+import { RemoteError } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { onAllHosts } from "../../base/onAllHosts";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { servingHosts } from "../../cluster/recoveryPorts";
+import type { RestoreSource } from "../../cluster/restore";
+import { revisionBefore } from "../../cluster/restoreRevision";
+import type { Action } from "../../engine/action";
+import { RESUME } from "../../engine/rolling";
+import {
+    reportFor,
+    startApiServers,
+    startEtcd,
+    stopApiServers,
+    stopEtcd,
+    swapData,
+    type SwapSettings,
+} from "../../phases/etcd/swapData";
+import type { RecoveryContext, Scope } from "../../phases/hostScope";
+
+export interface RestoreSettings extends SwapSettings {
+    /** Missing when every member has staged its data already. */
+    readonly source?: Omit<RestoreSource, "id" | "token"> | undefined;
+    /** For the snapshot of another cluster: a member's host that has kept this cluster's own objects. */
+    readonly adoptOn?: string | undefined;
+    /** UIDs of the snapshot's namespaces, as far as they are known. */
+    readonly uids: Readonly<Record<string, string>>;
+    readonly isResumed: boolean;
+    /** What the phases find. */
+    readonly seen: { serving: readonly string[]; stoppedAt: number; downtime: number; problems: string[] };
+}
+
+type RestoreScope = Scope<RecoveryContext<RestoreSettings>>;
+
+const stageData: Phase<RestoreScope> = {
+    name: "stage-data",
+    purpose: "check",
+    title: () => "restore the snapshot into a new data directory on each member, while etcd keeps running",
+    async run(scope) {
+        const { id, members, source } = scope.settings;
+        const { restore } = scope.ports;
+        if (source === undefined) return;
+        try {
+            if (source.fromOther) await onAllHosts(members, (host) => restore.keepOwn(host, id));
+            const staged = { ...source, id, token: `restored-${id}` };
+            await onAllHosts(members, (host) => restore.makeData(host, staged, reportFor(scope, host)));
+        } catch (error) {
+            if (error instanceof LockLostError) throw error;
+            throw new RefusedError(`restore of ${source.snapshot.name}`, [errorLine(error)], "no member was touched");
+        }
+    },
+    undo: ({ settings, ports, progress }) =>
+        onAllHosts(settings.members, (host) => ports.restore.giveDataBack(host, settings.id)).catch((error: unknown) =>
+            progress.warn(`staged data is left behind: ${errorLine(error)}`),
+        ),
+};
+
+const saveNodes: Phase<RestoreScope> = {
+    name: "save-nodes",
+    purpose: "check",
+    title: () => "save the state of the nodes, if an API server responds",
+    async run({ inventory, settings: { id, seen }, ports, progress }) {
+        seen.serving = await servingHosts(inventory, ports);
+        await onAllHosts(seen.serving, (host) => ports.restore.keepNodes(host, id)).catch((error: unknown) =>
+            progress.warn(`labels and taints will be as in the snapshot: ${errorLine(error)}`),
+        );
+        seen.stoppedAt = ports.clock.monotonic();
+    },
+};
+
+/** Kubelets and controllers must never see the other cluster's data without this one's nodes and add-ons. */
+const adoptObjects: Phase<RestoreScope> = {
+    name: "adopt-objects",
+    purpose: "change",
+    title: () => "with --from-cluster: start etcd alone, and add this cluster's nodes and add-ons",
+    shouldRun: ({ settings }) => settings.adoptOn !== undefined,
+    async run(scope) {
+        const { adoptOn = "", id } = scope.settings;
+        await startEtcd.run(scope);
+        await scope.ports.restore.adoptOwn(adoptOn, id, revisionBefore(id));
+    },
+};
+
+/** Returns when the API is back. */
+const startServers: Phase<RestoreScope> = {
+    ...startApiServers,
+    async run(scope) {
+        await startApiServers.run(scope);
+        const { seen } = scope.settings;
+        seen.downtime = scope.ports.clock.monotonic() - seen.stoppedAt;
+    },
+};
+
+/** A failed verification is reported; it does not keep the cluster locked. */
+const reconcile: Phase<RestoreScope> = {
+    name: "reconcile",
+    purpose: "proof",
+    title: () => "bring the nodes up to date, and verify the restored cluster",
+    async run(scope) {
+        const { isResumed, adoptOn, seen } = scope.settings;
+        try {
+            seen.problems.push(...(await reconcileAndVerify(scope)));
+        } catch (error) {
+            // The snapshot itself may be why the API refuses, for example with a broken webhook, and a lock that stayed would refuse every
+            // other restore. So there is one more attempt, which still has the nodes' state. Another cluster's keys must be removed in any case.
+            const isRefusal = error instanceof RemoteError && error.exit !== undefined;
+            if (!isRefusal || !isResumed || adoptOn !== undefined) throw error;
+            seen.problems.push(`labels, taints and add-ons may be as in the snapshot: ${errorLine(error)}`);
+        }
+    },
+};
+
+async function reconcileAndVerify({ inventory, settings, ports, progress }: RestoreScope): Promise<string[]> {
+    const { id, seen, servers, members } = settings;
+    const [host = ""] = [...seen.serving, ...servers, ...members];
+    const { nodes, uids, watch } = await ports.restore.settle(host, id, revisionBefore(id));
+    const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
+    if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
+    await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
+    const others = Object.entries(settings.uids).flatMap(([name, uid]) => ((uids[name] ?? uid) === uid ? [] : [name]));
+    return [
+        ...(others.length > 0 ? [`namespaces ${others.join(", ")} are not those of the snapshot`] : []),
+        ...(/"code":410\b/.test(watch)
+            ? []
+            : [`a watch from before the restore did not get 410 Gone, but: ${watch}; restart controllers`]),
+    ];
+}
+
+/** Afterwards the API servers have exactly what `pulumi up` gave them. No etcd member stops for it. */
+export const dropOtherKeys: Phase<RestoreScope> = {
+    name: "drop-keys",
+    purpose: "control-plane",
+    title: () =>
+        "with --from-cluster: rewrite Secrets and tokens, and restart each API server without the other cluster's key",
+    shouldRun: ({ settings }) => settings.adoptOn !== undefined,
+    async run(scope) {
+        const { restore } = scope.ports;
+        const { id, members } = scope.settings;
+        await restore.renewSecrets(members[0] ?? "", revisionBefore(id));
+        for (const host of members) {
+            await restore.stopServer(host, reportFor(scope, host));
+            await restore.forgetKeys(host);
+            await restore.start(host, reportFor(scope, host));
+        }
+    },
+};
+
+/** `quorate restore`. Until etcd starts on the new data, a failure rolls everything back. */
+export const RESTORE: Action<RecoveryContext<RestoreSettings>> = {
+    name: "restore",
+    noun: "restore",
+    command: "quorate restore",
+    goOn: RESUME,
+    sequences: {
+        restore: {
+            lockstep: true,
+            away: [[stageData], [saveNodes], [stopApiServers], [stopEtcd], [swapData], [adoptObjects]],
+            change: startEtcd,
+            back: [[startServers], [reconcile], [dropOtherKeys]],
+            rollback: "before-change",
+        },
+    },
+};

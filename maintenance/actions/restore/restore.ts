@@ -1,0 +1,243 @@
+import { ConfigError } from "../../../model/configError";
+import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
+import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
+import { lockedCommand, type RestoreClaim, type RestoreTraces } from "../../cluster/restore";
+import { restoreId } from "../../cluster/restoreRevision";
+import type { LockState } from "../../engine/lock/hostLock";
+import { RESUME } from "../../engine/rolling";
+import { hostJob, type HostProposal, type Job } from "../../engine/run";
+import type { SshCluster } from "../../engine/session";
+import { refuseExpired } from "../../phases/etcd/preflight";
+import { hasNewData, type SwapSettings } from "../../phases/etcd/swapData";
+import type { RecoveryContext } from "../../phases/hostScope";
+import { restorePlanText } from "../../report/restoreText";
+import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
+import { RESTORE, type RestoreSettings } from "./phases";
+
+/** `quorate restore -o json` */
+export interface RestoreResult {
+    readonly snapshot: string;
+    readonly id: string;
+    readonly awaySeconds: number;
+}
+
+interface RestoreRequest {
+    /** Secret keys of age. A restore needs them until every member has staged its data. */
+    readonly identities?: string | undefined;
+    readonly fromCluster?: string | undefined;
+}
+
+type RestoreJob = Job<RecoveryContext<RestoreSettings>>;
+
+const UNDO = "quorate restore --undo";
+
+/** Restores a snapshot, or finishes its interrupted restore. */
+export function restoreJob(cluster: SshCluster, name: string, request: RestoreRequest): RestoreJob {
+    if (request.fromCluster !== undefined)
+        refuseExternalEtcd(
+            cluster,
+            "restore of another cluster's snapshot",
+            "use `quorate export` and `quorate import`",
+        );
+    const operation = { command: `${RESTORE.command} ${name}`, takesOver: /^quorate etcd replace/ };
+    return hostJob(cluster, operation, restorePlanner(cluster, name, request));
+}
+
+/** Rolls back an interrupted restore. After one that has finished, restores the data that it has set aside. */
+export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreRequest): RestoreJob {
+    let planFormer: ReturnType<typeof restorePlanner> | undefined;
+    return hostJob(cluster, { command: UNDO, takesOver: /^quorate restore / }, async (found) => {
+        requireAllHosts("rollback of the last restore", found);
+        if (found.interrupted !== undefined) return planRollback(cluster, found, found.interrupted);
+        planFormer ??= restorePlanner(cluster, await snapshotOfFormer(cluster, found, identities), { identities });
+        return planFormer(found);
+    });
+}
+
+/** The snapshot is inspected only once, however often the restore is planned. */
+function restorePlanner(cluster: SshCluster, name: string, { identities, fromCluster }: RestoreRequest) {
+    const { inventory, recovery: ports } = cluster;
+    const subject = `restore of ${name}`;
+    const command = `${RESTORE.command} ${name}`;
+    const { members, servers } = hostsOf(inventory);
+    let inspected: SnapshotInspection | undefined;
+    return async (found: LockState): Promise<HostProposal<RestoreSettings>> => {
+        requireAllHosts(subject, found);
+        await refuseExpired(subject, { inventory, ports });
+        const resumed =
+            found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
+        if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd);
+        const ids = (host: string) => [...tracesOf(found, host).made, ...tracesOf(found, host).kept];
+        const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
+        if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
+        if (identities !== undefined) {
+            const wanted = {
+                name,
+                identities,
+                hosts: members,
+                options: { fromCluster },
+                isResumed: resumed !== undefined,
+            };
+            inspected ??= await inspectSnapshot(
+                { inventory, snapshots: ports.snapshots },
+                ports.restore,
+                wanted,
+                () => undefined,
+            );
+        }
+        const id =
+            resumed?.id ??
+            restoreId(ports.clock.now(), { ids: members.flatMap(ids), revision: inspected?.revision ?? 0 });
+        const behind = members.filter((host) => !hasNewData(tracesOf(found, host), id));
+        const settings: RestoreSettings = {
+            ...{ id, members, servers, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
+            // If most members have the new data, the restored cluster may have served, and they keep running.
+            stopping: behind.length < members.length / 2 ? behind : members,
+            source: inspected && !isStaged ? { ...inspected, fromOther: inspected.other !== undefined } : undefined,
+            adoptOn:
+                inspected?.other && !isStaged
+                    ? members[0]
+                    : members.find((host) => tracesOf(found, host).adopting === id),
+            seen: { serving: [], stoppedAt: 0, downtime: 0, problems: [] },
+        };
+        return {
+            action: RESTORE,
+            settings,
+            steps: [{ sequence: "restore", hosts: members, mode: resumed && "finish" }],
+            hostLock: { hosts: [...members, ...servers], id, command },
+            text: inspected
+                ? restorePlanText(inspected.plan, ports.clock.now())
+                : `Would finish the interrupted ${subject}.`,
+            ...(inspected && { data: inspected.plan }),
+            result: () => resultOf(inventory.clusterName, name, settings),
+        };
+    };
+}
+
+function resultOf(cluster: string, snapshot: string, { id, seen }: RestoreSettings) {
+    if (seen.problems.length > 0)
+        throw new Error(
+            `${snapshot} is restored and unlocked, but ${seen.problems.join("; ")}; check the cluster with \`quorate status\`, then keep it, restore another snapshot, or run \`${UNDO}\``,
+        );
+    const data: RestoreResult = { snapshot, id, awaySeconds: Math.round(seen.downtime / 1000) };
+    const kept = `etcd's previous data is kept as /var/lib/etcd/before-${id} on each member's host; delete it when you no longer need it`;
+    return {
+        text: `${cluster} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}`,
+        data,
+    };
+}
+
+/**
+ * Clients of a restored cluster have seen higher revisions than the previous data has, and their watches would get no events from it. So the
+ * rollback is refused once that cluster serves. If no API server becomes ready, the restore cannot be finished, and the way back stays open.
+ */
+async function planRollback(
+    cluster: SshCluster,
+    found: LockState,
+    lock: RestoreClaim,
+): Promise<HostProposal<RestoreSettings>> {
+    const { inventory, recovery: ports } = cluster;
+    const { members, servers } = hostsOf(inventory);
+    const { id } = lock;
+    const restored = members.filter((host) => hasNewData(tracesOf(found, host), id));
+    if (
+        lockedCommand(lock) !== UNDO &&
+        restored.length > members.length / 2 &&
+        (await servingHosts(inventory, ports)).length > 0
+    )
+        throw new RefusedError(
+            "rollback of the interrupted restore",
+            ["the restored cluster is serving already, and its clients would miss all changes after a rollback"],
+            `nothing was changed; finish the restore with \`${RESUME}\`, then run \`${UNDO}\``,
+        );
+    const seen = { serving: [], stoppedAt: 0, downtime: 0, problems: [] };
+    return {
+        action: RESTORE,
+        settings: { id, members, servers, stopping: members, uids: {}, isResumed: true, seen },
+        steps: [{ sequence: "restore", hosts: members, mode: "undo" }],
+        hostLock: { hosts: [...members, ...servers], id },
+        text: `Would roll etcd of ${inventory.clusterName} back to the data that it had before restore ${id}; what was written since is lost.`,
+        result: () => ({ text: "the restore is rolled back; etcd has its previous data again" }),
+    };
+}
+
+/**
+ * Takes a snapshot of the data that the last restore has set aside, on the member that had most, and returns its name. The data itself cannot
+ * be used again: clients have seen later revisions since.
+ */
+async function snapshotOfFormer(
+    cluster: SshCluster,
+    { traces }: LockState,
+    identities: string | undefined,
+): Promise<string> {
+    const subject = "rollback of a finished restore";
+    refuseExternalEtcd(
+        cluster,
+        subject,
+        "the previous data is kept as /var/lib/etcd/before-ID; restore an earlier snapshot",
+    );
+    if (identities === undefined) throw missingKey(false);
+    const { restore } = cluster.recovery;
+    const id = [...traces.values()]
+        .flatMap(({ kept }) => kept)
+        .toSorted()
+        .at(-1);
+    if (id === undefined)
+        throw new RefusedError(subject, ["no host keeps data from before a restore"], "nothing was changed");
+    const hosts = [...traces].flatMap(([host, { kept }]) => (kept.includes(id) ? [host] : []));
+    const revisions = await Promise.all(hosts.map((host) => restore.formerRevision(host, id)));
+    const host = hosts[revisions.indexOf(Math.max(...revisions, 1))];
+    if (host === undefined)
+        throw new RefusedError(subject, [`no member had any data before restore ${id}`], "nothing was changed");
+    return restore.snapshotOfFormer(host, id, () => undefined);
+}
+
+function hostsOf(inventory: ClusterInventory): Pick<SwapSettings, "members" | "servers"> {
+    const members = inventoryMembers(inventory).map(({ name }) => name);
+    return { members, servers: lockableHosts(inventory).filter((host) => !members.includes(host)) };
+}
+
+function tracesOf({ traces }: LockState, host: string): RestoreTraces {
+    return traces.get(host) ?? { claim: undefined, made: [], kept: [] };
+}
+
+/** A member that is left out would keep the old data, and be in the way of the new. */
+function requireAllHosts(subject: string, { failures }: LockState): void {
+    if (failures.size === 0) return;
+    throw new RefusedError(
+        subject,
+        [...failures.values()].map(errorLine),
+        "nothing was changed; a restore needs every control plane and etcd host: bring them back, or replace lost hosts first with `quorate recover` (if quorum is lost) and `pulumi up`",
+    );
+}
+
+/** Members on no host of the inventory keep their data. If they are the majority, they would serve the old cluster next to the restored one. */
+export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings): Promise<void> {
+    const view = await etcd.view().catch((): Pick<EtcdView, "members"> => ({ members: [] }));
+    const unknown = view.members.filter(({ host }) => host === "").map(({ id }) => id);
+    if (unknown.length === 0) return;
+    throw new RefusedError(
+        subject,
+        unknown.map((id) => `etcd member ${id} is on no host of the inventory, and would keep the old data`),
+        `nothing was changed; finish \`pulumi up\` if it was interrupted, or remove a dead member: \`quorate etcd remove ${unknown[0]}\``,
+    );
+}
+
+function refuseExternalEtcd({ inventory }: SshCluster, subject: string, instead: string): void {
+    if (inventory.etcd.topology === "external")
+        throw new RefusedError(
+            subject,
+            ["this is not supported with external etcd"],
+            `nothing was changed; ${instead}`,
+        );
+}
+
+function missingKey(isResumed: boolean): ConfigError {
+    const message = isResumed
+        ? "is missing, and the interrupted restore has not decrypted the snapshot on every host yet; pass it, or roll back with `quorate abort`"
+        : "is missing; use the file that `age-keygen -o` created";
+    return new ConfigError("command line", [{ path: "--key", message }]);
+}

@@ -1,0 +1,83 @@
+import { Duration } from "../../model/duration";
+import type { ClusterInventory } from "../../model/inventory";
+import { StoredFormatError } from "../../model/storedFormat";
+import { systemClock } from "../base/clock";
+import { lockableHosts, type RecoveryPorts, servingHosts } from "../cluster/recoveryPorts";
+import type { RestoreTraces } from "../cluster/restore";
+import { openEtcdControl } from "./etcd/etcdControl";
+import { openEtcd } from "./etcd/etcdctl";
+import { openMembership } from "./etcd/membershipControl";
+import { openEtcdUpkeep } from "./etcd/upkeepControl";
+import { unreadyApiServer } from "./host/apiServerOnHost";
+import { openCertificateControl } from "./host/certificateControl";
+import { openRecovery } from "./host/recoveryControl";
+import { openReplacement } from "./host/replacementControl";
+import { openRestoreControl } from "./host/restoreControl";
+import { openSnapshots } from "./host/snapshotProgram";
+import { openAccessOverSsh } from "./kubernetes/accessOverSsh";
+import { openApiCaller } from "./kubernetes/apiCaller";
+import { openRunLease } from "./kubernetes/runRecords";
+import { openBalancers } from "./openBalancers";
+import { inventoryHost } from "./ssh/inventoryHost";
+import { type Remote, type Tunnels, UnreachableError } from "./ssh/remote";
+
+const API_TIMEOUT = Duration.seconds(10);
+
+/** The real thing. @param timeout for one short command */
+export function openRecoveryPorts(
+    ssh: Remote & Tunnels,
+    inventory: ClusterInventory,
+    timeout: Duration,
+): RecoveryPorts {
+    const unreachable = new Map<string, UnreachableError>();
+    const remote: Remote & Tunnels = {
+        exec(host, command, options) {
+            const error = unreachable.get(host.name);
+            return error === undefined ? ssh.exec(host, command, options) : Promise.reject(error);
+        },
+        connect: (host, port) => ssh.connect(host, port),
+        close: () => ssh.close(),
+    };
+    const clock = systemClock;
+    const etcd = openEtcd(remote);
+    const ports: RecoveryPorts = {
+        clock,
+        etcd: openEtcdControl(etcd, inventory, clock),
+        membership: openMembership(etcd, inventory, clock),
+        upkeep: openEtcdUpkeep(remote, inventory),
+        restore: openRestoreControl(remote, { inventory, clock, timeout }),
+        replacement: openReplacement(remote, inventory),
+        recovery: openRecovery(remote, inventory),
+        snapshots: openSnapshots(remote, { inventory, clock, timeout }),
+        balancers: openBalancers(remote, inventory),
+        certificates: openCertificateControl(remote, { inventory, clock }),
+        memberStatus: (host) => etcd.status(inventoryHost(inventory, host)),
+        unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
+        async survey() {
+            unreachable.clear();
+            const hosts = lockableHosts(inventory);
+            const answers = await Promise.allSettled(hosts.map((host) => ports.restore.traces(host)));
+            const survey = { traces: new Map<string, RestoreTraces>(), failures: new Map<string, unknown>() };
+            answers.forEach((answer, index) => {
+                const host = hosts[index] ?? "";
+                if (answer.status === "fulfilled") return void survey.traces.set(host, answer.value);
+                if (answer.reason instanceof StoredFormatError) throw answer.reason;
+                if (answer.reason instanceof UnreachableError) unreachable.set(host, answer.reason);
+                survey.failures.set(host, answer.reason);
+            });
+            return survey;
+        },
+        async lease() {
+            const [first, ...others] = (await servingHosts(inventory, ports)).map((host) =>
+                inventoryHost(inventory, host),
+            );
+            if (first === undefined) return undefined;
+            const access = await openAccessOverSsh(remote, [first, ...others]);
+            return {
+                store: openRunLease(openApiCaller(access, access.forwards, API_TIMEOUT)),
+                close: () => access.close(),
+            };
+        },
+    };
+    return ports;
+}

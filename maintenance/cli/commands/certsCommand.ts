@@ -1,0 +1,77 @@
+import { Command } from "commander";
+import type { CertsRequest } from "../../actions/certs/certs";
+import type { Io } from "../../base/io";
+import { addClusterOptions, type ClusterOptions, inGroup } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import { durationOption, limitOption } from "../../command/optionValues";
+import {
+    addHostArguments,
+    hostOption,
+    NEW_RUN_OPTIONS,
+    RUN_OPTIONS,
+    type RunOptions,
+    takeOverOption,
+} from "../../command/runOptions";
+
+/** `quorate certs`: certificate expiry and renewal. */
+export function certsCommand(io: Io): Command {
+    return new Command("certs")
+        .summary("list certificates and renew them with no failed request")
+        .description("kubeadm's certificates expire after a year, and a single expired one can stop the cluster.")
+        .addCommand(listCommand(io))
+        .addCommand(renewCommand(io));
+}
+
+function listCommand(io: Io): Command {
+    const command = new Command("list")
+        .summary("list every certificate, when it expires and what renews it")
+        .description(
+            "Reads the certificates of every control plane, worker and etcd host, and the one in your kubeconfig.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    command.addHelpText("after", examples(command, [["--stack prod", "sorted by expiry"]]));
+    return command.action(async (options: ClusterOptions) => {
+        const { runCertsList } = require("./runCertsList") as typeof import("./runCertsList");
+        io.exit(await runCertsList(options, io));
+    });
+}
+
+function renewCommand(io: Io): Command {
+    const command = new Command("renew")
+        .summary("renew certificates, one host at a time")
+        .description(
+            "Renews the certificates of control planes, etcd hosts and kubelets. No pod is evicted. Each control plane is taken out of rotation before its servers restart, one etcd member at a time. If certificates have expired and the API is down, all affected control planes and etcd hosts are renewed at once, over SSH alone.\nConfirmation, measurement and resume work as in `quorate reboot`. The CAs are valid for ten years, and are not renewed.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addHostArguments(command);
+    [
+        ...inGroup("Which hosts:", [
+            hostOption(),
+            durationOption(
+                "--within <duration>",
+                "only hosts with a certificate that expires within this time, e.g. 30d",
+            ),
+        ]),
+        ...NEW_RUN_OPTIONS,
+        ...inGroup("The run:", [takeOverOption()]),
+        ...inGroup("Verification and timeouts:", [
+            limitOption(
+                "--ready-timeout <duration>",
+                "timeout for each of a host's node, pods and certificates to be ready",
+                "5m",
+            ),
+        ]),
+        ...RUN_OPTIONS,
+    ].forEach((option) => command.addOption(option));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--stack prod --dry-run", "show which hosts would be renewed"],
+            ["--stack prod --within 30d --yes", "for a timer: does nothing until a certificate is due"],
+        ]),
+    );
+    return command.action(async (_hosts: unknown, options: CertsRequest & RunOptions) => {
+        const { renewCerts, withCluster } = require("../session") as typeof import("../session");
+        io.exit(await withCluster(options, io, (cluster) => renewCerts(cluster, options, io)));
+    });
+}

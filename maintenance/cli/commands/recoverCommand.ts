@@ -1,0 +1,22 @@
+import { Command } from "commander";
+import type { Io } from "../../base/io";
+import { addClusterOptions } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import { listOption } from "../../command/optionValues";
+import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
+
+/** `quorate recover`: disaster recovery after a permanent loss of quorum. */
+export function recoverCommand(io: Io): Command {
+    const command = new Command("recover")
+        .summary("recover etcd after a permanent loss of quorum")
+        .description(
+            "Creates a new etcd cluster from the surviving member with the newest log, which the other survivors then join. Needs only SSH. If the lost hosts may come back, wait for them instead: then no write is lost.\nExits with 4 while etcd has quorum, or could have it. After an interruption, `quorate resume` or the same command finishes it.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addChangeOptions(command, [listOption("--gone <host...>", "reachable hosts whose data is lost", "none")]);
+    command.addHelpText("after", examples(command, [["--stack prod --dry-run", "show which member would be used"]]));
+    return command.action((options: ChangeOptions & { gone: readonly string[] }) => {
+        const { runOnHosts } = require("../session") as typeof import("../session");
+        return runOnHosts(options, io, (cluster, jobs) => jobs.recoverJob(cluster, options));
+    });
+}

@@ -1,0 +1,56 @@
+import { Command, Option } from "commander";
+import { ConfigError } from "../../../model/configError";
+import type { Io } from "../../base/io";
+import { addClusterOptions } from "../../command/commonOptions";
+import { examples } from "../../command/examples";
+import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
+
+interface RestoreOptions extends ChangeOptions {
+    readonly key?: string;
+    readonly fromCluster?: string;
+    readonly undo: boolean;
+}
+
+/** `quorate restore`: the state of a snapshot, on all etcd members at the same time. */
+export function restoreCommand(io: Io): Command {
+    const command = new Command("restore")
+        .summary("restore the cluster from a snapshot")
+        .description(
+            "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host.\nExits with 4, before any member is touched, if the snapshot cannot be restored. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
+        )
+        .argument("[snapshot]", "as `quorate snapshot list` names it");
+    addClusterOptions(command, { meaning: "timeout for each short request", value: "1m" });
+    addChangeOptions(command, [
+        new Option("--key <file>", "secret key of age that decrypts the snapshot; it stays on this machine"),
+        new Option("--from-cluster <name>", "the snapshot is of another, lost cluster with this name"),
+        new Option("--undo", "return to the data that etcd had before the last restore").default(false),
+    ]);
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["NAME --stack prod --key snapshots.key --dry-run", "show what would be lost"],
+            ["NAME --stack prod --key snapshots.key --from-cluster prod", "restore into a newly created cluster"],
+            ["--stack prod --undo --key snapshots.key", "roll back the last restore"],
+        ]),
+    );
+    return command.action((name: string | undefined, options: RestoreOptions) => {
+        const { missingKeyError, readAgeKeyFile } =
+            require("../../command/ageKeyFile") as typeof import("../../command/ageKeyFile");
+        const { requireSnapshotPolicy } =
+            require("../../cluster/findSnapshot") as typeof import("../../cluster/findSnapshot");
+        const { runOnHosts } = require("../session") as typeof import("../session");
+        const { key, undo, fromCluster } = options;
+        if ((name === undefined) !== undo) {
+            const message = undo
+                ? "takes no snapshot; leave the name out"
+                : "is missing; `quorate snapshot list` prints all names";
+            throw new ConfigError("command line", [{ path: undo ? "--undo" : "snapshot", message }]);
+        }
+        if (key === undefined && !undo) throw missingKeyError();
+        const request = { identities: key === undefined ? undefined : readAgeKeyFile(key), fromCluster };
+        return runOnHosts(options, io, (cluster, jobs) => {
+            requireSnapshotPolicy(cluster.inventory);
+            return name === undefined ? jobs.undoRestoreJob(cluster, request) : jobs.restoreJob(cluster, name, request);
+        });
+    });
+}

@@ -1,0 +1,28 @@
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { certifiedHosts, KUBECONFIG } from "../../cluster/certificates";
+import { type ClusterOptions, dataFormat } from "../../command/commonOptions";
+import type { MaintenanceCluster } from "../../engine/session";
+import { readCertificates } from "../../facts/takeOut/readCertificates";
+import { certificateList } from "../../report/certificateList";
+import { certificateTable } from "../../report/certificateTable";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { withCluster } from "../session";
+
+/** Prints every certificate and returns the exit status: 4 when a host could not be asked. @throws ConfigError */
+export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
+    return withCluster(options, io, (cluster) => listCerts(cluster, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function listCerts(cluster: MaintenanceCluster, options: ClusterOptions, io: Io): Promise<number> {
+    const ports = cluster.ports(undefined, () => undefined);
+    const names = certifiedHosts(cluster.inventory).map(({ name }) => name);
+    const found = { ...(await readCertificates(names, ports)), [KUBECONFIG]: cluster.ownCertificates() };
+    const list = certificateList(cluster.inventory.clusterName, found, ports.clock.now());
+    const format = dataFormat(options);
+    const table = () => `${certificateTable(list, paintFor(io.stdout, io.environment))}\n`;
+    io.stdout.write(format === undefined ? table() : dataText(list, format));
+    return list.unread.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}

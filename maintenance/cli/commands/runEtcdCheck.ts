@@ -1,0 +1,55 @@
+import { inventoryMembers } from "../../../model/inventory";
+import { openEtcdUpkeep } from "../../adapters/etcd/upkeepControl";
+import { systemClock } from "../../base/clock";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { type ClusterOptions, dataFormat } from "../../command/commonOptions";
+import { type HostsOfCluster, withHosts } from "../../command/hostsOfCluster";
+import { compareData, type Comparison } from "../../facts/compareData";
+import { dataText } from "../../report/dataText";
+
+/** Compares the members' data and returns the exit status: 4 when one differs or was not heard. @throws ConfigError */
+export function runEtcdCheck(options: ClusterOptions, io: Io): Promise<number> {
+    return withHosts(options, io, (cluster) => checkEtcd(cluster, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function checkEtcd(
+    { inventory, remote }: HostsOfCluster,
+    options: ClusterOptions,
+    io: Io,
+): Promise<number> {
+    const hosts = inventoryMembers(inventory).map(({ name }) => name);
+    const comparison = await compareData(hosts, {
+        upkeep: openEtcdUpkeep(remote, inventory),
+        clock: systemClock,
+        report: (line) => io.stderr.write(`quorate: ${line}\n`),
+    });
+    const format = dataFormat(options);
+    const text = () => `${inWords(comparison, hosts.length).join("\n")}\n`;
+    io.stdout.write(format === undefined ? text() : dataText(comparison, format));
+    const isSame = comparison.different.length === 0 && Object.keys(comparison.silent).length === 0;
+    return isSame ? EXIT.ok : EXIT.unhealthy;
+}
+
+function inWords({ revision, different, silent }: Comparison, all: number): readonly string[] {
+    const unheard = Object.entries(silent).map(([host, why]) => `${host} did not respond: ${why}`);
+    const heard = all - unheard.length;
+    if (different.length === 0)
+        return [
+            ...(heard === 0 ? [] : [`${heard} of ${all} members have the same data at revision ${revision}`]),
+            ...unheard,
+        ];
+    if (different.length === heard)
+        return [
+            `the members of ${different.join(" and ")} have different data at revision ${revision}, and no majority agrees; compare them with a snapshot: \`quorate snapshot list\``,
+            ...unheard,
+        ];
+    return [
+        ...different.map(
+            (host) =>
+                `${host}: its etcd member has different data from most members at revision ${revision}; run \`quorate etcd replace ${host} --even-healthy\`, which replaces its data with theirs`,
+        ),
+        ...unheard,
+    ];
+}

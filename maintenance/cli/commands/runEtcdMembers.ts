@@ -1,0 +1,31 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { openEtcd } from "../../adapters/etcd/etcdctl";
+import type { Remote } from "../../adapters/ssh/remote";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { type ClusterOptions, dataFormat } from "../../command/commonOptions";
+import { withHosts } from "../../command/hostsOfCluster";
+import { etcdFacts } from "../../facts/gatherFacts";
+import { dataText } from "../../report/dataText";
+import { memberTable } from "../../report/memberList";
+import { paintFor } from "../../report/paint";
+import { etcdRows } from "../../report/statusRows";
+
+/** Prints every member and returns the exit status: 4 when one is not healthy. @throws ConfigError */
+export function runEtcdMembers(options: ClusterOptions, io: Io): Promise<number> {
+    return withHosts(options, io, (cluster) => listMembers(cluster, options, io));
+}
+
+/** The same on a cluster that is open. */
+export async function listMembers(
+    { inventory, remote }: { readonly inventory: ClusterInventory; readonly remote: Remote },
+    options: Pick<ClusterOptions, "timeout" | "format" | "json">,
+    io: Io,
+): Promise<number> {
+    const etcd = await etcdFacts(inventory, { etcd: openEtcd(remote) }, options.timeout);
+    const list = { cluster: inventory.clusterName, members: etcdRows({ inventory, facts: { etcd } }) };
+    const format = dataFormat(options);
+    const table = () => `${memberTable(list, paintFor(io.stdout, io.environment))}\n`;
+    io.stdout.write(format === undefined ? table() : dataText(list, format));
+    return list.members.every(({ healthy }) => healthy) ? EXIT.ok : EXIT.unhealthy;
+}

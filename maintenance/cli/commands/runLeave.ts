@@ -1,0 +1,88 @@
+import { ConfigError } from "../../../model/configError";
+import { Duration } from "../../../model/duration";
+import { type ChangeRequest, type LeaveRequest, parseLeaveRequest } from "../../../model/leaveRequest";
+import { privateKeyProblem } from "../../../model/privateKey";
+import { admitChange } from "../../actions/leave/admitChange";
+import { ChangingCluster } from "../../actions/leave/changingCluster";
+import { destroy } from "../../actions/leave/destroy";
+import { leaveHost } from "../../actions/leave/leaveHost";
+import { openHostTeardown } from "../../adapters/host/hostTeardown";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import { openSsh } from "../../adapters/ssh/ssh";
+import type { SshIdentity } from "../../adapters/ssh/sshDial";
+import { systemClock } from "../../base/clock";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { interruptibleClock, StopRequest } from "../../base/stopRequest";
+import type { HostProgress } from "../../phases/hostScope";
+
+const SUBJECT = "quorate leave, standard input";
+
+/** How long a host may take to answer before it counts as gone. */
+const DIAL_TIMEOUT = Duration.seconds(10);
+
+/**
+ * Reads a request on standard input and carries it out; returns the exit status.
+ * @throws ConfigError, RefusedError, LockHeldError, RemoteError, InterruptedError
+ */
+export async function runLeave({ timeout }: { readonly timeout: Duration }, io: Io): Promise<number> {
+    const request = parseLeaveRequest(await io.readStdin());
+    const remote = openSsh({
+        identity: identityOf(request, io.environment),
+        proxy: request.proxy,
+        dialTimeout: DIAL_TIMEOUT,
+    });
+    const stop = new StopRequest();
+    const session = { io, stop, yes: true };
+    const warn = (line: string) => void io.stderr.write(`quorate: warning: ${line}\n`);
+    const stopping = "stopping: what can still be rolled back is rolled back, and the rest is finished";
+    io.onInterrupt?.(
+        () => {
+            stop.ask("a signal");
+            warn(stopping);
+        },
+        () => warn("one more signal exits at once; the next `pulumi up` then continues from there"),
+    );
+    try {
+        if (request.purpose === "leave") return await leaveHost(remote, request, timeout, session);
+        const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
+        if (request.purpose === "change") await admit(remote, request, { report, warn }, stop, io);
+        else await destroy(request, openHostTeardown(remote, report), session);
+        return EXIT.ok;
+    } finally {
+        remote.close();
+    }
+}
+
+async function admit(
+    remote: Remote & Tunnels,
+    request: ChangeRequest,
+    progress: HostProgress,
+    stop: StopRequest,
+    io: Io,
+): Promise<void> {
+    const cluster = new ChangingCluster(remote, progress.warn);
+    try {
+        const clock = interruptibleClock(systemClock, stop, () => true);
+        await admitChange(request, cluster, { clock, stop, progress }, io);
+    } finally {
+        cluster.close();
+    }
+}
+
+function identityOf({ privateKey }: LeaveRequest, environment: NodeJS.ProcessEnv): SshIdentity {
+    if (privateKey !== undefined) {
+        const problem = privateKeyProblem(privateKey);
+        if (problem === undefined) return { privateKey };
+        throw new ConfigError(SUBJECT, [
+            { path: "privateKey", message: `${problem}; give a private key without passphrase` },
+        ]);
+    }
+    if (environment.SSH_AUTH_SOCK) return { agentSocket: environment.SSH_AUTH_SOCK };
+    throw new ConfigError(SUBJECT, [
+        {
+            path: "privateKey",
+            message: "is missing and no SSH agent is running (SSH_AUTH_SOCK is empty); give a key or start an agent",
+        },
+    ]);
+}

@@ -1,0 +1,105 @@
+import * as actions from "../actions/actions";
+import { Duration } from "../../model/duration";
+import type { CertsRequest } from "../actions/certs/certs";
+import type { RebootRequest } from "../actions/reboot/reboot";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
+import { openClusterPorts } from "../adapters/openClusterPorts";
+import { openLaneSources } from "../adapters/openLaneSources";
+import { openRecoveryPorts } from "../adapters/openRecoveryPorts";
+import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
+import { openSsh } from "../adapters/ssh/ssh";
+import { systemClock } from "../base/clock";
+import type { Io } from "../base/io";
+import { StopRequest } from "../base/stopRequest";
+import { accessTo } from "../command/clusterAccess";
+import { outputsSource, sshIdentity } from "../command/clusterSource";
+import { type ClusterOptions, dataFormat } from "../command/commonOptions";
+import { withHosts } from "../command/hostsOfCluster";
+import { startProber } from "../command/proberProcess";
+import type { RunOptions, SessionOptions } from "../command/runOptions";
+import { refuseUnknownHosts } from "../engine/rolling";
+import { type Job, run } from "../engine/run";
+import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
+import type { Context } from "../phases/hostScope";
+
+/** A host that is booting is dialled again and again. */
+const DIAL_TIMEOUT = Duration.seconds(5);
+
+/** Works on the cluster that the options name, and then closes its connections. Its API is opened at first use. @throws ConfigError */
+export async function withCluster<T>(
+    options: ClusterOptions,
+    io: Io,
+    work: (cluster: MaintenanceCluster) => Promise<T>,
+): Promise<T> {
+    const outputs = await readStackOutputs(outputsSource(options));
+    const { inventory } = outputs;
+    const { timeout } = options;
+    let opened: ClusterAccess | undefined;
+    const access = () => (opened ??= accessTo(outputs, options, io.environment));
+    const identity = sshIdentity(options, io.environment);
+    const remote = openSsh({ identity, proxy: inventory.proxy, dialTimeout: DIAL_TIMEOUT });
+    try {
+        return await work({
+            inventory,
+            recovery: openRecoveryPorts(remote, inventory, timeout),
+            ports: (route, warn) =>
+                openClusterPorts(remote, access(), { inventory, route, clock: systemClock, timeout, warn }),
+            laneSources: () => openLaneSources(remote, access(), inventory, timeout),
+            ownCertificates: () => ownCertificates(access()),
+        });
+    } finally {
+        remote.close();
+    }
+}
+
+/** How the options ask for a run. */
+export function sessionOf(options: SessionOptions, io: Io): Session {
+    const { dryRun = false, yes = false, takeOver = false, notify, probe = false } = options;
+    const prober: Session["startProber"] = (folder, write) => startProber(folder, { ...options, probe }, write);
+    const format = dataFormat(options);
+    return {
+        io,
+        stop: new StopRequest(),
+        dryRun,
+        yes,
+        takeOver,
+        notify,
+        format,
+        startProber: probe ? prober : undefined,
+    };
+}
+
+/** Runs a job that needs only SSH, and sets the exit status. */
+export async function runOnHosts(
+    options: SessionOptions,
+    io: Io,
+    job: (cluster: SshCluster, jobs: typeof actions) => Job<Context> | Promise<Job<Context>>,
+): Promise<void> {
+    const code = await withHosts(options, io, async ({ inventory, remote }) => {
+        const recovery = openRecoveryPorts(remote, inventory, options.timeout);
+        return run(await job({ inventory, recovery }, actions), sessionOf(options, io));
+    });
+    io.exit(code);
+}
+
+/** `quorate reboot`; returns the exit status. */
+export async function rebootCluster(
+    cluster: MaintenanceCluster,
+    options: RebootRequest & RunOptions,
+    io: Io,
+): Promise<number> {
+    return run(actions.rebootJob(cluster, options, io), sessionOf(options, io));
+}
+
+/** `quorate certs renew`; returns the exit status. */
+export async function renewCerts(
+    cluster: MaintenanceCluster,
+    options: CertsRequest & RunOptions,
+    io: Io,
+): Promise<number> {
+    refuseUnknownHosts(options.host, cluster.inventory);
+    if (await actions.needsExpiredRenewal(cluster, options.host))
+        return run(actions.expiredCertificatesJob(cluster, options), sessionOf({ ...options, probe: false }, io));
+    return run(actions.certsJob(cluster, options, io), sessionOf(options, io));
+}

@@ -1,0 +1,184 @@
+import { errorLine } from "../base/errorLine";
+import { EXIT } from "../base/exitCodes";
+import { LockLostError } from "../base/lockErrors";
+import { type RunReporter, tellAll } from "../base/runReporter";
+import type { Window } from "../base/window";
+import type { Context, RollingContext } from "../phases/hostScope";
+import type { Action, Guard } from "./action";
+import { TurnFailed } from "./hostTurn";
+import type { JournalFile } from "./journal/journalFile";
+import { hostsIn, runState } from "./journal/runState";
+import { type Notice, notify } from "./notify";
+import { type Plan, subjectOf } from "./plan";
+import { RESUME } from "./rolling";
+import { type Display, openDisplay } from "./runDisplay";
+import { abortRun, leaveNothing, type PlanRun, type RunOutcome, runPlan } from "./runPlan";
+import type { Measured, Prober, Session } from "./session";
+
+/** A run that holds the cluster lock. */
+export type Execution<C extends Context = RollingContext> = C & {
+    readonly action: Action<C>;
+    readonly plan: Plan;
+    readonly session: Session;
+    readonly runId: string;
+    /** For its log, events and report. */
+    readonly folder: string | undefined;
+    readonly journal: JournalFile;
+    readonly lock: { readonly guard: Guard; release(): Promise<void> };
+    readonly window?: Window | undefined;
+    /** Starts to observe the cluster, and returns what stops that. */
+    readonly lanes?: ((write: Display["lane"]) => () => void) | undefined;
+};
+
+/** How a run ended that has left nothing half done. */
+interface Ended {
+    readonly state: Exclude<Notice["state"], "started">;
+    readonly text: string;
+    readonly exitCode: number;
+    /** Thrown once the lock is released. */
+    readonly error?: Error | undefined;
+}
+
+const EXIT_OF: Readonly<Record<RunOutcome["kind"], number>> = {
+    finished: EXIT.ok,
+    failed: EXIT.failed,
+    refused: EXIT.unhealthy,
+    "window-closed": EXIT.outsideWindow,
+    interrupted: EXIT.interrupted,
+};
+
+/** Runs what is left of a plan and returns the exit status. @throws Error that says what to do when a host is stuck */
+export function carryOut<C extends Context>(execution: Execution<C>): Promise<number> {
+    return execute(execution, "`quorate resume`, or `quorate abort` to roll back", async (run) => {
+        const outcome = await runPlan(run);
+        const summary = run.action.summary?.(outcome);
+        if (outcome.kind === "finished")
+            return { state: "finished", text: summary ?? "", exitCode: outcome.unwell ? EXIT.unhealthy : EXIT.ok };
+        const state = outcome.kind === "refused" ? "refused" : "stopped";
+        const error = summary === undefined ? outcome.cause : undefined;
+        return { state, text: error ? "" : (summary ?? outcome.why), exitCode: EXIT_OF[outcome.kind], error };
+    });
+}
+
+/** Rolls back what a journal records and returns the exit status. @throws Error that says what to do when a host is stuck */
+export function takeBack(execution: Execution): Promise<number> {
+    return execute(execution, "`quorate abort` again", async (run) => {
+        const { finished, putBack } = await abortRun(run);
+        const done = [
+            ...putBack.map((host) => `${host} was rolled back`),
+            ...finished.map((host) => `the ${run.action.noun} of ${host} had to be finished`),
+        ];
+        const text = `run ${run.runId} is aborted; ${done.join("; ") || "nothing had to be rolled back"}`;
+        return { state: "stopped", text, exitCode: EXIT.ok };
+    });
+}
+
+/**
+ * Displays, logs, observes, probes and notifies while the work runs. Releases the lock if nothing is left half done, and otherwise keeps it
+ * until the run is resumed or aborted.
+ * @param next what to run after a failure
+ */
+async function execute<C extends Context>(
+    execution: Execution<C>,
+    next: string,
+    work: (run: PlanRun<C>) => Promise<Ended>,
+): Promise<number> {
+    const { action, inventory, session, runId, folder, journal, lock, plan } = execution;
+    const { io, stop } = session;
+    const reporters: RunReporter[] = [];
+    const reporter = tellAll(reporters);
+    const guard: Guard = (change) => lock.guard(change);
+    const plain: PlanRun<C> = { ...execution, reporter, stop, sequences: action.sequences };
+    const run = action.equip?.(plain, guard) ?? { ...plain, guard };
+    const isRolling = action.journal !== undefined;
+    const display = openDisplay({ folder, format: session.format, plan, sequences: run.sequences, isRolling }, io);
+    reporters.push(display.reporter);
+    const tell = async (state: Notice["state"], text: string) => {
+        if (text !== "") reporter.line(text);
+        if (session.notify === undefined) return;
+        await notify(session.notify, { cluster: inventory.clusterName, runId, state, text }, reporter.warn);
+    };
+    io.onInterrupt?.(
+        () => {
+            reporter.line("stopping: what can still be rolled back is rolled back, and the rest is finished");
+            stop.ask("a signal");
+        },
+        () => reporter.warn(leftBehind(run)),
+    );
+    const stopObserving = execution.lanes?.(display.lane);
+    let prober: Prober | undefined;
+    let ended: Ended;
+    let measured: Measured | undefined;
+    try {
+        prober = await startProber(execution, run);
+        await tell("started", `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`);
+        ended = await work(run);
+        await lock.release();
+        measured = await prober?.stop();
+        await tell(ended.state, ended.text);
+    } catch (error) {
+        await prober?.stop();
+        if (isRolling && !(error instanceof LockLostError)) await tell("stopped", errorLine(error));
+        throw withAdvice(error, run, next);
+    } finally {
+        stopObserving?.();
+        display.close();
+        journal.close();
+    }
+    if (ended.error !== undefined) throw ended.error;
+    return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
+}
+
+/** A run does not continue without its prober. If no host is in progress, it leaves nothing behind. */
+async function startProber<C extends Context>(
+    { folder, session, lock }: Execution<C>,
+    run: PlanRun<C>,
+): Promise<Prober | undefined> {
+    if (folder === undefined) return undefined;
+    try {
+        return await session.startProber?.(folder, (text) => run.reporter.line(text.trim().replace(/^quorate: /, "")));
+    } catch (error) {
+        if (hostsIn(run.journal.entries, ["away", "back"]).length === 0) {
+            await leaveNothing(run, "stopped", errorLine(error));
+            await lock.release();
+        }
+        throw error;
+    }
+}
+
+/** The prober's verdict decides the exit status of a run that has succeeded. */
+function judgeMeasurement({ code, summary, report }: Measured, exitCode: number, { io, format }: Session): number {
+    if (format === undefined) io.stdout.write(summary);
+    io.stderr.write(`quorate: the report is ${report}\n`);
+    if (code === 0) return exitCode;
+    const why =
+        code === 1 ? "more requests failed, or for longer, than the budget allows" : "the measurement is inconclusive";
+    io.stderr.write(`quorate: ${why}; see ${report}\n`);
+    return exitCode === EXIT.ok ? EXIT.overBudget : exitCode;
+}
+
+/** Adds what to do about a run that keeps its lock. */
+function withAdvice<C extends Context>(error: unknown, { action, journal, runId }: PlanRun<C>, next: string): unknown {
+    const isOver = error instanceof LockLostError || journal.entries.at(-1)?.kind === "end";
+    if (isOver || action.goOn !== RESUME) return error;
+    const unlock = `release the lock with \`quorate unlock --run ${runId}\``;
+    const stuck = (error instanceof TurnFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"])).join(", ");
+    const advice =
+        action.journal === undefined || stuck === ""
+            ? `fix the cause, then run ${next}; if a host is permanently lost, ${unlock}`
+            : `fix ${stuck}, then run ${next}; if ${stuck} is permanently lost, first remove it from the configuration with \`pulumi up\`, or ${unlock} and roll back the rest by hand`;
+    return new Error(`${errorLine(error)}; the run has stopped and keeps its lock: ${advice}`, { cause: error });
+}
+
+/** For an operator who is about to kill the process. */
+export function leftBehind({ action, journal, runId }: Pick<PlanRun<Context>, "action" | "journal" | "runId">): string {
+    const records = runState(journal.entries);
+    const inProgress = hostsIn(journal.entries, ["away", "back"]).map((key) => {
+        const { stage, last = "" } = records[key] ?? {};
+        const state = stage === "back" ? "past the point of no return" : "can be rolled back";
+        return `${subjectOf(key)} (${state}${last && `; ${last}`})`;
+    });
+    const left = inProgress.join(", ") || "no host half done";
+    const abort = action.goOn === RESUME ? ", `quorate abort` rolls it back" : "";
+    return `one more signal exits at once and leaves behind ${left}, and the lock of run ${runId}: \`${action.goOn}\` then finishes it${abort}; without a signal the run stops by itself`;
+}

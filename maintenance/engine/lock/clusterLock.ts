@@ -1,0 +1,135 @@
+import { Duration } from "../../../model/duration";
+import { StoredFormatError } from "../../../model/storedFormat";
+import { errorLine } from "../../base/errorLine";
+import { InterruptedError } from "../../base/interruptedError";
+import { LockHeldError } from "../../base/lockErrors";
+import { lockableHosts, type RecoveryPorts } from "../../cluster/recoveryPorts";
+import type { RunLease } from "../../cluster/runStore";
+import type { RollingContext } from "../../phases/hostScope";
+import { runsFolder } from "../journal/runFolder";
+import type { Session } from "../session";
+import { bestEffortLease } from "./bestEffortLease";
+import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
+import { keepRenewing, takeLock, takeTurn } from "./lease";
+import { RunLock } from "./runLock";
+
+/** Which parts of the cluster lock a run takes. Every kind but `none` is refused while another run holds either part. */
+export type LockRequest =
+    /**
+     * `lease`: the Lease, which a failed run keeps. `up`: the same for a part of `pulumi up`, which waits for the other parts, borrows the
+     * Lease from a stopped run, and always releases it.
+     */
+    | {
+          readonly kind: "lease" | "up";
+          readonly lease: RunLease;
+          /** @throws LockHeldError while a host has a host lock */
+          refuseHostLock(): Promise<void>;
+      }
+    /** The host lock, which a failed run keeps, and the Lease if the API allows it. */
+    | { readonly kind: "hosts"; readonly ports: RecoveryPorts; readonly operation: Operation }
+    /** The cluster is destroyed, and its locks with it. */
+    | { readonly kind: "none" };
+
+/** The Lease of a cluster whose API is reached through these ports. */
+export function leaseRequest(
+    kind: "lease" | "up",
+    { inventory, ports }: Omit<RollingContext, "settings">,
+): LockRequest {
+    const read = (host: string) => ports.hosts.hostLock(host);
+    return { kind, lease: ports.lease, refuseHostLock: () => refuseHostLock(lockableHosts(inventory), read) };
+}
+
+interface Holder {
+    readonly clusterName: string;
+    readonly runId: string;
+    /** Whether the run has changed nothing yet. */
+    readonly isNew: boolean;
+}
+
+/** The one lock of a cluster: a Lease in its API, and a file on its control planes and etcd hosts for when the API is what is broken. */
+export class ClusterLock {
+    private lease: RunLock | undefined;
+    private hostLock: HostLock | undefined;
+    private found: LockState = { traces: new Map(), failures: new Map(), interrupted: undefined, replaced: [] };
+
+    constructor(
+        private readonly request: LockRequest,
+        private readonly holder: Holder,
+        private readonly session: Session,
+    ) {}
+
+    /** Reads the host locks, and changes nothing. @throws LockHeldError, RefusedError for one that is in the way */
+    async inspect(): Promise<LockState> {
+        const { request } = this;
+        if (request.kind === "hosts")
+            this.found = lockState(await request.ports.survey(), request.operation, this.session.takeOver === true);
+        else if (request.kind !== "none") await request.refuseHostLock();
+        return this.found;
+    }
+
+    /** Takes the Lease and renews it during the work, which calls {@link release} unless it leaves something half done. @throws LockHeldError */
+    async hold<T>(work: () => Promise<T>): Promise<T> {
+        const { request, session } = this;
+        session.io.onInterrupt?.(() => session.stop.ask("a signal"));
+        const opened = request.kind === "hosts" ? await request.ports.lease().catch(this.continueWithout) : undefined;
+        let stopRenewing: (() => void) | undefined;
+        try {
+            this.lease = await this.takeLease(opened?.store);
+            stopRenewing = this.lease && keepRenewing(this.lease);
+            return await work();
+        } finally {
+            // If this fails, the next run takes the Lease once it has expired.
+            if (request.kind !== "lease") await this.lease?.release(Duration.seconds(5)).catch(() => undefined);
+            stopRenewing?.();
+            opened?.close();
+        }
+    }
+
+    /** Adds the host lock, in place of the ones that {@link inspect} has found it may take over. @throws LockHeldError */
+    async lockHosts(wanted: HostLockRequest): Promise<void> {
+        if (this.request.kind !== "hosts") return;
+        this.hostLock = await HostLock.acquire(this.request.ports, wanted, this.holder.runId, this.found);
+    }
+
+    /** Runs a change, and checks before each of its commands that the lock is still ours. @throws LockLostError */
+    guard<T>(change: () => Promise<T>): Promise<T> {
+        // A restore replaces the Lease together with all other data.
+        return (this.request.kind === "hosts" ? this.hostLock : this.lease)?.guard(change) ?? change();
+    }
+
+    /** @param patience how long the release of a Lease is retried */
+    async release(patience?: Duration): Promise<void> {
+        if (this.request.kind === "lease") return this.lease?.release(patience);
+        await this.hostLock?.release().catch((error: unknown) => {
+            const next = `release it with \`quorate unlock --run ${this.holder.runId}\` once the host is reachable`;
+            this.warn(`the host lock is left behind (${errorLine(error)}); ${next}`);
+        });
+    }
+
+    private async takeLease(overSsh: RunLease | undefined): Promise<RunLock | undefined> {
+        const { request, session } = this;
+        const { io, stop } = session;
+        const { clusterName, runId, isNew } = this.holder;
+        const purpose = { runId, isNew, stop, runs: () => runsFolder(clusterName, io.environment) };
+        if (request.kind === "none") return undefined;
+        if (request.kind !== "hosts") return (request.kind === "up" ? takeTurn : takeLock)(request.lease, purpose, io);
+        if (overSsh === undefined) return undefined;
+        const store = bestEffortLease(overSsh, this.warnWithout);
+        return takeLock(store, { ...purpose, borrows: !request.operation.isRoutine }, io).catch(this.continueWithout);
+    }
+
+    /** Only a live run stops a recovery; the Lease of a newer quorate may be a live run's. */
+    private readonly continueWithout = (error: unknown): undefined => {
+        const isRoutine = this.request.kind === "hosts" && this.request.operation.isRoutine;
+        const stops = [LockHeldError, StoredFormatError, InterruptedError].some((kind) => error instanceof kind);
+        if (isRoutine || stops) throw error;
+        this.warnWithout(error);
+    };
+
+    private readonly warnWithout = (error: unknown): void =>
+        this.warn(`cannot take the maintenance Lease (${errorLine(error)}); continuing with the host lock alone`);
+
+    private warn(line: string): void {
+        this.session.io.stderr.write(`quorate: warning: ${line}\n`);
+    }
+}

@@ -1,0 +1,171 @@
+import { ConfigError } from "../../model/configError";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { refuseMissingHook } from "../adapters/ownBalancer/refuseMissingHook";
+import { systemClock } from "../base/clock";
+import type { Io } from "../base/io";
+import { runLocally } from "../base/localCommand";
+import { LockHeldError } from "../base/lockErrors";
+import { RefusedError } from "../base/refusedError";
+import { windowOfRun } from "../base/window";
+import { onlyOwner } from "../cluster/address";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { Report } from "../cluster/report";
+import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import { sharedHosts, upAtWork } from "../facts/upAtWork";
+import type { RollingContext } from "../phases/hostScope";
+import { laneQuestions } from "../probe/observe/laneQuestions";
+import { observeLanes } from "../probe/observe/observer";
+import { type Action, allSteps, type Guard, sequenceFor } from "./action";
+import type { Execution } from "./execution";
+import { fencedPorts } from "./fencedPorts";
+import { withHooks } from "./hooks";
+import { mirroredJournal } from "./journal/mirroredJournal";
+import { leaseRequest } from "./lock/clusterLock";
+import { type Planned, type PlanStep, type RunPlan, withLast } from "./plan";
+import type { Job } from "./run";
+import type { PlanRun } from "./runPlan";
+import type { MaintenanceCluster } from "./session";
+import { readSettings, type RunSettings, writeSettings } from "./settings";
+import { settleAfter } from "./settle";
+
+/** What `quorate resume` continues. */
+export const RESUME = "quorate resume";
+
+/** An action that takes hosts out of service one batch at a time, under the Lease, and is resumed from its journal. */
+export interface RollingAction extends Action {
+    readonly journal: NonNullable<Action["journal"]> & { read(stored: unknown): RunSettings };
+    readonly words: {
+        /** Heads a plan: `Would reboot`. */
+        readonly would: string;
+        /** A plan without hosts. */
+        readonly nothing: string;
+        /** The end of a run: `all hosts of the plan are rebooted`. */
+        readonly finished: string;
+        /** Before the names of the remaining hosts: `not rebooted`. */
+        readonly left: string;
+    };
+}
+
+/** Adds what all rolling actions share. */
+export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): RollingAction {
+    return {
+        goOn: RESUME,
+        journal: { write: writeSettings, read: readSettings },
+        equip: equipRolling,
+        verify: settleAfter,
+        summary(outcome) {
+            const { finished, left } = action.words;
+            if (outcome.kind !== "finished")
+                return `${outcome.why}; nothing is left half done; ${left}: ${outcome.left.join(", ")}; \`${RESUME}\` continues`;
+            const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
+            const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
+            return `${finished}${skipped}${outcome.unwell && unhealthy}`;
+        },
+        ...action,
+    };
+}
+
+/** Fences the changes, hooks included, and mirrors the journal into the cluster. */
+export function equipRolling(run: PlanRun, guard: Guard): PlanRun {
+    const { hookBefore: before, hookAfter: after }: RunSettings = run.settings;
+    const ports = fencedPorts(run.ports, guard);
+    const runHook = runLocally((line) => run.reporter.line(line));
+    return {
+        ...run,
+        ports,
+        sequences: withHooks(run.sequences, { before, after }, (...hook) => guard(() => runHook(...hook))),
+        journal: mirroredJournal(run.journal, ports.mirror, { runId: run.runId, startedAt: new Date().toISOString() }),
+    };
+}
+
+/** What new and resumed rolling runs need of the cluster. @throws RefusedError when this machine lacks the load balancer hook */
+export function openRolling(cluster: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
+    const { inventory } = cluster;
+    const warn = (line: string) => void stderr.write(`quorate: warning: ${line}\n`);
+    const ports = cluster.ports(settings.route, warn);
+    refuseMissingHook(subject, inventory);
+    const lanes: Execution["lanes"] = (write) =>
+        observeLanes(laneQuestions(inventory, cluster.laneSources()), systemClock, write);
+    const context: RollingContext = { inventory, ports, settings };
+    const window = settings.window === undefined ? undefined : windowOfRun(settings.window, warn);
+    return { context, lanes, window, lock: leaseRequest("lease", context), warn };
+}
+
+/** A new rolling run. @param hosts that the operator has named @throws ConfigError for an unknown one */
+export function rollingJob(
+    cluster: MaintenanceCluster,
+    { action, settings, hosts }: { action: RollingAction; settings: RunSettings; hosts: readonly string[] },
+    io: Io,
+    makePlan: (ports: ClusterPorts, runId: string, report: Report) => Promise<Planned>,
+): Job<RollingContext> {
+    const { inventory } = cluster;
+    refuseUnknownHosts(hosts, inventory);
+    const { lock, warn, ...opened } = openRolling(cluster, action.command, settings, io);
+    const { ports } = opened.context;
+    return {
+        clusterName: inventory.clusterName,
+        clock: ports.clock,
+        lock,
+        checkLocked: () => refuseDuringUp(opened.context),
+        async plan(_, runId) {
+            const planned = await makePlan(ports, runId, (line) => io.stderr.write(`quorate: waiting: ${line}\n`));
+            if (planned.kind === "refused")
+                throw new RefusedError(action.noun, planned.objections, "nothing was changed; fix this and run again");
+            planned.warnings.forEach((warning) => warn(warning));
+            return { ...opened, action, plan: planned.plan, text: planText(planned.plan, action), data: planned.plan };
+        },
+    };
+}
+
+/** @throws ConfigError naming every argument of `--host` that is no host */
+export function refuseUnknownHosts(wanted: readonly string[], { hosts, clusterName }: ClusterInventory): void {
+    const names = hosts.map(({ name }) => name);
+    const message = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
+    const problems = wanted
+        .filter((name) => !names.includes(name))
+        .map((name) => ({ path: `--host ${name}`, message }));
+    if (problems.length > 0) throw new ConfigError("command line", problems);
+}
+
+/** `pulumi up` does not keep the lock during its steps, and no step runs for a moment between two of them. */
+async function refuseDuringUp({ inventory, ports: { hosts, clock } }: RollingContext): Promise<void> {
+    let asked: readonly string[] = sharedHosts(inventory);
+    for (let attempt = 1; attempt <= 3; attempt++) {
+        if (attempt > 1) await clock.pause(400);
+        const { step, answered } = await upAtWork(hosts, asked);
+        if (step !== undefined) throw new LockHeldError(step, undefined, "wait until it has finished, then run again");
+        asked = answered;
+    }
+}
+
+/** A step for each host of a role. The etcd leader and the VIP's owner come last, so that each moves once (TRAPS 3). */
+export function oneByOne(
+    hosts: readonly InventoryHost[],
+    role: InventoryHost["role"],
+    { etcd, addressOwners }: Pick<TakeOutFacts, "etcd" | "addressOwners">,
+): PlanStep[] {
+    const names = hosts.filter((host) => host.role === role).map(({ name }) => name);
+    const leader = typeof etcd === "string" ? undefined : etcd.leader;
+    return withLast(withLast(names, onlyOwner(addressOwners)), leader).map((name) => ({ role, hosts: [name] }));
+}
+
+/** The plan as text, without a final newline. */
+export function planText({ steps, skipped, surged = [] }: RunPlan, { sequences, words }: RollingAction): string {
+    const skippedLines = skipped.map(({ host, why }) => `Skipped: ${host} (${why})`);
+    if (steps.length === 0) return [words.nothing, ...skippedLines].join("\n");
+    const width = String(steps.length).length;
+    const phases = [...new Set(steps.map(({ role }) => role))].map((role) => {
+        const all = allSteps(sequenceFor(sequences, { role, hosts: [] }));
+        return `  ${role}: ${all.map((together) => together.map(({ name }) => name).join(" + ")).join(", ")}`;
+    });
+    return [
+        `${words.would}, one step at a time:`,
+        ...steps.map(
+            ({ role, hosts }, index) => `  ${String(index + 1).padStart(width)}. ${hosts.join(", ")} (${role})`,
+        ),
+        "Each host:",
+        ...phases,
+        ...surged.map((deployment) => `New pod first: ${deployment}`),
+        ...skippedLines,
+    ].join("\n");
+}

@@ -1,0 +1,211 @@
+import { isDeepStrictEqual } from "node:util";
+import { Duration } from "../../model/duration";
+import type { ClusterInventory } from "../../model/inventory";
+import { type Clock, systemClock } from "../base/clock";
+import { ageOf, readClock } from "../base/clockReading";
+import { errorLine } from "../base/errorLine";
+import { EXIT } from "../base/exitCodes";
+import { InterruptedError } from "../base/interruptedError";
+import { type Io, saysYes } from "../base/io";
+import { RefusedError } from "../base/refusedError";
+import type { Window } from "../base/window";
+import { restoreId } from "../cluster/restoreRevision";
+import { NO_QUORUM_ADVICE } from "../phases/etcd/preflight";
+import type { Context, RecoveryContext } from "../phases/hostScope";
+import { dataText } from "../report/dataText";
+import type { Action } from "./action";
+import { carryOut, type Execution } from "./execution";
+import { memoryJournal, openJournalFile } from "./journal/journalFile";
+import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "./journal/runFolder";
+import { ClusterLock, type LockRequest } from "./lock/clusterLock";
+import type { HostLockRequest, LockState, Operation } from "./lock/hostLock";
+import type { Plan, Step } from "./plan";
+import type { Session, SshCluster } from "./session";
+
+/** One command for one cluster. */
+export interface Job<C extends Context> {
+    readonly clusterName: string;
+    readonly clock: Clock;
+    readonly lock: LockRequest;
+    /** By default a new one. */
+    readonly runId?: string;
+    /** A last check that is only conclusive while the lock is held. */
+    checkLocked?(): Promise<void>;
+    /** Reads the cluster, and changes nothing. @throws RefusedError with every reason against the run */
+    plan(found: LockState, runId: string): Promise<Proposal<C>>;
+}
+
+/** What a job would do. */
+export interface Proposal<C extends Context> {
+    readonly action: Action<C>;
+    readonly context: C;
+    readonly plan: Plan;
+    /** What `--dry-run` and the prompt show. */
+    readonly text: string;
+    /** The same for `-o json`; by default a {@link PlanSummary}. */
+    readonly data?: object;
+    /** For an action that takes the host lock. */
+    readonly hostLock?: HostLockRequest;
+    /** Outside it, no host is started. */
+    readonly window?: Window | undefined;
+    readonly lanes?: Execution["lanes"];
+    /** For steps that only make a complete plan possible. Called after them; the job then keeps its host lock, and is planned again. */
+    readonly replan?: () => void;
+    /** What a finished run prints: on standard output if it has data, else on standard error. May throw instead. */
+    result?(): { readonly text: string; readonly data?: object };
+}
+
+/** A plan without a structure of its own, as `-o json` prints it. */
+export interface PlanSummary {
+    readonly plan: string;
+}
+
+/** An older plan is made again. Gates recheck a rolling run; but lost hosts may be back within seconds, with data that a recovery would discard. */
+const FRESH = { hosts: Duration.seconds(5), other: Duration.seconds(60) };
+
+/**
+ * Plans a job, asks for confirmation, takes the cluster lock and runs the plan. Returns the exit status.
+ * @throws RefusedError, LockHeldError or InterruptedError when nothing is left half done
+ */
+export async function run<C extends Context>(job: Job<C>, session: Session): Promise<number> {
+    const { io } = session;
+    const runId = job.runId ?? newRunId(systemClock);
+    const lock = new ClusterLock(job.lock, { clusterName: job.clusterName, runId, isNew: true }, session);
+    const found = await unlessStopped(() => lock.inspect(), session);
+    if (session.dryRun) return preview(await unlessStopped(() => job.plan(found, runId), session), session);
+    if (job.lock.kind === "lease") makeRunsFolder(runsFolder(job.clusterName, io.environment));
+
+    const ask = session.yes || session.format !== undefined ? undefined : io.ask;
+    const isOnHosts = job.lock.kind === "hosts";
+    const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
+    const plannedAt = readClock(job.clock);
+    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(first.text, ask), session);
+    const current = async () => {
+        await job.checkLocked?.();
+        if (first === undefined) return job.plan(found, runId);
+        const isFresh = ageOf(plannedAt, job.clock) < FRESH[isOnHosts ? "hosts" : "other"].milliseconds;
+        return isFresh ? first : job.plan(await lock.inspect(), runId);
+    };
+
+    const code = await lock.hold(async () => {
+        const proposal = await unlessStopped(current, session).catch(async (error: unknown) => {
+            // If this fails too, the Lease still says that its run has changed nothing.
+            await lock.release(Duration.seconds(0)).catch(() => undefined);
+            throw error;
+        });
+        const isConfirmed = !ask || isDeepStrictEqual(first?.plan.steps, proposal.plan.steps);
+        // A job with no steps may still have a host lock to take over and release.
+        if (isConfirmed && (isOnHosts || proposal.plan.steps.length > 0)) return start(proposal, lock, runId, session);
+        await lock.release();
+        if (isConfirmed) return preview(proposal, session);
+        io.stderr.write("quorate: the cluster has changed since the plan was made; this is the new plan\n");
+        return undefined;
+    });
+    return code ?? run(job, session);
+}
+
+/** @returns undefined when the job has to be planned again */
+async function start<C extends Context>(
+    proposal: Proposal<C>,
+    clusterLock: ClusterLock,
+    runId: string,
+    session: Session,
+): Promise<number | undefined> {
+    const { action, context, plan, window, lanes, replan } = proposal;
+    const { io, format } = session;
+    if (proposal.hostLock !== undefined) await clusterLock.lockHosts(proposal.hostLock);
+    const lock = {
+        guard: <T>(change: () => Promise<T>) => clusterLock.guard(change),
+        release: async () => (replan ? undefined : clusterLock.release()),
+    };
+    const record = await openRecord(proposal, runId, io);
+    const code = await carryOut({ ...context, ...record, action, plan, window, lanes, lock, runId, session });
+    if (code !== EXIT.ok) return code;
+    if (replan) return void replan();
+    const result = proposal.result?.();
+    if (result?.data !== undefined) io.stdout.write(format ? dataText(result.data, format) : `${result.text}\n`);
+    else if (result !== undefined) io.stderr.write(`quorate: ${result.text}\n`);
+    return code;
+}
+
+/** The run's directory and journal. A run that is resumed from the hosts does not depend on this machine's disk. */
+async function openRecord<C extends Context>(
+    { action, context, plan }: Proposal<C>,
+    runId: string,
+    io: Io,
+): Promise<Pick<Execution, "folder" | "journal">> {
+    const cluster = context.inventory.clusterName;
+    if (action.journal === undefined) {
+        try {
+            return { folder: makeRunFolder(runsFolder(cluster, io.environment), runId), journal: memoryJournal() };
+        } catch (error) {
+            io.stderr.write(`quorate: warning: this run has no run.log: ${errorLine(error)}\n`);
+            return { folder: undefined, journal: memoryJournal() };
+        }
+    }
+    const runs = runsFolder(cluster, io.environment);
+    const folder = makeRunFolder(runs, runId);
+    const journal = openJournalFile(journalPath(runs, runId), systemClock);
+    const settings = action.journal.write(context.settings);
+    await journal.append({ kind: "run", runId, action: action.name, cluster, plan, settings });
+    return { folder, journal };
+}
+
+/** @throws InterruptedError for every answer but yes */
+async function confirm(text: string, ask: NonNullable<Io["ask"]>): Promise<void> {
+    if (saysYes(await ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
+    throw new InterruptedError("the plan was not confirmed; nothing was changed");
+}
+
+/** For work that changes nothing, so nobody has to wait for it. @throws InterruptedError at the first signal */
+function unlessStopped<T>(work: () => Promise<T>, { io, stop }: Session): Promise<T> {
+    return new Promise((resolve, reject) => {
+        const interrupt = () => {
+            stop.ask("a signal");
+            reject(new InterruptedError("a signal came before anything was changed"));
+        };
+        if (stop.reason !== undefined) return interrupt();
+        io.onInterrupt?.(interrupt);
+        work().then(resolve, reject);
+    });
+}
+
+function preview({ text, data }: Pick<Proposal<Context>, "text" | "data">, { io, format }: Session): number {
+    io.stdout.write(format ? dataText(data ?? ({ plan: text } satisfies PlanSummary), format) : `${text}\n`);
+    return EXIT.ok;
+}
+
+/** What a job on the hosts proposes. Its host lock is by default on every reachable etcd host, and continues the same command's. */
+export type HostProposal<Settings> = Omit<Proposal<RecoveryContext<Settings>>, "context" | "plan" | "hostLock"> & {
+    readonly settings: Settings;
+    readonly steps: readonly Step[];
+    readonly hostLock?: Partial<HostLockRequest>;
+};
+
+/** A job that needs only SSH, takes the host lock, and reads its progress from the hosts. */
+export function hostJob<Settings>(
+    { inventory, recovery: ports }: SshCluster,
+    operation: Operation,
+    propose: (found: LockState) => Promise<HostProposal<Settings>>,
+): Job<RecoveryContext<Settings>> {
+    return {
+        clusterName: inventory.clusterName,
+        clock: ports.clock,
+        lock: { kind: "hosts", ports, operation },
+        async plan(found) {
+            const { settings, steps, hostLock, ...proposal } = await propose(found);
+            const hosts = hostLock?.hosts ?? reachableMajority(operation.command, inventory, found);
+            const lock = { command: operation.command, id: restoreId(ports.clock.now()), ...hostLock, hosts };
+            return { ...proposal, context: { inventory, ports, settings }, plan: { steps }, hostLock: lock };
+        },
+    };
+}
+
+/** Any two majorities share a host, where the second lock fails. */
+function reachableMajority(subject: string, inventory: ClusterInventory, { traces, failures }: LockState): string[] {
+    const members = inventory.etcd.members.map(({ host }) => host);
+    const reachable = members.filter((host) => traces.has(host));
+    if (reachable.length * 2 > members.length) return reachable;
+    const next = "nothing was changed; most etcd hosts must be reachable over SSH";
+    throw new RefusedError(subject, [...failures.values()].map(errorLine), `${next}: ${NO_QUORUM_ADVICE}`);
+}

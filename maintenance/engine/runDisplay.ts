@@ -1,0 +1,80 @@
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
+import { systemClock } from "../base/clock";
+import type { Io } from "../base/io";
+import { type RunReporter, tellAll } from "../base/runReporter";
+import type { Context } from "../phases/hostScope";
+import type { LaneEvent } from "../probe/maintenanceEvents";
+import { type DataFormat, dataLine } from "../report/dataText";
+import { isCapable, paintFor } from "../report/paint";
+import { eventReporter, lineReporter, liveReporter } from "../report/runReporters";
+import { emptyView } from "../report/runView";
+import { allPhases, sequenceFor, type Sequences } from "./action";
+import type { Plan } from "./plan";
+
+const REDRAW_MILLISECONDS = 500;
+
+export interface DisplayOptions {
+    readonly folder: string | undefined;
+    /** Of the events on standard output; without it they are in the run's folder only. */
+    readonly format: DataFormat | undefined;
+    readonly plan: Plan;
+    readonly sequences: Sequences<Context>;
+    /** Only a rolling run has a table, and events on standard output; that of the others is for their result. */
+    readonly isRolling: boolean;
+}
+
+/**
+ * Where a run is shown: a table on a terminal, lines elsewhere, events on standard output. Its folder gets the events and the
+ * lines always, so nothing is lost with the terminal.
+ */
+export interface Display {
+    readonly reporter: RunReporter;
+    /** Writes a change in the cluster among the events. */
+    lane(event: LaneEvent): void;
+    close(): void;
+}
+
+export function openDisplay(options: DisplayOptions, io: Io): Display {
+    const { folder, format, isRolling } = options;
+    const write = (event: object) => {
+        record(folder, "events.ndjson", dataLine(event, "json"));
+        if (isRolling && format !== undefined) io.stdout.write(dataLine(event, format));
+    };
+    const lane = (event: LaneEvent) => write({ ...event, time: new Date(event.time).toISOString() });
+    const log = lineReporter((text) => record(folder, "run.log", `${new Date().toISOString()} ${text}`));
+    const shown = isRolling && isCapable(io.stderr, io.environment) ? openTable(options, io) : openLines(io);
+    return { reporter: tellAll([eventReporter(write), log, shown.reporter]), lane, close: shown.close };
+}
+
+type Shown = Omit<Display, "lane">;
+
+function openLines({ stderr }: Io): Shown {
+    return { reporter: lineReporter((text) => stderr.write(text)), close: () => undefined };
+}
+
+function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): Shown {
+    const hosts = plan.steps.flatMap((step) =>
+        step.hosts.map((host) => ({
+            host,
+            role: step.role ?? "",
+            phases: allPhases(sequenceFor(sequences, step)).length,
+        })),
+    );
+    const live = liveReporter(emptyView(hosts), stderr, paintFor(stderr, environment), systemClock);
+    const timer = setInterval(() => live.draw(), REDRAW_MILLISECONDS);
+    const close = () => {
+        clearInterval(timer);
+        live.draw();
+    };
+    return { reporter: live, close };
+}
+
+/** On a full disk the record has a gap. What a run needs to go on is in its journal, without which nothing is changed. */
+function record(folder: string | undefined, file: string, text: string): void {
+    try {
+        if (folder !== undefined) appendFileSync(join(folder, file), text);
+    } catch {
+        return;
+    }
+}

@@ -1,0 +1,57 @@
+import type { ClusterInventory } from "../../model/inventory";
+import type { Io } from "../base/io";
+import { StopRequest } from "../base/stopRequest";
+import type { CertificateFacts } from "../cluster/certificates";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { IngressRoute } from "../cluster/hosts";
+import type { LaneSources } from "../cluster/laneSources";
+import type { RecoveryPorts } from "../cluster/recoveryPorts";
+import type { DataFormat } from "../report/dataText";
+
+/** How the operator has asked for a run. Made in `cli/`. */
+export interface Session {
+    readonly io: Io;
+    readonly stop: StopRequest;
+    readonly dryRun?: boolean;
+    /** Starts without confirmation. */
+    readonly yes?: boolean;
+    /** The operator confirms that the process that holds the host lock on another machine is gone. */
+    readonly takeOver?: boolean;
+    /** Of standard output; undefined for text. */
+    readonly format?: DataFormat | undefined;
+    /** URL of a webhook. */
+    readonly notify?: string | undefined;
+    /** Returns once the prober sends requests. @param folder of the run */
+    readonly startProber?: ((folder: string, write: (text: string) => unknown) => Promise<Prober>) | undefined;
+}
+
+/** `quorate probe`, running concurrently with a run. */
+export interface Prober {
+    /** Stops it and waits for its report. */
+    stop(): Promise<Measured>;
+}
+
+/** The prober's result. */
+export interface Measured {
+    /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
+    readonly code: number;
+    readonly summary: string;
+    /** Path of the report page. */
+    readonly report: string;
+}
+
+/** A cluster that is reached over SSH alone. */
+export interface SshCluster {
+    readonly inventory: ClusterInventory;
+    readonly recovery: RecoveryPorts;
+}
+
+/** A cluster with its API. The methods throw ConfigError when there is no kubeconfig. */
+export interface MaintenanceCluster extends SshCluster {
+    /** Not fenced. @param warn told what makes a step less than seamless */
+    ports(route: IngressRoute | undefined, warn: (line: string) => void): ClusterPorts;
+    /** What is observed during a run. */
+    laneSources(): LaneSources;
+    /** Of the kubeconfig in use. */
+    ownCertificates(): readonly CertificateFacts[];
+}

@@ -1,0 +1,78 @@
+import { ConfigError } from "../../../model/configError";
+import type { ClusterInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { endsBy, type HostCertificates, NEEDED_TO_SERVE } from "../../cluster/certificates";
+import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
+import { lockableHosts } from "../../cluster/recoveryPorts";
+import { readCertificates } from "../../facts/takeOut/readCertificates";
+import type { RecoveryContext } from "../hostScope";
+
+/** What commands that change etcd check before they plan. Each refusal names the command that works instead. */
+
+/** For a cluster without quorum. */
+export const NO_QUORUM_ADVICE =
+    "bring the other etcd members back, or run `quorate recover` if they are permanently lost";
+
+type Cluster = Omit<RecoveryContext<unknown>, "settings">;
+
+/** @throws ConfigError naming a host that has no etcd member */
+export function requireMember(inventory: ClusterInventory, host: string): void {
+    const names = inventory.etcd.members.map((member) => member.host);
+    if (names.includes(host)) return;
+    const message = `has no etcd member of ${inventory.clusterName}; write one of ${names.join(", ")}`;
+    throw new ConfigError("command line", [{ path: host, message }]);
+}
+
+/** @throws RefusedError when etcd does not respond through consensus */
+export async function requireQuorum(subject: string, cluster: Cluster): Promise<EtcdView> {
+    try {
+        return await cluster.ports.etcd.view();
+    } catch (error) {
+        await refuseExpired(subject, cluster);
+        throw new RefusedError(subject, [errorLine(error)], `nothing was changed; ${NO_QUORUM_ADVICE}`);
+    }
+}
+
+/** @throws RefusedError when a server that was stopped could not start again */
+export async function refuseExpired(subject: string, { inventory, ports }: Cluster): Promise<void> {
+    const found = await readCertificates(lockableHosts(inventory), ports);
+    const hosts = expiredHosts(found, NEEDED_TO_SERVE, ports.clock.now());
+    if (hosts.length === 0) return;
+    const next = "nothing was changed; run `quorate certs renew` first";
+    throw new RefusedError(subject, [`certificates of ${hosts.join(", ")} have expired`], next);
+}
+
+/** Hosts on which one of these certificate files has expired. */
+export function expiredHosts(found: HostCertificates, paths: readonly string[], now: Date): string[] {
+    return Object.entries(found).flatMap(([host, certificates]) => {
+        const needed = typeof certificates === "string" ? [] : certificates.filter(({ path }) => paths.includes(path));
+        return endsBy(needed, now) ? [host] : [];
+    });
+}
+
+/** Hosts whose members have the alarm CORRUPT; {@link UNIDENTIFIED_MEMBER} when etcd cannot tell which. */
+export function corruptHosts(view: EtcdView): readonly string[] {
+    return view.alarms.filter((each) => each.alarm === "CORRUPT" && !isOrphaned(each, view)).map(({ host }) => host);
+}
+
+/** The command that clears etcd's alarms; undefined when it has none. */
+export function alarmAdvice(view: EtcdView): string | undefined {
+    const corrupt = corruptHosts(view);
+    if (corrupt.includes(UNIDENTIFIED_MEMBER)) return "restore a snapshot with `quorate restore`";
+    if (corrupt.length > 0)
+        return corrupt.map((host) => `run \`quorate etcd replace ${host} --even-healthy\``).join(", then ");
+    return view.alarms.length > 0 ? "run `quorate etcd repair`" : undefined;
+}
+
+/** Why the other members would have no quorum without this one; empty when they would. */
+export function lackOfQuorum({ members }: Pick<EtcdView, "members">, goingId: string | undefined): string {
+    const voters = members.filter(({ learner }) => !learner);
+    const going = voters.find(({ id }) => id === goingId);
+    const healthy = voters.filter((member) => member !== going && isHealthyVoter(member)).length;
+    // A dead member counts until it is removed, and cannot vote for that (TRAPS 74).
+    const counted = going !== undefined && isHealthyVoter(going) ? voters.length - 1 : voters.length;
+    const needed = Math.floor(counted / 2) + 1;
+    if (healthy >= needed) return "";
+    return `without it ${healthy} of ${voters.length} voters are healthy, and quorum needs ${needed}`;
+}

@@ -1,0 +1,116 @@
+import { RemoteError } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
+import { onAllHosts } from "../../base/onAllHosts";
+import type { Phase } from "../../base/phase";
+import type { Report } from "../../cluster/report";
+import type { RestoreTraces } from "../../cluster/restore";
+import type { RecoveryContext, Scope } from "../hostScope";
+
+/**
+ * The phases that put etcd on other data, for restores and recoveries. No member swaps before all have stopped, and none starts before all have
+ * swapped: a member with the old data could serve the old cluster next to the new one. Every phase is idempotent.
+ */
+export interface SwapSettings {
+    /** Names the data that is staged and set aside. */
+    readonly id: string;
+    /** The hosts of the new etcd cluster. */
+    readonly members: readonly string[];
+    /** Control planes without a member: their API servers stop before etcd, and start after it. */
+    readonly servers: readonly string[];
+    /** Hosts whose members are stopped; empty when all `members` already have the new data. */
+    readonly stopping: readonly string[];
+}
+
+type SwapScope = Scope<RecoveryContext<SwapSettings>>;
+
+/** Whether a member has the data that was staged for it, so that the cluster may have served with it. */
+export function hasNewData({ made, kept }: Pick<RestoreTraces, "made" | "kept">, id: string): boolean {
+    return kept.includes(id) && !made.includes(id);
+}
+
+/** Stops the API servers of external etcd. A signal no longer stops the run from here on. */
+export const stopApiServers: Phase<SwapScope> = {
+    name: "stop-api-servers",
+    purpose: "control-plane",
+    title: () => "stop the API servers of external etcd",
+    shouldRun: ({ settings }) => settings.servers.length > 0 && settings.stopping.length > 0,
+    isFinal: true,
+    run: (scope) => stop(scope, scope.settings.servers),
+    undo: (scope) => onAllHosts(scope.settings.servers, (host) => restartAsBefore(scope, host)),
+};
+
+/** Stops the members, each with the API server on its host. */
+export const stopEtcd: Phase<SwapScope> = {
+    name: "stop-etcd",
+    purpose: "control-plane",
+    title: () => "stop etcd, and the API servers on its hosts",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    run: (scope) => stop(scope, scope.settings.stopping),
+    async undo(scope) {
+        const { members, id } = scope.settings;
+        await onAllHosts(members, (host) => scope.ports.restore.giveDataBack(host, id));
+        await onAllHosts(members, (host) => restartAsBefore(scope, host));
+    },
+};
+
+/** Its rollback only stops what may run on the new data; that of {@link stopEtcd} swaps back. */
+export const swapData: Phase<SwapScope> = {
+    name: "swap-data",
+    purpose: "change",
+    title: () => "swap the data directories, and keep the previous ones",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    run: ({ settings: { id, members, stopping }, ports }) =>
+        onAllHosts(
+            members.filter((host) => stopping.includes(host)),
+            (host) => ports.restore.exchangeData(host, id),
+        ),
+    async undo(scope) {
+        const { id, members, servers } = scope.settings;
+        const traces = await Promise.all(members.map((host) => scope.ports.restore.traces(host)));
+        if (!traces.some(({ kept }) => kept.includes(id))) return;
+        await stop(scope, servers);
+        await stop(scope, members);
+    },
+};
+
+/** Starts the members on the new data. */
+export const startEtcd: Phase<SwapScope> = {
+    name: "start-etcd",
+    purpose: "change",
+    title: () => "start etcd, and clear the alarms that came with its data",
+    run: ({ settings, ports, progress }) => ports.restore.startEtcd(settings.members, (line) => progress.warn(line)),
+};
+
+/** Returns when every API server is ready. */
+export const startApiServers: Phase<SwapScope> = {
+    name: "start-api-servers",
+    purpose: "control-plane",
+    title: () => "start the API servers",
+    async run(scope) {
+        for (const hosts of [scope.settings.members, scope.settings.servers])
+            await onAllHosts(hosts, (host) => scope.ports.restore.start(host, reportFor(scope, host)));
+    },
+};
+
+/** All API servers stop, so there is no other one to which a graceful shutdown could move their clients. */
+function stop(scope: SwapScope, hosts: readonly string[]): Promise<void> {
+    return onAllHosts(hosts, (host) => scope.ports.restore.stop(host, reportFor(scope, host), { isImmediate: true }));
+}
+
+/** Starts a host's servers in a rollback. They may have been broken before, so it is no failure if they do not become ready. */
+export async function restartAsBefore(scope: Scope<RecoveryContext<unknown>>, host: string): Promise<void> {
+    await scope.ports.restore.start(host, reportFor(scope, host)).catch((error: unknown) => {
+        if (!(error instanceof RemoteError) || error.exit === undefined) throw error;
+        scope.progress.warn(errorLine(error));
+    });
+}
+
+/** Progress of one host in a lockstep phase. Each activity is reported once, not each percentage. */
+export function reportFor({ progress }: Pick<SwapScope, "progress">, host: string): Report {
+    let last = "";
+    return (line) => {
+        const [activity = ""] = line.split(": ", 1);
+        if (activity !== last) progress.report(`${host}: ${line}`);
+        last = activity;
+    };
+}

@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { ClusterLab } from "../clusterLab";
+import { newSnapshot, works } from "../cluster/broken";
+import { enableSnapshots, snapshotKey } from "../cluster/restored";
+import { preparedCluster } from "../preparedCluster";
+
+const NODES = ["cp1", "cp2", "cp3", "w1"];
+const HOSTS = ["lb1", "lb2", ...NODES];
+/** All that a restore of the cluster's own snapshot has with stacked etcd. */
+const PHASES = ["stage-data", "save-nodes", "stop-etcd", "swap-data", "start-etcd", "start-api-servers", "reconcile"];
+
+describe("a restore that is killed", function () {
+    this.timeout(15 * 60_000);
+    const lab = new ClusterLab();
+    let snapshot: string;
+    const restoring = () => ["restore", snapshot, "--key", snapshotKey(lab), "--yes"];
+    const kubectl = (words: string) => lab.on("cp1", `kubectl --kubeconfig /etc/kubernetes/admin.conf ${words}`);
+    const later = () => kubectl("get configmap later --ignore-not-found -o name");
+
+    before(async function () {
+        await preparedCluster(this, lab, Object.fromEntries(HOSTS.map((name) => [name, ""])), HOSTS);
+        await enableSnapshots(lab);
+        snapshot = await newSnapshot(lab);
+    });
+    after(async () => lab.stop());
+
+    /** Leaves this machine without any state of the run. */
+    async function killIn(phase: string): Promise<void> {
+        if ((await later()) === "") await kubectl("create configmap later");
+        const child = lab.startQuorate(...restoring());
+        let said = "";
+        child.stderr?.on("data", (data: Buffer) => {
+            said += data.toString();
+            if (said.includes(`cluster: ${phase}: `)) child.kill("SIGKILL");
+        });
+        const [, signal] = await once(child, "close");
+        assert.equal(signal, "SIGKILL", said);
+        rmSync(lab.runs, { recursive: true });
+    }
+
+    async function succeeds(...words: readonly string[]): Promise<void> {
+        const { status, stdout, stderr } = await lab.quorate(...words);
+        assert.equal(status, 0, stderr + stdout);
+    }
+
+    it("refuses a reboot, is shown by status, and is rolled back by abort", async () => {
+        await killIn("start-etcd");
+        const [reboot, status] = [await lab.quorate("reboot", "--no-probe"), await lab.quorate("status")];
+        console.log(`$ quorate reboot\n${reboot.stderr}$ quorate status\n${status.stdout}`);
+        assert.deepEqual([reboot.status, status.status], [75, 4]);
+        for (const said of [reboot.stderr, status.stdout]) assert.match(said, /quorate restore lab-[^]*quorate resume/);
+        await succeeds("abort");
+        assert.equal(await later(), "configmap/later");
+        await works(lab, NODES);
+    });
+
+    for (const phase of PHASES)
+        for (const [how, words] of Object.entries({
+            // Once the data is staged, no key is needed.
+            resume: () => ["resume", ...(phase === "stage-data" ? ["--key", snapshotKey(lab)] : [])],
+            "the same command": restoring,
+        }))
+            it(`in ${phase} is finished by ${how}, from another machine`, async () => {
+                await killIn(phase);
+                await succeeds(...words());
+                assert.equal(await later(), "");
+                assert.equal(await lab.on("cp2", "cat /var/lib/quorate/restore 2>/dev/null; true"), "");
+            });
+
+    it("has left the cluster healthy after all that", () => works(lab, NODES));
+});

@@ -1,0 +1,103 @@
+import assert from "node:assert/strict";
+import { needsExpiredRenewal } from "../../../../../maintenance/actions/certs/renewExpired";
+import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
+import { ApiError, NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { renewCerts } from "../../../../../maintenance/cli/session";
+import { NEEDED_TO_SERVE } from "../../../../../maintenance/cluster/certificates";
+import { expiredHosts } from "../../../../../maintenance/phases/etcd/preflight";
+import { ConfigError } from "../../../../../model/configError";
+import { Duration } from "../../../../../model/duration";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { type EtcdFate, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
+
+const REQUEST = { host: [], readyTimeout: Duration.seconds(60) };
+
+describe("quorate certs renew, after the certificates of control planes have expired", () => {
+    let world: EtcdWorld;
+    const expire = (each: EtcdWorld) => (each.hosts.forEach((host) => (host.hasExpired = true)), each);
+    beforeEach(() => (world = expire(new EtcdWorld())));
+    const expired = () => [...world.hosts.values()].filter((host) => host.hasExpired).map(({ name }) => name);
+    const failingApi = (error: Error) => ({ ports: () => ({ lease: { read: () => Promise.reject(error) } }) });
+    const unreachableApi = failingApi(new NoAnswerError(["certificate has expired"], []));
+    const renew = (fate: EtcdFate = {}, api: object = unreachableApi) =>
+        world.process(fate, (cluster, options, io) =>
+            renewCerts({ ...cluster, ...api }, { ...REQUEST, ...options }, io),
+        );
+    const isNeeded = async (hosts: string[] = [], api: object = unreachableApi) => {
+        const { code } = await world.process({}, async (cluster) =>
+            Number(await needsExpiredRenewal({ ...cluster, ...api }, hosts)),
+        );
+        return code === 1;
+    };
+
+    for (const isAlone of [false, true])
+        it(`renews ${isAlone ? "the only control plane" : "all of them"} over SSH, and says what is next`, async () => {
+            world = expire(new EtcdWorld(sampleInventory({ isAlone })));
+            const { code, err } = await renew();
+            assert.deepEqual([code, expired(), world.locks], [0, [], []]);
+            assert.match(err, /the API responds again; .*kubeconfig.*`pulumi up`.*run `quorate certs renew/);
+        });
+
+    it("needs no kubeconfig", async () => {
+        const ports = () => {
+            throw new ConfigError("command line", [{ path: "--kubeconfig", message: "no kubeconfig" }]);
+        };
+        assert.deepEqual([(await renew({}, { ports })).code, expired()], [0, []]);
+    });
+
+    it("finishes in spite of a signal", async () => {
+        const { code } = await renew({
+            before: (change, signal) => void (change.startsWith("renewInPlace") && signal()),
+        });
+        assert.deepEqual([code, expired()], [0, []]);
+    });
+
+    it("skips hosts whose certificates are valid, or that are not named", async () => {
+        world.host("cp3").hasExpired = world.host("cp3").apiRuns = false;
+        assert.match((await renew({ options: { dryRun: true } })).out, /certificates of cp1, cp2 have expired/);
+        const { out } = await renew({ options: { dryRun: true, json: true } });
+        assert.deepEqual(JSON.parse(out), { steps: [{ role: "control-plane", hosts: ["cp1", "cp2"] }], skipped: [] });
+        assert.equal(await isNeeded(["w1"]), false);
+    });
+
+    it("keeps to the window", async () => {
+        const { code } = await renew({ options: { window: "Sun 00:00-01:00 UTC" } });
+        assert.deepEqual([code, expired().length, world.locks], [6, 3, []]);
+    });
+
+    it("stops nothing while too few hosts are reachable, or one cannot be prepared", async () => {
+        const failed = await renew(failing(/^prepare cp2/, new Error("cp2: there is no ca.key")));
+        assert.match(failed.error, /cp2: there is no ca\.key; nothing was stopped/);
+        world.lose("cp2", "cp3");
+        assert.match((await renew()).error, /cp3: no SSH; nothing was changed; most etcd hosts/);
+        assert.equal(expired().length, 3);
+    });
+
+    it("releases its lock when one host fails, so that a rolling renewal can finish that", async () => {
+        assert.deepEqual([(await renew(failing(/^renewInPlace cp3/))).code, expired(), world.locks], [1, ["cp3"], []]);
+    });
+
+    it("is refused while an API server serves that only this machine does not reach", async () => {
+        world.host("cp3").hasExpired = false;
+        assert.match((await renew()).error, /the API responds on cp3, but not from here; nothing was changed/);
+        assert.deepEqual(expired(), ["cp1", "cp2"]);
+    });
+
+    it("runs next to an interrupted restore, which could not finish without it", async () => {
+        world = new EtcdWorld();
+        await killAt(world, (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }), /^settle/);
+        expire(world);
+        assert.deepEqual([(await renew()).code, expired(), world.locks.length], [0, [], 3]);
+    });
+
+    it("is not for certificates that no API server needs", async () => {
+        const paths = ["/etc/kubernetes/admin.conf", "/var/lib/kubelet/pki/kubelet.crt"];
+        const found = { cp1: paths.map((path) => ({ path, notAfter: new Date(0), serial: "01" })) };
+        assert.deepEqual(expiredHosts(found, NEEDED_TO_SERVE, new Date()), []);
+    });
+
+    it("is not for a cluster whose API responds, even with a refusal", async () => {
+        assert.equal(await isNeeded([], failingApi(new ApiError(401, "Unauthorized", []))), false);
+        assert.equal(await isNeeded(), true);
+    });
+});

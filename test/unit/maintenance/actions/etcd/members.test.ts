@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { planRemoval } from "../../../../../maintenance/actions/etcd/members";
+import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/cluster/etcd";
+import { checkReplacement, type ReplacementWish } from "../../../../../maintenance/phases/etcd/replaceMember";
+
+const member = (host: string, change: Partial<EtcdMemberView> = {}): EtcdMemberView => ({
+    host,
+    id: `id-${host}`,
+    started: true,
+    learner: false,
+    unhealthy: "",
+    ...change,
+});
+const dead = { unhealthy: "no answer" };
+const view = (...members: readonly EtcdMemberView[]): EtcdView => ({ members, leader: "cp1", alarms: [] });
+
+describe("the removal of an etcd member", () => {
+    it("takes a dead one out while the others are a quorum", () => {
+        const three = view(member("cp1"), member("cp2"), member("cp3", dead));
+        assert.equal(planRemoval(three, "cp3").id, "id-cp3");
+        assert.equal(planRemoval(three, "ID-CP3").host, "cp3");
+    });
+
+    it("takes one out that is on no host of the configuration", () => {
+        const four = view(member("cp1"), member("cp2"), member("cp3"), member("", { id: "f00d" }));
+        assert.equal(planRemoval(four, "f00d").id, "f00d");
+    });
+
+    it("leaves one that answers to pulumi up", () => {
+        const three = view(member("cp1"), member("cp2"), member("cp3"));
+        assert.throws(() => planRemoval(three, "cp3"), /remove the host from `hosts` and run `pulumi up`/);
+    });
+
+    it("is refused where the others would be no quorum", () => {
+        const five = view(member("cp1"), member("cp2"), member("cp3", dead), member("cp4", dead), member("cp5", dead));
+        assert.throws(() => planRemoval(five, "cp5"), /without it 2 of 5 voters are healthy, and quorum needs 3/);
+    });
+
+    it("names all members when there is none of that name", () => {
+        assert.throws(() => planRemoval(view(member("cp1")), "cp9"), /it has cp1 \(id-cp1\)/);
+    });
+});
+
+describe("the replacement of an etcd member", () => {
+    const plan =
+        (all: EtcdView, change: Partial<ReplacementWish> = {}) =>
+        () => {
+            checkReplacement(all, {
+                host: "cp3",
+                hasNewMember: false,
+                evenHealthy: false,
+                ...change,
+            });
+        };
+
+    it("is for one that does not answer, or is none any more", () => {
+        plan(view(member("cp1"), member("cp2"), member("cp3", dead)))();
+        plan(view(member("cp1"), member("cp2")))();
+    });
+
+    it("is for one that answers only when somebody says so", () => {
+        const whole = view(member("cp1"), member("cp2"), member("cp3"));
+        assert.throws(plan(whole), /its member is healthy; nothing was changed/);
+        plan(whole, { evenHealthy: true })();
+    });
+
+    it("never ends one of two, which could not take it out alone", () => {
+        const two = view(member("cp1"), member("cp3"));
+        assert.throws(plan(two, { evenHealthy: true }), /without it 1 of 2 voters are healthy, and quorum needs 2/);
+        plan(two, { evenHealthy: true, hasNewMember: true })();
+        plan(view(member("cp1"), member("cp3", { learner: true, unhealthy: "no reads" })), { evenHealthy: true })();
+    });
+
+    it("waits for all others to be healthy", () => {
+        const two = view(member("cp1"), member("cp2", dead), member("cp3", dead));
+        assert.throws(plan(two), /member cp2 is not a healthy voter; without it 1 of 3 voters are healthy/);
+        const joining = view(member("cp1"), member("cp2"), member("cp3", dead), member("cp4", { learner: true }));
+        assert.throws(plan(joining), /member cp4 is not a healthy voter/);
+    });
+});

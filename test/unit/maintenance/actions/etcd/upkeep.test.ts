@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { defragJob } from "../../../../../maintenance/actions/etcd/defrag";
+import { replaceJob } from "../../../../../maintenance/actions/etcd/members";
+import { repairJob } from "../../../../../maintenance/actions/etcd/repair";
+import type { SshCluster } from "../../../../../maintenance/engine/session";
+import { inventoryWithExternalEtcd, inventoryWithHook } from "../../../../fakes/sampleCluster";
+import { EtcdWorld, failing, killAt } from "../../engine/simulation/etcdWorld";
+
+const defrag = (cluster: SshCluster) => defragJob(cluster, { force: true });
+const traffic = (world: EtcdWorld, host: string) =>
+    world.changes.filter((change) => /^(setApi|endApi|defragment)/.test(change) && change.endsWith(host));
+
+describe("quorate etcd defrag", () => {
+    it("keeps API requests from each member meanwhile, and takes the leader last", async () => {
+        const world = new EtcdWorld();
+        const { out } = await world.run(defrag);
+        assert.deepEqual(traffic(world, "cp2"), [
+            "setApi cp2",
+            "endApiConnections cp2",
+            "defragment cp2",
+            "setApi cp2",
+        ]);
+        assert.match(out, /^cp2: from 400.*\ncp3: .*\ncp1: .* freed\n$/);
+        world.assertHealthy("own");
+    });
+
+    it("returns the API server to rotation and releases the lock when a defragmentation fails", async () => {
+        const world = new EtcdWorld();
+        assert.equal((await world.run(defrag, failing(/^defragment/))).code, 1);
+        assert.deepEqual([[...world.apiDrained], world.locks], [[], []]);
+    });
+
+    it("sets the operator's own load balancer if that has a hook, and none for external etcd", async () => {
+        const hooked = inventoryWithHook(process.execPath);
+        for (const [inventory, host, count] of [
+            [hooked, "cp2", 4],
+            [{ ...hooked, balancerHook: undefined }, "cp2", 1],
+            [inventoryWithExternalEtcd(), "e2", 1],
+        ] as const) {
+            const world = new EtcdWorld(inventory);
+            await world.run(defrag);
+            assert.equal(traffic(world, host).length, count);
+        }
+    });
+
+    it("leaves the load balancers alone when no other API server is ready", async () => {
+        const world = new EtcdWorld();
+        for (const host of ["cp1", "cp3"]) world.host(host).apiRuns = false;
+        await world.run(defrag);
+        assert.deepEqual(traffic(world, "cp2"), ["defragment cp2"]);
+    });
+
+    for (const next of ["again", "abort"] as const)
+        it(`reverts only its own drain after it was killed, not the operator's: ${next}`, async () => {
+            const world = new EtcdWorld();
+            world.apiDrained.add("cp3");
+            await killAt(world, defrag, /^defragment cp2/);
+            assert.deepEqual([...world.apiDrained], ["cp3", "cp2"]);
+            await (next === "again" ? world.run(defrag) : world.continue(next));
+            assert.deepEqual([[...world.apiDrained], world.locks], [["cp3"], []]);
+        });
+
+    it("stops in the middle of a member once its lock is taken over", async () => {
+        const world = new EtcdWorld();
+        const before = (change: string) => {
+            if (change !== "defragment cp2") return;
+            for (const host of world.hosts.values()) host.lock = { ...host.lock!, holder: "bob@laptop pid 1 run x" };
+        };
+        assert.equal((await world.run(defrag, { before })).code, 75);
+        assert.equal(world.changes.at(-1), "defragment cp2");
+    });
+
+    it("defragments the only voter too, since a learner could not lead", async () => {
+        const world = new EtcdWorld();
+        for (const host of ["cp2", "cp3"]) world.serving!.members.get(host)!.learner = true;
+        world.serving!.alarms.push({ host: "cp1", alarm: "NOSPACE" });
+        await world.run(repairJob);
+        assert.equal(world.host("cp1").defragmentations, 1);
+    });
+});
+
+describe("quorate etcd repair", () => {
+    let world: EtcdWorld;
+    beforeEach(() => {
+        world = new EtcdWorld();
+        world.serving!.alarms.push({ host: "cp1", alarm: "NOSPACE" });
+    });
+    const done = () => world.changes.filter((change) => /^(defragment|disarm)/.test(change));
+
+    it("continues although etcd still counts what it has compacted", async () => {
+        await world.run(repairJob);
+        assert.deepEqual(done(), ["defragment cp2", "defragment cp3", "defragment cp1", "disarm cp2"]);
+    });
+
+    it("stops at the first member that stays full, and leaves the alarm", async () => {
+        world.usedShare = 0.99;
+        const { code, error } = await world.run(repairJob);
+        assert.match(error, /would be full again at once/);
+        assert.deepEqual([code, done(), world.locks], [4, ["defragment cp2"], []]);
+    });
+
+    it("is what a replacement names, whose API server could not start", async () => {
+        const { error } = await world.run((cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }));
+        assert.match(error, /alarm NOSPACE; nothing was changed; run `quorate etcd repair`/);
+    });
+
+    it("names quorate recover without quorum, and quorate certs renew after certificates have expired", async () => {
+        world.hosts.forEach((host) => (host.hasExpired = true));
+        assert.match((await world.run(repairJob)).error, /refused: .*`quorate certs renew`/);
+        world.hosts.forEach((host) => (host.hasExpired = false));
+        world.lose("cp2", "cp3");
+        assert.match((await world.run(repairJob)).error, /refused: .*`quorate recover`/);
+    });
+});

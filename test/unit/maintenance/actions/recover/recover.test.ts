@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { hasQuorum, recoverJob } from "../../../../../maintenance/actions/recover/recover";
+import type { SshCluster } from "../../../../../maintenance/engine/session";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
+import { EtcdWorld, killAt } from "../../engine/simulation/etcdWorld";
+
+const recover = (cluster: SshCluster) => recoverJob(cluster, { gone: [] });
+
+describe("quorate recover", () => {
+    const revive = (world: EtcdWorld, name: string) =>
+        Object.assign(world.host(name), { isReachable: true, etcdRuns: true, apiRuns: world.host(name).hasApi });
+
+    for (const [alarm, command] of [
+        [undefined, "quorate etcd replace"],
+        ["NOSPACE", "quorate etcd repair"],
+        ["CORRUPT", "quorate etcd replace cp2 --even-healthy"],
+    ])
+        it(`is refused with quorum, and names ${command}`, async () => {
+            const world = new EtcdWorld();
+            if (alarm) world.serving!.alarms.push({ host: "cp2", alarm });
+            const { code, error } = await world.run(recover);
+            assert.deepEqual([code, error.includes(`\`${command}\``), world.changes], [4, true, []], error);
+        });
+
+    /** The operator answers after so many seconds, in which something happens. */
+    async function confirmedAfter(seconds: number, meanwhile: (world: EtcdWorld) => void) {
+        const world = new EtcdWorld();
+        world.lose("cp2", "cp3");
+        let questions = 0;
+        const ask = async () => {
+            if (questions++ > 0) return "no";
+            await world.clock.pause(seconds * 1000);
+            meanwhile(world);
+            return "yes";
+        };
+        return { world, ...(await world.run(recover, { io: { ask } })), questions };
+    }
+
+    it("is refused when lost hosts have come back before the confirmation, since their writes would be lost", async () => {
+        const { world, error } = await confirmedAfter(600, (each) => revive(each, "cp2"));
+        assert.match(error, /it has quorum/);
+        assert.deepEqual([world.changes, world.locks], [[], []]);
+    });
+
+    it("asks again when the plan has changed before the confirmation, and otherwise runs", async () => {
+        const changed = await confirmedAfter(600, (world) =>
+            Object.assign(world.host("cp2"), { isReachable: true, data: undefined }),
+        );
+        assert.deepEqual([changed.code, changed.questions, changed.world.changes], [130, 2, []]);
+        const same = await confirmedAfter(600, () => undefined);
+        assert.deepEqual([same.code, same.questions, [...same.world.apiDrained]], [0, 1, ["cp2", "cp3"]]);
+    });
+
+    it("is resumed with the hosts that --gone has named", async () => {
+        const world = new EtcdWorld();
+        for (const host of ["cp2", "cp3"]) world.host(host).etcdRuns = false;
+        await killAt(world, (cluster) => recoverJob(cluster, { gone: ["cp2", "cp3"] }), /^replay/);
+        assert.equal((await world.continue("resume")).error, "");
+        world.assertHealthy("recovered");
+    });
+
+    it("with external etcd starts the stopped members first, but not in a dry run, and rolls back if they have quorum", async () => {
+        const world = new EtcdWorld(inventoryWithExternalEtcd());
+        world.lose("e2", "e3");
+        await killAt(world, recover, /^replay/);
+        revive(world, "e2");
+        const before = (change: string) => assert.fail(change);
+        assert.match((await world.run(recover, { before, options: { dryRun: true } })).out, /Would start it there/);
+        assert.match((await world.run(recover)).err, /the recovery is rolled back/);
+        world.assertHealthy("own");
+        assert.deepEqual(world.host("cp1").endpoints, ["e1", "e2", "e3"]);
+    });
+});
+
+describe("a cluster whose members respond to nothing through consensus", () => {
+    const etcd = { view: () => Promise.reject(new Error("context deadline exceeded")) };
+    const quorumOf = (seen) => {
+        const memberStatus = (host: string) =>
+            seen[host] ? Promise.resolve(seen[host]) : Promise.reject(new Error("no SSH"));
+        return hasQuorum(["cp1", "cp2", "cp3"], { etcd, memberStatus, clock: fakeClock() } as never);
+    };
+
+    it("has quorum while one of them follows a leader: disks are slow, and no host may be given up", async () => {
+        assert.equal(await quorumOf({ cp1: { leaderId: "b2", learner: false } }), true);
+    });
+
+    it("has none without a leader, whatever a learner remembers", async () => {
+        assert.equal(await quorumOf({ cp1: { learner: false }, cp2: { leaderId: "b2", learner: true } }), false);
+    });
+});

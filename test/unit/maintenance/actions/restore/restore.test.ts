@@ -1,0 +1,163 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { defragJob } from "../../../../../maintenance/actions/etcd/defrag";
+import { removeJob, replaceJob } from "../../../../../maintenance/actions/etcd/members";
+import { restoreJob, undoRestoreJob } from "../../../../../maintenance/actions/restore/restore";
+import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
+import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
+import type { SshCluster } from "../../../../../maintenance/engine/session";
+import { type EtcdFate, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
+
+const restore = (cluster: SshCluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
+const signalAt = (change: RegExp): EtcdFate => ({ before: (title, signal) => void (change.test(title) && signal()) });
+
+describe("a restore", () => {
+    let world: EtcdWorld;
+    beforeEach(() => (world = new EtcdWorld()));
+
+    it("prints one JSON document, and logs its phases in the run's directory", async () => {
+        const home = mkdtempSync(join(tmpdir(), "state-"));
+        try {
+            const io = { environment: { XDG_STATE_HOME: home } };
+            const { out } = await world.run(restore, { io, options: { json: true } });
+            assert.deepEqual(Object.keys(JSON.parse(out)), ["snapshot", "id", "awaySeconds"]);
+            const runs = runsFolder("sample", io.environment);
+            assert.match(readFileSync(join(runs, runIds(runs)[0]!, "run.log"), "utf8"), /cluster: swap-data: /);
+        } finally {
+            rmSync(home, { recursive: true });
+        }
+    });
+
+    it("is refused and unlocked when a host cannot stage the data", async () => {
+        const { code, error } = await world.run(restore, failing(/^makeData cp2/, new Error("the disk is full")));
+        assert.match(error, /the disk is full; no member was touched/);
+        assert.equal(code, 4);
+        world.assertHealthy("own");
+    });
+
+    for (const change of ["stop cp2", "exchangeData cp3", "adoptOwn cp1"])
+        it(`is rolled back when this fails: ${change}`, async () => {
+            world.founding = "another";
+            let hasFailed = false;
+            const before = (title: string) => {
+                if (title === change && !hasFailed) throw ((hasFailed = true), new Error("no response"));
+            };
+            const job = (cluster: SshCluster) =>
+                restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" });
+            const { code, err } = await world.run(job, { before });
+            assert.deepEqual([code, /cluster: rolled back: no response/.test(err)], [1, true]);
+            world.assertHealthy("own");
+        });
+
+    it("stops at a signal while it stages the data, and finishes at one after that", async () => {
+        assert.equal((await world.run(restore, signalAt(/^makeData/))).code, 130);
+        world.assertHealthy("own");
+        assert.equal((await world.run(restore, signalAt(/^stop /))).code, 0);
+        world.assertHealthy("snapshot");
+    });
+
+    it("releases its lock when the verification fails", async () => {
+        world.watchResponse = "nothing";
+        assert.match((await world.run(restore)).error, /is restored and unlocked, but a watch from before/);
+        assert.deepEqual(world.locks, []);
+    });
+
+    it("keeps its lock for one more attempt when the restored API refuses it, and no longer", async () => {
+        const refusal = failing(/^settle/, new RemoteError("cp1", "kubectl failed", 1, "failed calling webhook"));
+        assert.match(
+            (await world.run(restore, refusal)).error,
+            /failed calling webhook.*keeps its lock.*`quorate resume`/,
+        );
+        assert.equal(world.locks.length, 3);
+        await world.continue("resume", failing(/^settle/, new UnreachableError("cp1", "no SSH")));
+        assert.equal(world.locks.length, 3);
+        assert.match(
+            (await world.continue("resume", refusal)).error,
+            /is restored and unlocked, but .*calling webhook/,
+        );
+        assert.deepEqual(world.locks, []);
+    });
+
+    it("names the command that works when hosts are lost or certificates have expired", async () => {
+        world.host("cp1").hasExpired = true;
+        assert.match(
+            (await world.run(restore)).error,
+            /refused: certificates of cp1 have expired; .*`quorate certs renew`/,
+        );
+        world.lose("cp2", "cp3");
+        assert.match((await world.run(restore)).error, /refused: cp2: no SSH; cp3: no SSH; .*`quorate recover`/);
+        assert.deepEqual([world.changes, world.locks], [[], []]);
+    });
+
+    it("supersedes a replacement that cannot be finished", async () => {
+        await killAt(world, (cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }), /^removeMember/);
+        assert.equal((await world.run(restore)).code, 0);
+        world.assertHealthy("snapshot");
+    });
+
+    it("from another cluster restarts one API server at a time without the other key, after rewriting the Secrets", async () => {
+        world.founding = "another";
+        await world.run((cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }));
+        const restarts = world.members.flatMap((host) => [`stopServer ${host}`, `forgetKeys ${host}`, `start ${host}`]);
+        assert.deepEqual(world.changes.slice(-10), ["renewSecrets cp1", ...restarts]);
+    });
+
+    describe("that was interrupted", () => {
+        it("needs the key only until every member has staged its data", async () => {
+            await killAt(world, restore, /^makeData cp3/);
+            const { code, error } = await world.continue("resume");
+            assert.deepEqual([code, /--key: is missing.*`quorate abort`/.test(error)], [2, true]);
+            await killAt(world, restore, /^keepNodes/);
+            assert.equal((await world.continue("resume")).code, 0);
+            world.assertHealthy("snapshot");
+        });
+
+        it("keeps its lock when it fails again, and finishes in spite of a signal", async () => {
+            await killAt(world, restore, /^makeData cp3/);
+            assert.match((await world.run(restore, failing(/^makeData/))).error, /keeps its lock.*`quorate abort`/);
+            assert.equal(world.locks.length, 3);
+            assert.equal((await world.run(restore, signalAt(/^makeData/))).code, 0);
+            world.assertHealthy("snapshot");
+        });
+
+        it("does not stop a majority that has the new data, which may have served", async () => {
+            await killAt(world, restore, /^exchangeData cp3/);
+            for (const host of ["cp1", "cp2"]) Object.assign(world.host(host), { etcdRuns: true, apiRuns: true });
+            assert.match(
+                (await world.continue("abort")).error,
+                /is serving already.*finish the restore with `quorate resume`/,
+            );
+            world.changes.length = 0;
+            await world.continue("resume");
+            assert.deepEqual(
+                world.changes.filter((change) => change.startsWith("stop")),
+                ["stop cp3"],
+            );
+            world.assertHealthy("snapshot");
+        });
+
+        it("is rolled back by --undo, without stopping anything if no data was swapped", async () => {
+            await killAt(world, restore, /^keepNodes/);
+            assert.equal((await world.run((cluster) => undoRestoreJob(cluster, {}))).code, 0);
+            assert.ok(!world.changes.some((change) => change.startsWith("stop")));
+            world.assertHealthy("own");
+        });
+
+        it("is rolled back and unlocked even if the previous data does not serve", async () => {
+            for (const host of ["cp2", "cp3"]) Object.assign(world.host(host), { data: undefined, etcdRuns: false });
+            await killAt(world, restore, /^exchangeData cp2/);
+            const { code, err } = await world.continue("abort");
+            assert.deepEqual([code, world.locks, /warning: cp1: not ready/.test(err)], [0, [], true]);
+        });
+
+        it("refuses another snapshot and every other change to etcd", async () => {
+            await killAt(world, restore, /^startEtcd/);
+            const other = await world.run((cluster) => restoreJob(cluster, "other", { identities: "key" }));
+            assert.match(other.error, /`quorate restore sample-\S+` was interrupted; finish it with `quorate resume`/);
+            assert.equal((await world.run((cluster) => defragJob(cluster, { force: true }))).code, 4);
+            assert.equal((await world.run((cluster) => removeJob(cluster, "cp3"))).code, 75);
+        });
+    });
+});

@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { DeadlineError, until } from "../../../../maintenance/base/until";
+import { Duration } from "../../../../model/duration";
+import { fakeClock } from "../../../fakes/fakeClock";
+
+describe("waiting", () => {
+    const wait = (values: readonly number[], lines: string[] = []) => {
+        let index = 0;
+        return until({
+            what: "three",
+            deadline: Duration.seconds(5),
+            clock: fakeClock(),
+            observe: () => Promise.resolve(values[Math.min(index++, values.length - 1)] ?? 0),
+            satisfied: (value) => value === 3,
+            describe: (value) => `seen ${value}`,
+            report: (line) => lines.push(line),
+        });
+    };
+
+    it("returns the observation that satisfied, and tells each new one once", async () => {
+        const lines: string[] = [];
+        assert.equal(await wait([1, 1, 2, 3], lines), 3);
+        assert.deepEqual(lines, ["seen 1", "seen 2"]);
+    });
+
+    it("ends at the deadline with the last observation", async () => {
+        await assert.rejects(wait([1, 2]), (error: Error) => {
+            assert.ok(error instanceof DeadlineError);
+            assert.equal(error.message, "waited 5s for three; last seen: seen 2");
+            return true;
+        });
+    });
+
+    it("looks again after its process was stopped beyond the deadline, and ends soon when that does not help", async () => {
+        const stopped = (looksUntilDone: number) => {
+            const clock = fakeClock();
+            let [looks, after] = [0, 0];
+            const observe = async () => {
+                if (++looks === 2) await clock.pause(120_000);
+                if (looks > 2) after++;
+                return after;
+            };
+            const deadline = Duration.seconds(5);
+            const satisfied = (seen: number) => seen === looksUntilDone;
+            const waiting = until({ what: "it", deadline, clock, observe, satisfied, describe: String });
+            return { waiting, waited: () => clock.monotonic() };
+        };
+        assert.equal(await stopped(3).waiting, 3);
+        const { waiting, waited } = stopped(Infinity);
+        await assert.rejects(waiting, DeadlineError);
+        assert.equal(waited(), 1000 + 120_000 + 10_000);
+    });
+
+    it("lasts as long when the time of day is corrected, or the machine has slept", async () => {
+        for (const hours of [8, -8]) {
+            const clock = fakeClock();
+            const begun = clock.monotonic();
+            const observe = () => {
+                if (clock.monotonic() - begun === 2000) clock.correct(hours * 3_600_000);
+                return Promise.resolve("nothing");
+            };
+            const deadline = Duration.seconds(5);
+            const wait = {
+                what: "it",
+                deadline,
+                clock,
+                observe,
+                satisfied: () => false,
+                describe: (seen: string) => seen,
+            };
+            await assert.rejects(until(wait), DeadlineError);
+            assert.equal(clock.monotonic() - begun, 5000);
+        }
+    });
+});

@@ -1,0 +1,474 @@
+import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
+import { isHeld } from "../../../../../maintenance/adapters/kubernetes/endingPods";
+import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
+import { exitCodeOf } from "../../../../../maintenance/base/exitCodes";
+import { lookFirst } from "../../../../../maintenance/base/fence";
+import type { Io } from "../../../../../maintenance/base/io";
+import { onAllHosts } from "../../../../../maintenance/base/onAllHosts";
+import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
+import { sessionOf } from "../../../../../maintenance/cli/session";
+import { NEEDED_TO_SERVE } from "../../../../../maintenance/cluster/certificates";
+import { lockableHosts, type RecoveryPorts } from "../../../../../maintenance/cluster/recoveryPorts";
+import { lockedCommand, type RestoreClaim } from "../../../../../maintenance/cluster/restore";
+import { type Job, run } from "../../../../../maintenance/engine/run";
+import type { MaintenanceCluster, SshCluster } from "../../../../../maintenance/engine/session";
+import type { Context } from "../../../../../maintenance/phases/hostScope";
+import { Duration } from "../../../../../model/duration";
+import { type ClusterInventory, hasApiServer, inventoryNodes } from "../../../../../model/inventory";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { fakeIo } from "../../../../fakes/fakeIo";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { Killed } from "./simSession";
+
+/** One etcd cluster: what a data directory belongs to. */
+export interface Dataset {
+    readonly name: string;
+    readonly members: Map<string, { id: string; learner: boolean; started: boolean }>;
+    alarms: { host: string; alarm: string }[];
+}
+
+/** A control plane or etcd host. */
+export class EtcdHost {
+    isReachable = true;
+    lock: RestoreClaim | undefined;
+    isMarkedDrained = false;
+    adopting: string | undefined;
+    hasOtherKeys = false;
+    hasExpired = false;
+    etcdRuns: boolean;
+    apiRuns: boolean;
+    /** Nothing may start its member. */
+    isHeld = false;
+    defragmentations = 0;
+    endpoints: readonly string[] = [];
+    readonly made = new Map<string, Dataset>();
+    readonly kept = new Map<string, Dataset | undefined>();
+    readonly aside = new Set<string>();
+
+    constructor(
+        readonly name: string,
+        readonly hasApi: boolean,
+        public data: Dataset | undefined,
+    ) {
+        this.etcdRuns = data !== undefined;
+        this.apiRuns = hasApi;
+    }
+}
+
+const dataset = (name: string, hosts: readonly string[]): Dataset => ({
+    name,
+    members: new Map(hosts.map((host) => [host, { id: `${name}-${host}`, learner: false, started: true }])),
+    alarms: [],
+});
+
+export const SNAPSHOT = "sample-20261128T090000Z-cp1";
+
+/** What happens to one quorate process. Changes are counted from 0. */
+export interface EtcdFate {
+    readonly killedAt?: { readonly change: number; readonly isMade: boolean };
+    /** Called before each change; may throw to fail it. */
+    readonly before?: (change: string, signal: () => void) => void;
+    readonly io?: Partial<Io>;
+    readonly options?: object;
+}
+
+/** The control planes and etcd hosts of a cluster, in memory, behind the ports that recovery commands use. */
+export class EtcdWorld {
+    readonly hosts: Map<string, EtcdHost>;
+    readonly members: readonly string[];
+    readonly clock = fakeClock();
+    readonly apiDrained = new Set<string>();
+    /** What must never happen, and did. */
+    readonly violations: string[] = [];
+    /** Of all processes so far, without those of the lock. */
+    readonly changes: string[] = [];
+    leader: string;
+    /** The share of the quota that a defragmented database uses. */
+    usedShare = 0.1;
+    /** Of the snapshot's cluster. */
+    founding: string;
+    watchResponse = '{"code":410}';
+    isReconciled = false;
+    private readonly staged = new Map<string, Dataset>();
+
+    constructor(readonly inventory: ClusterInventory = sampleInventory()) {
+        this.members = inventory.etcd.members.map(({ host }) => host);
+        const own = dataset("own", this.members);
+        const host = (name: string) =>
+            new EtcdHost(name, hasApiServer(inventory, name), this.members.includes(name) ? own : undefined);
+        this.hosts = new Map(lockableHosts(inventory).map((name) => [name, host(name)]));
+        for (const each of this.hosts.values()) each.endpoints = this.members;
+        this.leader = this.members[0]!;
+        this.founding = inventory.foundingId ?? "";
+    }
+
+    host(name: string): EtcdHost {
+        return this.hosts.get(name)!;
+    }
+
+    /** The cluster that has quorum. */
+    get serving(): Dataset | undefined {
+        return [...this.hosts.values()]
+            .map(({ data }) => data)
+            .find((data) => {
+                const voters = [...(data?.members ?? [])].filter(([, { learner }]) => !learner);
+                return voters.filter(([name]) => this.runs(name, data)).length * 2 > voters.length;
+            });
+    }
+
+    get locks(): string[] {
+        return [...this.hosts.values()].flatMap(({ lock, isReachable }) =>
+            lock && isReachable ? [lockedCommand(lock)] : [],
+        );
+    }
+
+    /** A host loses power. */
+    lose(...names: string[]): void {
+        for (const name of names)
+            Object.assign(this.host(name), { isReachable: false, etcdRuns: false, apiRuns: false });
+    }
+
+    /** Every reachable host serves this cluster as a voter, and nothing of a run is left. */
+    assertHealthy(name: string): void {
+        assert.deepEqual(this.violations, []);
+        assert.equal(this.serving?.name, name);
+        assert.deepEqual(this.locks, []);
+        for (const host of [...this.hosts.values()].filter(({ isReachable }) => isReachable)) {
+            assert.equal(host.apiRuns, host.hasApi, `API server of ${host.name}`);
+            assert.deepEqual([host.made.size, host.hasOtherKeys, host.isHeld], [0, false, false], host.name);
+            if (!this.members.includes(host.name)) continue;
+            assert.ok(this.runs(host.name, this.serving), `member of ${host.name}`);
+            assert.equal(this.serving.members.get(host.name)?.learner, false);
+        }
+    }
+
+    /** Runs a job in a process of its own. */
+    run(job: (cluster: SshCluster) => Job<Context>, fate: EtcdFate = {}) {
+        return this.process(fate, (cluster, options, io) => run(job(cluster), sessionOf(options, io)));
+    }
+
+    /** `quorate resume` or `quorate abort`, on a machine that has no state. */
+    continue(verb: "resume" | "abort", fate: EtcdFate = {}) {
+        return this.process(fate, (cluster, options, io) => continueRun(cluster, verb, options, io));
+    }
+
+    /** Returns how it ended, and what it printed. */
+    async process(fate: EtcdFate, work: (cluster: MaintenanceCluster, options, io: Io) => Promise<number>) {
+        let signal = (): void => assert.fail("a signal would end the process");
+        const environment = { XDG_STATE_HOME: "/dev/null" };
+        const { io, printed } = fakeIo({ environment, onInterrupt: (stop) => (signal = stop), ...fate.io });
+        const life = { changes: 0, isDead: false };
+        const recovery = this.ports(life, fate, () => signal());
+        const cluster = { inventory: this.inventory, recovery } as MaintenanceCluster;
+        const options = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false, ...fate.options };
+        let error = "";
+        const code = await (async () => work(cluster, options, io))().catch((thrown: unknown) => {
+            if (thrown instanceof TypeError || thrown instanceof assert.AssertionError) throw thrown;
+            error = (thrown as Error).message;
+            return exitCodeOf(thrown);
+        });
+        return { code, error, wasKilled: life.isDead, ...printed() };
+    }
+
+    private runs(name: string, data: Dataset | undefined): boolean {
+        return this.host(name).etcdRuns && this.host(name).data === data;
+    }
+
+    private forbid(isSo: boolean, what: string): void {
+        if (isSo) this.violations.push(what);
+    }
+
+    private quorate(): Dataset {
+        if (this.serving === undefined) throw new Error("no etcd member answers through consensus");
+        return this.serving;
+    }
+
+    private startMember(host: EtcdHost): void {
+        if (host.isHeld || host.data === undefined) return;
+        const others = [...this.hosts.values()].filter(({ etcdRuns, data }) => etcdRuns && data !== host.data);
+        this.forbid(others.length > 0, `${host.name} starts with other data than ${others[0]?.name} runs with`);
+        host.etcdRuns = true;
+    }
+
+    /** Servers that are started concurrently wait for each other. */
+    private async ready(host: EtcdHost): Promise<void> {
+        await setImmediate();
+        const isMember = this.members.includes(host.name);
+        if (this.serving === undefined || (isMember && !host.etcdRuns))
+            throw new RemoteError(host.name, "not ready", 1);
+    }
+
+    private ports(
+        life: { changes: number; isDead: boolean },
+        { killedAt, before }: EtcdFate,
+        signal: () => void,
+    ): RecoveryPorts {
+        const reach = async (name: unknown) => {
+            if (life.isDead) throw new Killed("killed");
+            if (this.hosts.get(name as string)?.isReachable === false)
+                throw new UnreachableError(name as string, "no SSH");
+            await lookFirst();
+            if (life.isDead) throw new Killed("killed");
+            await this.clock.pause(700);
+        };
+        const read =
+            (work: (host: EtcdHost, ...args) => unknown) =>
+            async (name?: string, ...args) => {
+                await reach(name);
+                return work(this.hosts.get(name!)!, ...args);
+            };
+        const change =
+            (what: string, work: (host: EtcdHost, ...args) => unknown = () => undefined, needsHost = true) =>
+            async (name?: string, ...args) => {
+                await reach(needsHost && name);
+                const title = `${what} ${typeof name === "string" ? name : ""}`.trim();
+                before?.(title, signal);
+                const isLast = killedAt?.change === life.changes++;
+                if (life.isDead || (isLast && !killedAt.isMade)) throw ((life.isDead = true), new Killed("killed"));
+                if (!/^(claim|release)/.test(what)) this.changes.push(title);
+                life.isDead ||= isLast;
+                const result = await work(this.hosts.get(name!) ?? name!, ...args);
+                if (life.isDead) throw new Killed("killed");
+                return result;
+            };
+        const traces = ({ lock: claim, made, kept, adopting, isMarkedDrained }: EtcdHost) => ({
+            ...{ claim, made: [...made.keys()], kept: [...kept.keys()], adopting },
+            isDrained: isMarkedDrained || undefined,
+        });
+        const stage = (host: EtcdHost, id: string, name: string, members: readonly string[]) => {
+            if (!this.staged.has(id)) this.staged.set(id, dataset(name, members));
+            if (!host.kept.has(id)) host.made.set(id, this.staged.get(id)!);
+        };
+        const stopped = (host: EtcdHost) =>
+            this.forbid(host.etcdRuns, `the data of ${host.name} changes while etcd runs`);
+        const remove = (name: string) => {
+            const cluster = this.quorate();
+            this.forbid(cluster.members.has(name) && this.runs(name, cluster), `${name} is removed while it runs`);
+            cluster.members.delete(name);
+            cluster.alarms = cluster.alarms.filter(({ host }) => host !== name);
+        };
+        const followers = () =>
+            [...this.quorate().members].flatMap(([name, { learner }]) =>
+                name !== this.leader && !learner && this.runs(name, this.serving) ? [name] : [],
+            );
+        const manifest = () => ({
+            ...{
+                format: 1,
+                name: SNAPSHOT,
+                cluster: "sample",
+                founding: this.founding,
+                caHash: "sha256:0a",
+                host: "cp1",
+            },
+            ...{ takenAt: "2026-11-28T09:00:00Z", database: { revision: 7 }, databaseSha256: "0b", sha256: "0c" },
+        });
+        const quota = 400 * 2 ** 20;
+        return {
+            clock: this.clock,
+            lease: () => Promise.resolve(undefined),
+            survey: async () => {
+                await reach(undefined);
+                const hosts = [...this.hosts.values()];
+                const down = hosts.filter(({ isReachable }) => !isReachable);
+                return {
+                    traces: new Map(
+                        hosts.filter((host) => !down.includes(host)).map((host) => [host.name, traces(host)]),
+                    ),
+                    failures: new Map(down.map(({ name }) => [name, new UnreachableError(name, "no SSH")])),
+                };
+            },
+            unreadyApiServer: read((host) => (host.apiRuns && this.serving && !host.hasExpired ? "" : "not ready")),
+            memberStatus: read(() => ({ learner: false, leaderId: this.serving && "a" })),
+            certificates: {
+                onHost: read(({ hasExpired }) => {
+                    const notAfter = new Date(this.clock.now().getTime() + (hasExpired ? -1e6 : 1e10));
+                    return NEEDED_TO_SERVE.map((path) => ({ path, notAfter, serial: "01" }));
+                }),
+                prepare: change("prepare"),
+                renewInPlace: change("renewInPlace", (host) => (host.hasExpired = false)),
+            },
+            snapshots: {
+                contents: read(() => [{ place: { name: "cp1", host: "cp1", store: "" }, snapshots: [manifest()] }]),
+                checksum: read(() => "0c"),
+                open: read(() => ({ ...manifest(), inventory: JSON.stringify(this.inventory), objects: {}, uids: {} })),
+            },
+            balancers: {
+                observe: read(() => {
+                    const servers = [...this.hosts.values()]
+                        .filter(({ hasApi }) => hasApi)
+                        .map(({ name: host, apiRuns: up }) => ({
+                            ...{
+                                host,
+                                up,
+                                purpose: "api",
+                                administrative: this.apiDrained.has(host) ? "drain" : "ready",
+                            },
+                        }));
+                    return [{ balancer: "lb1", unreachable: "", servers }];
+                }),
+                setApi: change(
+                    "setApi",
+                    ({ name }, state) => this.apiDrained[state === "drain" ? "add" : "delete"](name),
+                    false,
+                ),
+                endApiConnections: change("endApiConnections"),
+            },
+            etcd: {
+                view: read(() => {
+                    if ([...this.hosts.values()].every(({ hasExpired }) => hasExpired))
+                        throw new Error("certificate has expired");
+                    const cluster = this.quorate();
+                    if (!this.runs(this.leader, cluster)) this.leader = followers()[0]!;
+                    const members = [...cluster.members].map(([host, member]) => ({
+                        ...{ host, ...member, unhealthy: this.runs(host, cluster) ? "" : "no response" },
+                    }));
+                    return { members, leader: this.leader, alarms: cluster.alarms };
+                }),
+                moveLeaderAway: change("moveLeaderAway", ({ name }) => {
+                    if (this.leader !== name) return;
+                    this.leader = followers()[0] ?? assert.fail("no healthy voter can take the leadership");
+                }),
+                removeMember: change("removeMember", ({ name }) => remove(name)),
+            },
+            membership: {
+                leadership: read(() => ({ leader: this.leader, successors: followers() })),
+                moveLeaderTo: change("moveLeaderTo", ({ name }) => (this.leader = name)),
+                remove: change("remove", (member) => remove((member as unknown as { host: string }).host)),
+                expect: change("expect", ({ name }) => {
+                    const { members } = this.quorate();
+                    if (!members.has(name)) members.set(name, { id: `new-${name}`, learner: true, started: false });
+                }),
+                promote: change("promote", ({ name }) => {
+                    if (!this.runs(name, this.quorate())) throw new Error("it has not started yet");
+                    this.quorate().members.get(name)!.learner = false;
+                }),
+            },
+            upkeep: {
+                database: read(({ defragmentations }) => {
+                    const bytes = defragmentations > 0 ? quota * this.usedShare : quota;
+                    // A full etcd still counts what it has compacted.
+                    const bytesInUse = this.serving?.alarms.length ? bytes : quota * this.usedShare;
+                    return { revision: 9, bytes, bytesInUse, quotaBytes: quota };
+                }),
+                revisionBefore: read(() => 5),
+                fill: read(() => []),
+                compact: change("compact"),
+                proveWrite: change("proveWrite", () =>
+                    this.forbid(this.quorate().alarms.length > 0, "a write is refused"),
+                ),
+                disarm: change("disarm", () => (this.quorate().alarms = [])),
+                defragment: change("defragment", (host) => {
+                    this.forbid(this.leader === host.name && followers().length > 0, "the leader is defragmented");
+                    host.defragmentations++;
+                }),
+            },
+            replacement: {
+                traces: read((host, id) => ({ aside: host.aside.has(id), begun: host.aside.has(id) && !host.isHeld })),
+                checkRoom: read(() => undefined),
+                layAside: change("layAside", (host, id) => {
+                    stopped(host);
+                    host.aside.add(id);
+                    Object.assign(host, { data: undefined, isHeld: true });
+                }),
+                begin: change("begin", (host) => {
+                    const member = this.quorate().members.get(host.name)!;
+                    this.forbid(!member.learner, `${host.name} starts without data under its old ID`);
+                    Object.assign(host, { data: this.serving, isHeld: false });
+                    member.started = true;
+                    this.startMember(host);
+                }),
+            },
+            recovery: {
+                remains: read(({ data }) => ({ isMember: true, data: data && { size: 1, free: 1000 } })),
+                lastEntry: read(() => ({ term: 1, index: 9 })),
+                askedBy: read(({ endpoints }) => endpoints),
+                askOnly: change("askOnly", (host, endpoints) => (host.endpoints = endpoints)),
+                wake: change("wake", (host) => this.startMember(host)),
+                keepProgram: change("keepProgram"),
+                forgetOthers: change("forgetOthers"),
+                makeData: change("replay", (host, id) => {
+                    stopped(host);
+                    stage(host, id, "recovered", [host.name]);
+                }),
+            },
+            restore: {
+                traces: read(traces),
+                newerThan: () => Promise.reject(new Error("no member responds")),
+                claim: change("claim", (host, lock, instead) => {
+                    if ([undefined, lock.holder, instead?.holder].includes(host.lock?.holder)) host.lock = lock;
+                    return host.lock;
+                }),
+                release: change("release", (host, lock) => {
+                    if (host.lock?.holder === lock.holder)
+                        Object.assign(host, { lock: undefined, adopting: undefined, isMarkedDrained: false });
+                }),
+                markDrained: change("markDrained", (host, isDrained) => (host.isMarkedDrained = isDrained)),
+                keepNodes: change("keepNodes"),
+                keepOwn: change("keepOwn", (host, id) => (host.adopting = id)),
+                makeData: change("makeData", (host, { id }) => stage(host, id, "snapshot", this.members)),
+                stop: change("stop", (host) => Object.assign(host, { etcdRuns: false, apiRuns: false })),
+                stopServer: change("stopServer", (host) => (host.apiRuns = false)),
+                exchangeData: change("exchangeData", (host, id) => {
+                    stopped(host);
+                    if (!host.made.has(id)) return this.forbid(!host.kept.has(id), `${host.name} has no staged data`);
+                    host.kept.set(id, host.data);
+                    Object.assign(host, { data: host.made.get(id), isHeld: false, hasOtherKeys: host.adopting === id });
+                    host.made.delete(id);
+                }),
+                giveDataBack: change("giveDataBack", (host, id) => {
+                    if (host.kept.has(id)) {
+                        stopped(host);
+                        host.data = host.kept.get(id);
+                    }
+                    for (const each of [host.kept, host.made]) each.delete(id);
+                    Object.assign(host, { isHeld: false, hasOtherKeys: false });
+                }),
+                startEtcd: (hosts) =>
+                    onAllHosts(
+                        hosts,
+                        change("startEtcd", (host) => (this.startMember(host), this.ready(host))),
+                    ),
+                start: change("start", (host) => {
+                    this.startMember(host);
+                    host.apiRuns = host.hasApi;
+                    return this.ready(host);
+                }),
+                adoptOwn: change("adoptOwn", (host, id) =>
+                    this.forbid(host.adopting !== id, `${host.name} has nothing to adopt`),
+                ),
+                renewSecrets: change("renewSecrets"),
+                forgetKeys: change("forgetKeys", (host) => (host.hasOtherKeys = false)),
+                settle: change("settle", () => ({
+                    nodes: inventoryNodes(this.inventory).map(({ name }) => name),
+                    uids: {},
+                    watch: this.watchResponse,
+                })),
+                restoreNodes: change("restoreNodes", () => (this.isReconciled = true)),
+            },
+        } as unknown as RecoveryPorts;
+    }
+}
+
+/** Runs the job until a change whose name matches, and kills it there. */
+export async function killAt(world: EtcdWorld, job: Parameters<EtcdWorld["run"]>[0], change: RegExp): Promise<void> {
+    const killedAt = { change: -1, isMade: false };
+    let count = 0;
+    const before = (title: string) => {
+        if (killedAt.change < 0 && change.test(title)) killedAt.change = count;
+        count++;
+    };
+    assert.ok((await world.run(job, { killedAt, before })).wasKilled, `no change matches ${change}`);
+}
+
+/** A fate in which every change whose name matches fails. */
+export function failing(change: RegExp, error: Error = new Error("it failed")): EtcdFate {
+    return {
+        before(title) {
+            if (change.test(title)) throw error;
+        },
+    };
+}
+
+/** The file of a secret key, for `quorate resume --key`. */
+export const KEY_FILE = `${__dirname}/../../../../fixtures/released/snapshot/throwaway.key`;

@@ -1,0 +1,279 @@
+import assert from "node:assert/strict";
+import { HOST_ACTIONS } from "../../../../../maintenance/actions/actions";
+import { expiredCertificatesJob, RENEW_EXPIRED } from "../../../../../maintenance/actions/certs/renewExpired";
+import { COMPACT, compactJob, DEFRAG, defragJob } from "../../../../../maintenance/actions/etcd/defrag";
+import {
+    MOVE_LEADER,
+    moveLeaderJob,
+    PROMOTE,
+    promoteJob,
+    REMOVE,
+    removeJob,
+    REPLACE,
+    replaceJob,
+} from "../../../../../maintenance/actions/etcd/members";
+import { REPAIR, repairJob } from "../../../../../maintenance/actions/etcd/repair";
+import { RECOVER, recoverJob } from "../../../../../maintenance/actions/recover/recover";
+import { RESTORE } from "../../../../../maintenance/actions/restore/phases";
+import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
+import { sessionOf } from "../../../../../maintenance/cli/session";
+import type { Job } from "../../../../../maintenance/engine/run";
+import type { SshCluster } from "../../../../../maintenance/engine/session";
+import type { Context } from "../../../../../maintenance/phases/hostScope";
+import { Duration } from "../../../../../model/duration";
+import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
+import { setUp } from "../lock/lockInMemory";
+import { type EtcdFate, EtcdWorld, KEY_FILE, killAt, SNAPSHOT } from "./etcdWorld";
+import { run } from "../../../../../maintenance/engine/run";
+import { eachSeed } from "./drive";
+import { random } from "./random";
+
+interface Scenario {
+    readonly action: { readonly name: string };
+    readonly job: (cluster: SshCluster, members: readonly string[]) => Job<Context>;
+    /** Breaks the cluster. */
+    readonly setUp?: (world: EtcdWorld) => void;
+    /** The job has had its effect. */
+    readonly isDone: (world: EtcdWorld) => boolean;
+    readonly variant?: string;
+    readonly isStackedOnly?: true;
+}
+
+const member = (world: EtcdWorld, index: number) => world.serving?.members.get(world.members[index]!);
+const memberHosts = (world: EtcdWorld) => world.members.map((name) => world.host(name));
+const isRestored = (world: EtcdWorld) => world.serving?.name === "snapshot" && world.isReconciled;
+
+const SCENARIOS: readonly Scenario[] = [
+    { action: RESTORE, job: (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }), isDone: isRestored },
+    {
+        action: RESTORE,
+        variant: " from another cluster",
+        isStackedOnly: true,
+        setUp: (world) => (world.founding = "another"),
+        job: (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }),
+        isDone: isRestored,
+    },
+    {
+        action: RECOVER,
+        setUp(world) {
+            world.lose(world.members[1]!);
+            Object.assign(world.host(world.members[2]!), { data: undefined, etcdRuns: false });
+        },
+        job: (cluster) => recoverJob(cluster, { gone: [] }),
+        isDone: (world) => world.serving?.name === "recovered" && member(world, 2)?.learner === false,
+    },
+    {
+        action: REPLACE,
+        setUp: (world) => world.serving!.alarms.push({ host: world.leader, alarm: "CORRUPT" }),
+        job: (cluster, [host]) => replaceJob(cluster, host!, { evenHealthy: true }),
+        isDone: (world) => /^new-/.test(member(world, 0)?.id ?? "") && world.serving!.alarms.length === 0,
+    },
+    {
+        action: DEFRAG,
+        job: (cluster) => defragJob(cluster, { force: false }),
+        isDone: (world) => memberHosts(world).every(({ defragmentations }) => defragmentations > 0),
+    },
+    {
+        action: COMPACT,
+        job: (cluster) => compactJob(cluster, { keep: Duration.seconds(90) }),
+        isDone: ({ changes }) => changes.some((change) => change.startsWith("compact")),
+    },
+    {
+        action: REPAIR,
+        setUp: (world) => world.serving!.alarms.push({ host: world.leader, alarm: "NOSPACE" }),
+        job: (cluster) => repairJob(cluster),
+        isDone: (world) =>
+            world.serving!.alarms.length === 0 && memberHosts(world).every((host) => host.defragmentations > 0),
+    },
+    {
+        action: MOVE_LEADER,
+        job: (cluster, members) => moveLeaderJob(cluster, members[1]),
+        isDone: (world) => world.leader === world.members[1],
+    },
+    {
+        action: PROMOTE,
+        setUp: (world) => (member(world, 2)!.learner = true),
+        job: (cluster, members) => promoteJob(cluster, members[2]!),
+        isDone: (world) => member(world, 2)?.learner === false,
+    },
+    {
+        action: REMOVE,
+        setUp: (world) => world.lose(world.members[2]!),
+        job: (cluster, members) => removeJob(cluster, members[2]!),
+        isDone: (world) => member(world, 2) === undefined,
+    },
+    {
+        action: RENEW_EXPIRED,
+        setUp: (world) => world.hosts.forEach((host) => (host.hasExpired = true)),
+        job: (cluster) => expiredCertificatesJob(cluster, { host: [] }),
+        isDone: ({ hosts }) => [...hosts.values()].every(({ hasExpired }) => !hasExpired),
+    },
+];
+
+const TOPOLOGIES = { stacked: sampleInventory(), external: inventoryWithExternalEtcd() };
+const WITH_KEY = { options: { key: KEY_FILE } };
+
+function assertDone(world: EtcdWorld, { isDone }: Scenario): void {
+    assert.ok(isDone(world), "it is not done");
+    world.assertHealthy(world.serving!.name);
+    assert.deepEqual(
+        [...world.apiDrained].filter((name) => world.host(name).isReachable),
+        [],
+    );
+}
+
+describe("every action that takes the host lock", () => {
+    it("is simulated", () => {
+        const simulated = new Set(SCENARIOS.map(({ action }) => action.name));
+        assert.deepEqual([...simulated].sort(), HOST_ACTIONS.map(({ name }) => name).sort());
+    });
+
+    for (const scenario of SCENARIOS) {
+        const start = async (fate: EtcdFate) => {
+            const world = new EtcdWorld();
+            scenario.setUp?.(world);
+            return { world, ...(await world.run((cluster) => scenario.job(cluster, world.members), fate)) };
+        };
+
+        it(`changes nothing in a dry run or without confirmation: ${scenario.action.name}${scenario.variant ?? ""}`, async () => {
+            const before = (change: string) => assert.fail(change);
+            const dry = await start({ before, options: { dryRun: true } });
+            assert.deepEqual([dry.code, /^would/i.test(dry.out)], [0, true], dry.error);
+            const data = await start({ before, options: { dryRun: true, json: true } });
+            assert.equal(typeof JSON.parse(data.out), "object");
+            const asked: string[] = [];
+            const refused = await start({ before, io: { ask: async (question) => (asked.push(question), "no") } });
+            assert.deepEqual([refused.code, asked.length, asked[0]?.startsWith(dry.out)], [130, 1, true]);
+        });
+
+        it(`changes nothing more once its lock is taken over: ${scenario.action.name}${scenario.variant ?? ""}`, async () => {
+            const world = new EtcdWorld();
+            scenario.setUp?.(world);
+            const thief = {
+                id: "0a",
+                snapshot: "quorate recover",
+                holder: "bob@laptop pid 1 run x",
+                since: "2026-01-01T00:00:00Z",
+            };
+            let claims = 0;
+            const { code, error } = await world.process({}, (cluster, options, io) => {
+                const { claim } = cluster.recovery.restore;
+                cluster.recovery.restore.claim = async (host, ...rest) => {
+                    const ours = await claim(host, ...rest);
+                    world.host(host).lock = thief;
+                    claims++;
+                    return ours;
+                };
+                return run(scenario.job(cluster, world.members), sessionOf(options, io));
+            });
+            assert.deepEqual([code, world.changes], [75, []], error);
+            assert.match(error, /the lock was lost: bob@laptop pid 1 run x has it now/);
+            assert.equal(world.locks.length, claims);
+        });
+    }
+});
+
+describe("an action on the hosts that is killed at each of its changes @simulation", function () {
+    this.timeout(0);
+
+    for (const scenario of SCENARIOS)
+        for (const [topology, inventory] of Object.entries(TOPOLOGIES)) {
+            if (scenario.isStackedOnly && topology !== "stacked") continue;
+            const name = `${scenario.action.name}${scenario.variant ?? ""}, ${topology} etcd`;
+            const job = (world: EtcdWorld) => (cluster: SshCluster) => scenario.job(cluster, world.members);
+
+            async function afterEachKill(test: (world: EtcdWorld) => Promise<void>): Promise<void> {
+                for (const isMade of [false, true])
+                    for (let change = 0; ; change++) {
+                        const world = new EtcdWorld(inventory);
+                        scenario.setUp?.(world);
+                        const { wasKilled, code, error } = await world.run(job(world), {
+                            killedAt: { change, isMade },
+                        });
+                        if (!wasKilled) {
+                            assert.equal(code, 0, error);
+                            assertDone(world, scenario);
+                            break;
+                        }
+                        const done = world.changes.join(", ");
+                        await test(world).catch((cause: Error) => {
+                            throw new Error(`killed at ${change} (${isMade}) after ${done}: ${cause.message}`, {
+                                cause,
+                            });
+                        });
+                    }
+            }
+
+            /** Killed before its first lock, or after its last one was released, it has left nothing to finish. */
+            async function finish(world: EtcdWorld, next: () => ReturnType<EtcdWorld["run"]>): Promise<void> {
+                if (world.locks.length === 0 && world.changes.length === 0) return;
+                if (world.locks.length > 0) {
+                    const { code, error } = await next();
+                    assert.equal(code, 0, error);
+                }
+                assertDone(world, scenario);
+            }
+
+            it(`is finished by the same command: ${name}`, () =>
+                afterEachKill((world) => finish(world, () => world.run(job(world)))));
+
+            it(`is finished by resume: ${name}`, () =>
+                afterEachKill((world) => finish(world, () => world.continue("resume", WITH_KEY))));
+
+            it(`is rolled back or finished by abort, or abort says to resume: ${name}`, () =>
+                afterEachKill(async (world) => {
+                    if (world.locks.length === 0) return;
+                    const { code, error } = await world.continue("abort");
+                    if (code === 4) {
+                        assert.match(error, /`quorate resume`/);
+                        return finish(world, () => world.continue("resume"));
+                    }
+                    assert.equal(code, 0, error);
+                    assert.deepEqual([world.locks, world.violations], [[], []]);
+                    assert.deepEqual(
+                        [...world.apiDrained].filter((host) => world.host(host).isReachable),
+                        [],
+                    );
+                    if (scenario.action === RESTORE) world.assertHealthy("own");
+                    if (scenario.action === REPLACE) world.assertHealthy("own");
+                }));
+
+            eachSeed(`is finished however often it is killed and its commands fail: ${name}`, 30, async (seed) => {
+                const dice = random(seed);
+                const world = new EtcdWorld(inventory);
+                scenario.setUp?.(world);
+                for (let attempt = 0; world.locks.length > 0 || !scenario.isDone(world); attempt++) {
+                    assert.ok(attempt < 12, `it does not finish: ${world.changes.join(", ")}`);
+                    const isCalm = attempt >= 8;
+                    const fate: EtcdFate = {
+                        ...WITH_KEY,
+                        ...(!isCalm && { killedAt: { change: dice.between(0, 30), isMade: dice.chance(0.5) } }),
+                        before(change) {
+                            // These failures are warnings or leave the rest to a rolling renewal; other tests cover them.
+                            const mayFail = !/^(setApi|giveDataBack|renewInPlace)/.test(change);
+                            if (!isCalm && mayFail && dice.chance(0.04)) throw new Error("connection reset");
+                        },
+                    };
+                    await (world.locks.length > 0 && dice.chance(0.5)
+                        ? world.continue("resume", fate)
+                        : world.run(job(world), fate));
+                }
+                assertDone(world, scenario);
+            });
+        }
+});
+
+describe("a rollback of a restore that is killed at each of its changes @simulation", () => {
+    for (const [topology, inventory] of Object.entries(TOPOLOGIES))
+        for (const moment of [/^stop /, /^exchangeData \w+2/, /^startEtcd/])
+            it(`is finished by the next abort: ${topology} etcd, restore killed at ${moment}`, async () => {
+                for (let change = 0, wasKilled = true; wasKilled; change++) {
+                    const world = new EtcdWorld(inventory);
+                    await killAt(world, (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }), moment);
+                    ({ wasKilled } = await world.continue("abort", { killedAt: { change, isMade: true } }));
+                    if (world.locks.length > 0)
+                        assert.equal((await world.continue(change % 2 ? "abort" : "resume")).error, "");
+                    world.assertHealthy("own");
+                }
+            });
+});

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import type { MemberHash } from "../../../../maintenance/cluster/etcdUpkeep";
+import { compareData } from "../../../../maintenance/facts/compareData";
+import { fakeClock } from "../../../fakes/fakeClock";
+
+const THREE = ["cp1", "cp2", "cp3"];
+type Answer = MemberHash | undefined | "silent";
+const said = (hash: number, compactedTo = 5): Answer => ({ hash, compactedTo, revision: 9 });
+
+/** Compares members that answer so, in each round. */
+function compare(...rounds: readonly (readonly Answer[])[]) {
+    return compareOn(THREE, rounds);
+}
+
+function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[])[]) {
+    let asked = 0;
+    const database = () => Promise.resolve({ revision: 9, bytes: 0, bytesInUse: 0, quotaBytes: 0 });
+    const hash = (host: string) => {
+        const answer = rounds[Math.floor(asked++ / hosts.length)]?.[hosts.indexOf(host)];
+        return answer === "silent" ? Promise.reject(new Error("no SSH")) : Promise.resolve(answer);
+    };
+    const upkeep = { database, hash } as unknown as Parameters<typeof compareData>[1]["upkeep"];
+    return compareData(hosts, { upkeep, clock: fakeClock(), report: () => undefined });
+}
+
+describe("the data of etcd's members", () => {
+    it("is asked for again when a compaction came between, or a member is behind", async () => {
+        const found = await compare(
+            [said(1), said(2, 7), said(1)],
+            [said(2), said(2), undefined],
+            [said(3), said(3), said(3)],
+        );
+        assert.deepEqual(found, { revision: 9, different: [], silent: {} });
+    });
+
+    it("differs on the host that most others contradict", async () => {
+        assert.deepEqual((await compare([said(1), said(1), said(2)])).different, ["cp3"]);
+    });
+
+    it("is nobody's where no majority agrees", async () => {
+        assert.deepEqual((await compare([said(1), said(2), "silent"])).different, ["cp1", "cp2"]);
+        assert.deepEqual((await compare([said(1), said(2), said(3)])).different, THREE);
+    });
+
+    it("is nobody's where those that do not answer might have that of the fewer", async () => {
+        const five = [...THREE, "cp4", "cp5"];
+        const found = await compareOn(five, [[said(1), said(1), said(2), "silent", "silent"]]);
+        assert.deepEqual(found.different, THREE);
+        assert.deepEqual((await compareOn(five, [[said(1), said(1), "silent", "silent", "silent"]])).different, []);
+    });
+
+    it("is compared without a member that does not answer, which is told", async () => {
+        assert.deepEqual(await compare([said(1), "silent", said(1)]), {
+            revision: 9,
+            different: [],
+            silent: { cp2: "no SSH" },
+        });
+    });
+});
