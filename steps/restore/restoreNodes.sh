@@ -1,5 +1,5 @@
-# Waits for nodes that register anew, and gives all nodes the labels and taints that they had before the restore, if an API server has told of
-# them. Prints `absent`, the name and what it had for each node that does not come. Needs clients.sh, nodes.sh, retry.sh.
+# Waits for nodes to register, and gives all nodes the labels, taints and cordons that keepNodes.sh saved. Prints `absent`, the name and the
+# saved settings of each node that does not register. Needs clients.sh, nodes.sh, retry.sh.
 late=()
 all_registered() {
     local node
@@ -8,13 +8,40 @@ all_registered() {
     for node in "${beginning[@]}"; do [[ $present == *" $node "* ]] || late+=("$node"); done
     [ ${#late[@]} = 0 ]
 }
-retry "$seconds" 1 all_registered || [ ${#late[@]} -gt 0 ] || { echo "its API server has not listed the nodes within $seconds s; run again" >&2; exit 1; }
+retry "$seconds" 1 all_registered || [ ${#late[@]} -gt 0 ] || { echo "timed out after $seconds s waiting for its API server to list the nodes" >&2; exit 1; }
 
-# What kubelet and controllers set by themselves is left to them. No run is left that would take its own taint off.
-kept=$(grep -vE '^taint [^ ]+ (node\.kubernetes\.io/|quorate\.dev/reboot-pending=)|^label [^ ]+ (beta\.)?kubernetes\.io/(arch|os|hostname)=' "$nodes_file" 2>/dev/null)
-for node in "${silent[@]}" "${late[@]}"; do echo "absent $node" $(sed -n "s/^\(label\|taint\) $node //p" <<<"$kept"); done
-[ -n "$kept" ] || exit 0
-now=$(describe_nodes) || exit 1
-while read -r kind name what; do
-    [[ $present != *" $name "* ]] || retry "$seconds" 2 api "$kind" node "$name" --overwrite "$what" >/dev/null || exit 1
-done < <(grep -vxFf <(printf '%s\n' "$now") <<<"$kept")
+saved=$(cat "$nodes_file" 2>/dev/null)
+for node in "${silent[@]}" "${late[@]}"; do
+    [[ $present == *" $node "* ]] || echo "absent $node" $(settings_of <<<"$saved" | sed -n "s/^\(label\|taint\) $node //p")
+done
+
+# Like `settings_of`, these turn a description into lines for `change_node`.
+removals() { settings_of | sed -E 's/^(taint [^=]*)=.*(:[A-Za-z]+)$/\1\2-/; t; s/=.*/-/'; }
+cordons() { awk '$1 == "node" { print $4, $3 }'; }
+# difference FILTER A B: the filter's lines for A that B lacks.
+difference() { "$1" <<<"$2" | grep -vxFf <("$1" <<<"$3"); }
+
+change_node() {
+    case $1 in
+        cordon) api cordon "$2" ;;
+        # The controller may leave the cordon's taint when others write to the node.
+        uncordon) api uncordon "$2" && { api taint node "$2" node.kubernetes.io/unschedulable- 2>/dev/null || true; } ;;
+        *) api "$1" node "$2" --overwrite "$3" ;;
+    esac
+}
+
+# Only a node with a `node` line loses anything: the first release saved none. Pods cannot slip in, because uncordons come last.
+converge() {
+    local now complete kind name what
+    now=$(describe_nodes) || return
+    complete=" $(awk '$1 == "node" { printf "%s ", $3 }' <<<"$saved")"
+    while read -r kind name what; do
+        [[ $present != *" $name "* ]] || change_node "$kind" "$name" "$what" >/dev/null || return
+    done < <(
+        difference cordons "$saved" "$now" | grep '^cordon '
+        difference settings_of "$saved" "$now"
+        difference removals "$now" "$saved" | awk -v complete="$complete" 'index(complete, " " $2 " ")'
+        difference cordons "$saved" "$now" | grep '^uncordon '
+    )
+}
+[ -z "$saved" ] || retry "$seconds" 2 converge || exit 1

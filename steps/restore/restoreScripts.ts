@@ -79,9 +79,10 @@ export function giveDataBackScript(topology: EtcdTopology, run: string): string 
     return maintenanceScript("give-data-back", settings, ...functions, load("giveDataBack.sh"));
 }
 
-/** Keeps what nodes are called, while the API still answers. */
+/** Saves the labels, taints, cordons and pod subnets of all nodes, while the API still responds. */
 export function keepNodesScript(run: string): string {
-    return maintenanceScript("keep-nodes", nodesOf(run), CLIENTS, load("nodes.sh"), load("keepNodes.sh"));
+    const settings = { ...nodesOf(run), ...MEMBER, run };
+    return maintenanceScript("keep-nodes", settings, CLIENTS, load("nodes.sh"), load("keepNodes.sh"));
 }
 
 /** Mends what a snapshot says wrongly about today, and prints proofs. @param revision of the snapshot */
@@ -112,7 +113,7 @@ export function forgetApiServersScript(addresses: readonly string[]): string {
 }
 
 /**
- * Gives all nodes the labels and taints that they had.
+ * Gives all nodes the labels, taints and cordons that they had.
  * @param beginning nodes whose kubelets have begun anew, and are waited for
  * @param silent nodes whose hosts do not answer
  */

@@ -1,77 +1,112 @@
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFileSync } from "node:child_process";
+import { copyFileSync } from "node:fs";
 import path from "node:path";
+import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { keepNodesScript } from "../../steps/restore/restoreScripts";
+import { keepNodesScript, restoreNodesScript } from "../../steps/restore/restoreScripts";
+import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
+import { etcdTools } from "../contract/steps/etcdTools";
 import { bashHost } from "../unit/steps/bashHost";
-import { killAndWait } from "../contract/steps/killAndWait";
 
-const NODE = {
-    metadata: {
-        name: "w1",
-        labels: { "node-role.kubernetes.io/worker": "", zone: "z1" },
-        annotations: { other: "x", "quorate.dev/taints": "gpu=:NoSchedule a=b:NoExecute" },
-    },
-    spec: {
-        taints: [
-            { key: "gpu", effect: "NoSchedule" },
-            { key: "a", value: "b", effect: "NoExecute" },
-        ],
-    },
-};
-/** As much of an API server as kubectl asks for nodes; it prints its port. */
-const ANSWERS = {
-    "/api": { kind: "APIVersions", versions: ["v1"] },
-    "/apis": { kind: "APIGroupList", apiVersion: "v1", groups: [] },
-    "/api/v1": {
-        kind: "APIResourceList",
-        groupVersion: "v1",
-        resources: [{ name: "nodes", singularName: "node", namespaced: false, kind: "Node", verbs: ["get", "list"] }],
-    },
-    "/api/v1/nodes": {
-        kind: "NodeList",
-        apiVersion: "v1",
-        metadata: {},
-        items: [NODE, { metadata: { name: "w2" }, spec: {} }].map((node) => ({
-            kind: "Node",
-            apiVersion: "v1",
-            ...node,
-        })),
-    },
-};
-const SERVER = `const answers = ${JSON.stringify(ANSWERS)};
-const server = require("node:http").createServer(({ url }, response) => {
-    const answer = answers[url.split("?")[0]];
-    response.writeHead(answer ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(answer ?? {}));
-}).listen(0, "127.0.0.1", () => console.log(server.address().port));`;
+const NODES_FILE = "/var/lib/quorate/nodes-before-0a";
+const taint = (key: string, effect = "NoSchedule", value?: string) => ({ key, effect, ...(value && { value }) });
+/** The API server adds it to every new node. */
+const NOT_READY = taint("node.kubernetes.io/not-ready");
 
-describe("labels and taints that are kept before a restore", function () {
+describe("nodes after a restore, on a real API server", function () {
     this.timeout(5 * 60_000);
     const host = bashHost();
-    let server: ChildProcess | undefined;
-    afterEach(() => killAndWait(server));
+    let programs: string;
+    let server: KubeApiServer | undefined;
 
-    it("are as kubectl takes them again, also without a value", async () => {
+    before(async () => {
         const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
         assert.ok(kubernetes);
-        const kubectl = path.join(await ensureArtifact(kubernetes, new Progress()), "kubectl");
-        server = spawn(process.execPath, ["-e", SERVER], { stdio: ["ignore", "pipe", "inherit"] });
-        const [port] = (await once(server.stdout!, "data")) as [Buffer];
-        const api = `--server http://127.0.0.1:${port.toString().trim()} --cache-dir "${host().at("/cache")}"`;
-        host().write("/etc/kubernetes/admin.conf", "");
+        programs = await ensureArtifact(kubernetes, new Progress());
+        const etcd = (await etcdTools()).get("etcd")!;
+        server = await KubeApiServer.start({ etcd, apiServer: path.join(programs, "kube-apiserver") });
+    });
+    after(() => server?.stop());
+    beforeEach(() => {
         host().write("/var/lib/quorate/owner", "");
-        host().fake("kubectl", `exec ${kubectl} "$@" ${api}`);
-        const { code, stderr } = host().run(keepNodesScript("0a"));
+        host().write("/etc/kubernetes/admin.conf", "");
+        copyFileSync(server!.kubeconfig, host().at("/etc/kubernetes/admin.conf"));
+        host().fake("kubectl", `exec ${programs}/kubectl --cache-dir ${path.dirname(server!.kubeconfig)}/cache "$@"`);
+    });
+
+    const kubectl = (words: string, input?: object) =>
+        execFileSync(host().at("/fakes/kubectl"), ["--kubeconfig", server!.kubeconfig, ...words.split(" ")], {
+            encoding: "utf8",
+            input: JSON.stringify(input ?? ""),
+        });
+    /** Replaces all nodes, as a restore does. */
+    function setNodes(...nodes: readonly V1Node[]): void {
+        kubectl("delete --raw /api/v1/nodes");
+        const items = nodes.map((node) => ({ apiVersion: "v1", kind: "Node", ...node }));
+        kubectl("create --validate=false -f -", { apiVersion: "v1", kind: "List", items });
+    }
+    const nodes = () =>
+        (JSON.parse(kubectl("get nodes -o json")) as { items: V1Node[] }).items.map(({ metadata, spec }) => ({
+            name: metadata?.name,
+            labels: metadata?.labels,
+            annotations: metadata?.annotations,
+            ...spec,
+            taints: spec?.taints?.map(({ key, effect, value }) => `${key}=${value ?? ""}:${effect}`).sort(),
+        }));
+    function run(script: string): string {
+        const here = script.replace("--server https://127.0.0.1:6443 --tls-server-name kubernetes", "");
+        const { code, stdout, stderr } = host().run(here.replace(/^seconds=.*$/m, "seconds=1"));
         assert.equal(code, 0, stderr);
-        assert.deepEqual(host().read("/var/lib/quorate/nodes-before-0a").trimEnd().split("\n"), [
-            "label w1 node-role.kubernetes.io/worker=",
-            "label w1 zone=z1",
-            "annotate w1 quorate.dev/taints=gpu=:NoSchedule a=b:NoExecute",
-            "taint w1 gpu=:NoSchedule",
-            "taint w1 a=b:NoExecute",
-        ]);
+        return stdout;
+    }
+
+    it("have the labels, taints and cordons from just before it", () => {
+        const managed = { "quorate.dev/taints": "gpu=:NoSchedule a=b:NoExecute" };
+        setNodes(
+            {
+                metadata: { name: "w1", labels: { added: "", zone: "z2" }, annotations: managed },
+                spec: { taints: [taint("gpu"), taint("a", "NoExecute", "b")], unschedulable: true },
+            },
+            { metadata: { name: "w2" } },
+        );
+        const before = nodes();
+        run(keepNodesScript("0a"));
+        const removed = [taint("a", "NoSchedule", "b"), taint("node.kubernetes.io/out-of-service", "NoExecute")];
+        setNodes(
+            {
+                metadata: { name: "w1", labels: { "example.org/removed": "x", zone: "z1" } },
+                spec: { taints: [taint("a", "NoExecute", "c"), ...removed] },
+            },
+            {
+                metadata: { name: "w2", labels: { removed: "" }, annotations: managed },
+                spec: { taints: [taint("node.kubernetes.io/unschedulable")], unschedulable: true },
+            },
+        );
+        run(keepNodesScript("0a"));
+        run(restoreNodesScript("0a", [], []));
+        assert.deepEqual(nodes(), before);
+    });
+
+    it("lose the cordon of a quorate run, and keep the taints that controllers manage", () => {
+        const annotations = { "quorate.dev/cordoned-by-run": "run1", "quorate.dev/taints": "\nlabel w1 forged=" };
+        const taints = [taint("quorate.dev/reboot-pending"), taint("node.kubernetes.io/unreachable")];
+        setNodes({ metadata: { name: "w1", annotations }, spec: { taints, unschedulable: true } });
+        run(keepNodesScript("0a"));
+        const pressure = taint("node.kubernetes.io/disk-pressure");
+        setNodes({ metadata: { name: "w1" }, spec: { taints: [pressure, NOT_READY] } });
+        const restored = nodes();
+        run(restoreNodesScript("0a", [], []));
+        assert.deepEqual(nodes(), restored);
+    });
+
+    it("lose nothing because of the file of the first release, which does not list cordons", () => {
+        host().write(NODES_FILE, "label w1 added=\n");
+        setNodes({ metadata: { name: "w1", labels: { a: "b" } }, spec: { taints: [taint("c")], unschedulable: true } });
+        const [restored] = nodes();
+        run(restoreNodesScript("0a", [], []));
+        assert.deepEqual(nodes(), [{ ...restored, labels: { a: "b", added: "" } }]);
     });
 });

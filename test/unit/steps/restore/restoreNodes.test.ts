@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { restoreNodesScript } from "../../../../steps/restore/restoreScripts";
+import { keepNodesScript, restoreNodesScript } from "../../../../steps/restore/restoreScripts";
 import { bashHost } from "../bashHost";
 
 const KEPT = "/var/lib/quorate/nodes-before-0a";
@@ -54,6 +54,14 @@ describe("nodes of a restored cluster", function () {
         const { changed, stdout } = restored(["w8", "w9"], ["w7"]);
         assert.equal(stdout, "absent w7 zone=z1 key=:NoSchedule\nabsent w8\n");
         assert.deepEqual(changed, ["label node w9 --overwrite a=b"]);
+    });
+
+    it("are not saved by a rerun once etcd has the snapshot's data", () => {
+        host().write("/var/lib/quorate/owner", "");
+        host().write("/var/lib/etcd/before-0a/snap/db", "");
+        serve(["w1"], "label w1 from=snapshot\n");
+        assert.equal(host().run(keepNodesScript("0a")).code, 0);
+        assert.ok(!host().exists(KEPT));
     });
 
     it("go without them when no API server was there to tell them", () => assert.deepEqual(restored([]).changed, []));
