@@ -1,5 +1,6 @@
 # Waits for nodes to register, and gives all nodes the labels, taints and cordons that keepNodes.sh saved. Prints `absent`, the name and the
-# saved settings of each node that does not register. Needs clients.sh, nodes.sh, retry.sh.
+# saved settings of each node that does not register, and `network`, the name and the subnet of each that needs podNetwork.sh. Needs
+# clients.sh, nodes.sh, retry.sh.
 late=()
 all_registered() {
     local node
@@ -45,3 +46,14 @@ converge() {
     )
 }
 [ -z "$saved" ] || retry "$seconds" 2 converge || exit 1
+
+# A new Node lacks flannel's annotations, which flannel writes only when it starts. And a running flannel does not notice that another node's
+# subnet has changed, so all nodes are listed if that may have happened. A Node gets its subnet a moment after it has registered.
+have_subnets() { now=$(describe_nodes) && ! grep -q '^node .* $' <<<"$now"; }
+retry "$seconds" 1 have_subnets || now=$(describe_nodes) || exit 1
+subnets() { awk '$1 == "node" && $5 { print "network", $3, $5 }'; }
+if [ -n "$(difference subnets "$now" "$saved")" ]; then
+    subnets <<<"$now"
+else
+    grep -vFf <(awk '$1 == "node" { print "node " $2 " " }' <<<"$saved") <<<"$now" | subnets
+fi

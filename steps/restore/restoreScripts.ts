@@ -112,6 +112,17 @@ export function forgetApiServersScript(addresses: readonly string[]): string {
     );
 }
 
+/** Recreates missing Nodes with their previous pod subnets, and prints which kubelets must restart. */
+export function recreateNodesScript(run: string): string {
+    const settings = { ...nodesOf(run), seconds: REGISTER_SECONDS };
+    return maintenanceScript("recreate-nodes", settings, RETRY, CLIENTS, load("nodes.sh"), load("recreateNodes.sh"));
+}
+
+/** Restarts a node's flannel, and rebuilds its pod network if that has another subnet. */
+export function podNetworkScript(subnet: string): string {
+    return maintenanceScript("pod-network", { subnet, seconds: REGISTER_SECONDS }, RETRY, load("podNetwork.sh"));
+}
+
 /**
  * Gives all nodes the labels, taints and cordons that they had.
  * @param beginning nodes whose kubelets have begun anew, and are waited for

@@ -1,18 +1,21 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { copyFileSync } from "node:fs";
+import { copyFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { keepNodesScript, restoreNodesScript } from "../../steps/restore/restoreScripts";
+import { keepNodesScript, recreateNodesScript, restoreNodesScript } from "../../steps/restore/restoreScripts";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { bashHost } from "../unit/steps/bashHost";
 
 const NODES_FILE = "/var/lib/quorate/nodes-before-0a";
 const taint = (key: string, effect = "NoSchedule", value?: string) => ({ key, effect, ...(value && { value }) });
+const subnet = (index: number) => `10.244.${index}.0/24`;
+const inSubnet = (name: string, index: number) => ({ metadata: { name }, spec: { podCIDR: subnet(index) } });
+const lines = (text: string) => text.trimEnd().split("\n").sort();
 /** The API server adds it to every new node. */
 const NOT_READY = taint("node.kubernetes.io/not-ready");
 
@@ -45,7 +48,12 @@ describe("nodes after a restore, on a real API server", function () {
     /** Replaces all nodes, as a restore does. */
     function setNodes(...nodes: readonly V1Node[]): void {
         kubectl("delete --raw /api/v1/nodes");
-        const items = nodes.map((node) => ({ apiVersion: "v1", kind: "Node", ...node }));
+        const items = nodes.map((node, index) => ({
+            apiVersion: "v1",
+            kind: "Node",
+            ...node,
+            spec: { podCIDR: subnet(index), ...node.spec },
+        }));
         kubectl("create --validate=false -f -", { apiVersion: "v1", kind: "List", items });
     }
     const nodes = () =>
@@ -108,5 +116,35 @@ describe("nodes after a restore, on a real API server", function () {
         const [restored] = nodes();
         run(restoreNodesScript("0a", [], []));
         assert.deepEqual(nodes(), [{ ...restored, labels: { a: "b", added: "" } }]);
+    });
+
+    it("keep their pod subnets, also where the snapshot has the same name with another one", () => {
+        const metadata = { name: "joined", labels: { "kubernetes.io/hostname": "joined", "example.org/a": "" } };
+        const spec = { taints: [taint("gpu"), taint("a", "NoExecute", "b")], unschedulable: true };
+        setNodes(inSubnet("same", 0), { metadata, spec }, inSubnet("moved", 2));
+        const before = nodes();
+        run(keepNodesScript("0a"));
+        kubectl("delete node joined moved");
+        kubectl("create --validate=false -f -", { apiVersion: "v1", kind: "Node", ...inSubnet("moved", 1) });
+        for (const attempt of ["first", "rerun"]) {
+            assert.deepEqual(lines(run(recreateNodesScript("0a"))), ["recreated joined", "recreated moved"], attempt);
+            assert.deepEqual(nodes(), before);
+        }
+        assert.deepEqual(lines(run(restoreNodesScript("0a", ["joined"], ["moved"]))), [
+            `network joined ${subnet(1)}`,
+            `network moved ${subnet(2)}`,
+        ]);
+    });
+
+    it("all get their pod network checked when a subnet is taken, or was not saved", () => {
+        const all = [`network moved ${subnet(2)}`, `network other ${subnet(0)}`];
+        setNodes(inSubnet("moved", 0));
+        run(keepNodesScript("0a"));
+        setNodes(inSubnet("other", 0), inSubnet("moved", 2));
+        assert.equal(run(recreateNodesScript("0a")), "recreated moved\n");
+        assert.deepEqual(lines(run(restoreNodesScript("0a", [], []))), all);
+        rmSync(host().at(NODES_FILE));
+        assert.equal(run(recreateNodesScript("0a")), "");
+        assert.deepEqual(lines(run(restoreNodesScript("0a", [], []))), all);
     });
 });

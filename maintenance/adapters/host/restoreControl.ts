@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { initialCluster, type ClusterInventory } from "../../../model/inventory";
+import { initialCluster, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
 import {
@@ -7,6 +7,8 @@ import {
     exchangeDataScript,
     giveDataBackScript,
     keepNodesScript,
+    podNetworkScript,
+    recreateNodesScript,
     REGISTER_DEADLINE,
     releaseScript,
     restoreNodesScript,
@@ -21,9 +23,9 @@ import { errorLine } from "../../base/errorLine";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
 import { makeDataBeside } from "./dataBeside";
-import { openHostScripts } from "./hostScripts";
+import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
-import { claimText, parseAbsent, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
+import { byNode, claimText, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
 import { PART_BYTES, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { openingKey } from "./snapshotProgram";
 import { startEtcd } from "./startEtcd";
@@ -77,20 +79,48 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             await run(host, renderHostScript(renderInventoryRecord(inventory)), "keeping the inventory", PATIENT);
             return parseRestored(said);
         },
-        async restoreNodes(host, id, unknown, report) {
-            const begun = await Promise.allSettled(
-                unknown.map((node) => run(node, "systemctl restart kubelet", "starting kubelet anew", PATIENT)),
-            );
-            begun.forEach((each) => each.status === "rejected" && report(errorLine(each.reason)));
-            const beginning = unknown.filter((_, index) => begun[index]?.status === "fulfilled");
-            const silent = unknown.filter((node) => !beginning.includes(node));
-            const script = restoreNodesScript(id, beginning, silent);
-            const said = await run(host, script, "giving nodes their labels and taints", REGISTER_DEADLINE);
-            for (const { node, had } of parseAbsent(said))
-                report(`${node} registers when its kubelet starts${had && `; give it then what it had: ${had}`}`);
-        },
+        restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
         ...adoptionControl({ run, change }),
     };
+}
+
+interface NodeAccess {
+    readonly run: HostScripts["run"];
+    readonly inventory: ClusterInventory;
+    readonly report: Report;
+}
+
+/** A node's host that fails is reported, and does not stop the restore. */
+async function restoreNodes(
+    { run, inventory, report }: NodeAccess,
+    host: string,
+    id: string,
+    unknown: readonly string[],
+): Promise<void> {
+    const nodes = inventoryNodes(inventory).map(({ name }) => name);
+    const tryOn = (node: string, script: string, what: string) =>
+        run(node, script, what, PATIENT).catch((error: unknown) => {
+            report(errorLine(error));
+            return undefined;
+        });
+    const recreated = byNode(await run(host, recreateNodesScript(id), "recreating nodes", PATIENT), "recreated");
+    const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
+    const results = await Promise.all(
+        restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
+    );
+    const silent = restarted.filter((_, index) => results[index] === undefined);
+    const beginning = restarted.filter((node) => !silent.includes(node));
+    const script = restoreNodesScript(id, beginning, silent);
+    const said = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
+    for (const [node, had] of byNode(said, "absent"))
+        report(`${node} registers when its kubelet starts${had && `; then set its labels and taints again: ${had}`}`);
+    const networks = [...byNode(said, "network")].filter(([node]) => nodes.includes(node) && !silent.includes(node));
+    await Promise.all(
+        networks.map(async ([node, subnet]) => {
+            const result = await tryOn(node, podNetworkScript(subnet), "checking the pod network");
+            if (result?.includes("rebuilt")) report(`${node}: pod network rebuilt for its new subnet ${subnet}`);
+        }),
+    );
 }
 
 async function makeData(

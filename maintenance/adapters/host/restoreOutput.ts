@@ -66,7 +66,8 @@ export function parseRestored(stdout: string): RestoredState {
     };
 }
 
-/** Reads the answer to `restoreNodesScript`: nodes that have not registered, and the labels and taints that they had. */
-export function parseAbsent(stdout: string): readonly { readonly node: string; readonly had: string }[] {
-    return [...stdout.matchAll(/^absent (\S+) ?(.*)$/gm)].map(([, node = "", had = ""]) => ({ node, had }));
+/** Reads lines `WORD NODE REST`: the rest by node. */
+export function byNode(stdout: string, word: string): ReadonlyMap<string, string> {
+    const lines = [...stdout.matchAll(/^(\S+) (\S+) ?(.*)$/gm)].filter(([, first]) => first === word);
+    return new Map(lines.map(([, , node = "", rest = ""]) => [node, rest]));
 }

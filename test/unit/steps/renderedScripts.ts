@@ -169,6 +169,8 @@ export const SENT: readonly string[] = [
     fromOther.adoptOwnScript("0a", 7),
     fromOther.renewSecretsScript(7),
     fromOther.FORGET_KEYS,
+    restore.recreateNodesScript("0a"),
+    restore.podNetworkScript("10.244.3.0/24"),
     restore.restoreNodesScript("0a", ["w1"], ["w2"]),
     restore.forgetApiServersScript(["10.89.0.21"]),
     ...[sampleInventory(), inventoryWithExternalEtcd()].flatMap((inventory) => [

@@ -2,17 +2,42 @@ import assert from "node:assert/strict";
 import { openRestoreControl } from "../../../../../maintenance/adapters/host/restoreControl";
 import { systemClock } from "../../../../../maintenance/base/clock";
 import { Duration } from "../../../../../model/duration";
-import { FakeRemote } from "../../../../fakes/fakeRemote";
+import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("nodes that the snapshot does not know", () => {
-    it("hold nothing up when their hosts are off", async () => {
-        const answers = { "restart kubelet": {}, "restore-nodes": { stdout: "absent w1 zone=z1\n" } };
-        const remote = new FakeRemote(answers, ["w1"]);
+    async function restore(answers: Script, unknown: readonly string[], off: readonly string[] = []) {
+        const remote = new FakeRemote({ "restart kubelet": {}, "recreate-nodes": {}, ...answers }, off);
         const options = { inventory: sampleInventory(), clock: systemClock, timeout: Duration.seconds(1) };
         const told: string[] = [];
-        await openRestoreControl(remote, options).restoreNodes("cp1", "0a", ["w1", "w2"], (line) => told.push(line));
-        assert.match(remote.asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
-        assert.match(told.join("\n"), /^w1: no SSH.*\nw1 registers when its kubelet starts; .*had: zone=z1$/);
+        await openRestoreControl(remote, options).restoreNodes("cp1", "0a", unknown, (line) => told.push(line));
+        return { asked: remote.asked, told: told.join("\n") };
+    }
+
+    it("hold nothing up when their hosts are off", async () => {
+        const answers = { "restore-nodes": { stdout: "absent w1 zone=z1\n" } };
+        const { asked, told } = await restore(answers, ["w1", "w2"], ["w1"]);
+        assert.match(asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
+        assert.match(told, /^w1: no SSH.*\nw1 registers when its kubelet starts; .*again: zone=z1$/);
+    });
+
+    it("are recreated before their kubelets restart, and get their pod network checked afterwards", async () => {
+        const answers = {
+            "recreate-nodes": { stdout: "recreated w2\nrecreated stranger\n" },
+            "restore-nodes": { stdout: "network w1 10.244.7.0/24\nnetwork stranger 10.244.8.0/24\n" },
+            "pod-network": { stdout: "rebuilt\n" },
+        };
+        const { asked, told } = await restore(answers, ["w1"]);
+        assert.deepEqual(
+            asked.map(({ host, command }) => `${host} ${command.split("\n")[0]}`),
+            [
+                "cp1 # quorate: recreate-nodes",
+                "w1 systemctl restart kubelet",
+                "w2 systemctl restart kubelet",
+                "cp1 # quorate: restore-nodes",
+                "w1 # quorate: pod-network",
+            ],
+        );
+        assert.equal(told, "w1: pod network rebuilt for its new subnet 10.244.7.0/24");
     });
 });
