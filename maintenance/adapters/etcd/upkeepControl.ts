@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { DEFRAGMENT_DEADLINE, defragmentScript, FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
 import type { EtcdUpkeep, MemberDatabase } from "../../cluster/etcdUpkeep";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -78,9 +78,9 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async defragment(host) {
             const step = {
                 unit: "quorate-etcd-defrag",
-                script: etcdctl("defrag", undefined, LONG.wholeSeconds),
+                script: defragmentScript(host),
                 what: "defragmenting etcd's database",
-                deadline: LONG.plus(MARGIN),
+                deadline: DEFRAGMENT_DEADLINE.plus(MARGIN),
             };
             await runDetached(remote, inventoryHost(inventory, host), step);
         },

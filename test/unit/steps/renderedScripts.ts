@@ -19,7 +19,7 @@ import {
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
-import { SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { defragmentScript, SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
@@ -148,6 +148,7 @@ export const SENT: readonly string[] = [
     balancer.installBalancerScript(sampleInventory().endpoint),
     SHOW_DISK,
     SHOW_FILL,
+    defragmentScript("cp1"),
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),
     ingressScript([target]),
     ingressChoiceScript([target]),
