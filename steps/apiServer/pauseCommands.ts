@@ -4,16 +4,49 @@ import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
  * A paused API server goes on by itself after so long, whatever has become of us and our connection. No longer than load balancers
  * wait for the answer to one check (`endpoint.apiCheck.timeout`).
  */
-const LONGEST_PAUSE_SECONDS = 1;
+export const PAUSE_MILLISECONDS = 1000;
 
 /** Prints the process ID of the host's own API server, and not of one that runs in a pod. */
 export const FIND_API_SERVERS = maintenanceScript("find-api-servers", {}, OWN_SERVERS, "own_servers kube-apiserver");
 
-/** Pauses processes, by a unit that also ends it: that outlives our session on the host, and has begun when this returns. */
-export function pauseCommand(pids: string): string {
+/** The function `now`: the host's uptime in milliseconds, which no correction of its clock changes. */
+const NOW = 'now() { local up; read -r up _ </proc/uptime; echo $((10#${up/./}0)); }';
+
+/** Prints the same, and then the line `uptime MILLISECONDS`. The other commands take times on this clock. */
+export const FIND_WITH_UPTIME = `${FIND_API_SERVERS}${NOW}\necho "uptime $(now)"\n`;
+
+/**
+ * Pauses processes, by a unit that also resumes them and outlives our session on the host.
+ * @param at when the pause starts; if that time has passed, it has started when the command returns
+ */
+export function pauseCommand(pids: string, at: number): string {
     const signals = [`ExecStartPre=/bin/kill -STOP ${pids}`, `ExecStopPost=/bin/kill -CONT ${pids}`];
     const properties = signals.map((signal) => `--property='${signal}'`).join(" ");
-    return `systemd-run --quiet --collect ${properties} sleep ${LONGEST_PAUSE_SECONDS}`;
+    return maintenanceScript(
+        "pause-api-server",
+        { at },
+        NOW,
+        "timer=() left=$((at - $(now)))",
+        '((left <= 0)) || timer=(--on-active="${left}ms" --timer-property=AccuracySec=1ms)',
+        `systemd-run --quiet --collect "\${timer[@]}" ${properties} sleep ${PAUSE_MILLISECONDS / 1000}`,
+    );
+}
+
+/** Exit status of `betweenCommand` when its time was over, as timeout(1) has it. */
+export const TOO_LATE = 124;
+
+/** Runs a program no earlier than `from`, and stops it, or does not start it, at `to`. */
+export function betweenCommand(program: string, from: number, to: number): string {
+    return maintenanceScript(
+        "during-pause",
+        { from, to },
+        NOW,
+        "left=$((from - $(now)))",
+        '((left <= 0)) || sleep "${left}e-3"',
+        "left=$((to - $(now)))",
+        `((left > 0)) || exit ${TOO_LATE}`,
+        `timeout "\${left}e-3" ${program}`,
+    );
 }
 
 /** Lets them go on before that. */

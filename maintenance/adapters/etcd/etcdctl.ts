@@ -12,6 +12,7 @@ import {
 } from "./etcdOutput";
 import { COMMAND_SECONDS, etcdctl, LOCAL_ENDPOINT } from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";
+import { systemClock, type Clock } from "../../base/clock";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { whileWritersPause } from "./pausedWriters";
 
@@ -50,7 +51,7 @@ export interface MoveLeaderOptions {
 const EXEC_TIMEOUT = Duration.seconds(COMMAND_SECONDS + 3);
 
 /** etcdctl on the hosts, over SSH, with the health check's client certificate. */
-export function openEtcd(remote: Remote): Etcd {
+export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
     const ask = (on: RemoteHost, command: string) =>
         execOk(remote, on, etcdctl(command), { timeout: EXEC_TIMEOUT, what: `etcdctl ${command}` });
     return {
@@ -65,8 +66,7 @@ export function openEtcd(remote: Remote): Etcd {
         healthAt: async (on, clientUrls) => parseHealthByEndpoint(await askHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
             const command = etcdctl(`move-leader ${shellQuote(to)}`, clientUrls);
-            const options = { timeout: EXEC_TIMEOUT, what: "etcdctl move-leader" };
-            await whileWritersPause(remote, writers, () => execOk(remote, on, command, options));
+            await whileWritersPause(remote, clock, { on, command, timeout: EXEC_TIMEOUT, writers });
         },
         removeMember: (on, id) => removeMember(remote, on, id),
         addLearner: async (on, { name, peerUrl }) => {

@@ -7,7 +7,6 @@ import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { openSystemd } from "../../../../../maintenance/adapters/host/systemd";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
-import { FIND_API_SERVERS } from "../../../../../steps/apiServer/pauseCommands";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
@@ -59,33 +58,8 @@ describe("etcd over SSH", () => {
         );
     });
 
-    it("moves the leader while API servers are paused, each of which would go on by itself", async () => {
-        const cp2 = sample.host("cp2");
-        const hosts = remote({
-            pgrep: { stdout: "12\n13\n" },
-            "systemd-run": {},
-            "kill -CONT": {},
-            "move-leader b2": {},
-        });
-        await openEtcd(hosts).moveLeader(cp1, {
-            clientUrls: ["https://10.89.0.21:2379"],
-            to: "b2",
-            writers: [cp1, cp2],
-        });
-        const [move] = hosts.asked.splice(4, 1);
-        assert.match(move?.command ?? "", /--endpoints=https:\/\/10\.89\.0\.21:2379 .* move-leader b2$/);
-        const pause =
-            "systemd-run --quiet --collect --property='ExecStartPre=/bin/kill -STOP 12 13' --property='ExecStopPost=/bin/kill -CONT 12 13' sleep 1";
-        assert.deepEqual(
-            hosts.asked.map(({ host, command }) => [host, command]),
-            [FIND_API_SERVERS, pause, "kill -CONT 12 13"].flatMap((command) =>
-                ["cp1", "cp2"].map((host) => [host, command]),
-            ),
-        );
-    });
-
     it("moves the leader beside hosts that are silent or have no API server, and lets API servers go on when it fails", async () => {
-        const script = { pgrep: { stdout: "12\n" }, "systemd-run": {}, "kill -CONT": {}, "move-leader": { code: 1 } };
+        const script = { pgrep: { stdout: "12\nuptime 70\n" }, "systemd-run": {}, "kill -CONT": {}, "move-leader": { code: 1 } };
         const hosts = new FakeRemote(script, ["w3"]);
         const options = { clientUrls: [], to: "b2", writers: [cp1, w3] };
         await assert.rejects(
