@@ -50,6 +50,9 @@ export function statusBehindPound(): string {
  * Requests with a certificate go on with its user's name; that is believed from whoever has the front-proxy client certificate
  * (kubernetes.io, "Authenticating proxy"). All others go without that certificate: an API server would refuse anonymous ones that
  * come with one that is no user's. Nothing that a client says of itself in these headers is passed on.
+ *
+ * Pound keeps a connection to HAProxy for each client. After a reload, the previous process keeps it until it can respond with
+ * `Connection: close`, which Pound forwards. That is how keep-alive clients leave when the VIP moves.
  */
 export function apiBehindPound({ name, servers }: Backend, check: HealthCheck): readonly string[] {
     const certified = certifiedName(name);
@@ -58,6 +61,7 @@ export function apiBehindPound({ name, servers }: Backend, check: HealthCheck): 
         `frontend ${name}
     mode http
 ${bindFor(SOCKETS.api)}
+    option idle-close-on-response
     http-request deny deny_status 400 unless { req.hdr(${SEAL_HEADER}) -m str -f ${CERTIFICATE_FILES.seal} }
     http-request return status 400 content-type text/plain string "Pound passes on WebSocket only: use kubectl 1.31 or newer" if { req.hdr(upgrade) -m beg -i spdy }
     http-request del-header ${SEAL_HEADER}

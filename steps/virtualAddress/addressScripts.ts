@@ -27,6 +27,8 @@ export interface MovingAddress {
     readonly adminSocket: string;
     /** Ports of HTTP frontends, whose connections end by themselves. */
     readonly ingressPorts: readonly number[];
+    /** Pound has the API's connections, so HAProxy does not know their clients. */
+    readonly behindPound?: boolean;
 }
 
 /** Fails, in words, when the host could not serve the address. */
@@ -79,6 +81,7 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         admin_socket: adminSocket,
         api_seconds: apiSeconds,
         api_sockets: from([apiPort]),
+        behind_pound: moving.behindPound === true ? "yes" : "",
         ingress_seconds: ingressSeconds,
         ingress_sockets: from(ingressPorts),
     };

@@ -63,6 +63,7 @@ export class AddressMover {
             apiPort: inventory.endpoint.port,
             adminSocket: inventory.loadBalancers[0]?.adminSocket ?? "",
             ingressPorts: ingressPorts(inventory),
+            behindPound: inventory.endpoint.kind === "pound",
         };
     }
 

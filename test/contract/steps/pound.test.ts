@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type IncomingHttpHeaders, request as dial } from "node:http";
+import { Agent } from "node:https";
 import { connect } from "node:tls";
 import { SOCKETS } from "../../../steps/loadBalancer/behindPound";
 import { balancerPrograms } from "./balancerPrograms";
@@ -42,6 +43,19 @@ describe("Pound before the API", function () {
         assert.equal(seen.certificate, "front-proxy-client");
         const id = seen.headers["x-remote-extra-authentication.kubernetes.io%2fcredential-id"];
         assert.match(String(id), /^X509SHA256=[0-9a-f]{64}$/);
+    });
+
+    it("responds to a keep-alive client's next write after a reload, and then closes the connection", async () => {
+        const agent = new Agent({ keepAlive: true });
+        const write = () => balancer.request({ method: "POST", agent, ...node });
+        try {
+            assert.notEqual((await write()).connection, "close");
+            await balancer.reloadHaproxy();
+            const { status, connection } = await write();
+            assert.deepEqual([status, connection], [200, "close"]);
+        } finally {
+            agent.destroy();
+        }
     });
 
     it("passes tokens on, and those without any, on connections that speak for nobody", async () => {

@@ -5,6 +5,7 @@ import https from "node:https";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { TLSSocket } from "node:tls";
+import { until } from "../../../lab/wait";
 import { openBalancers } from "../../../maintenance/adapters/openBalancers";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { CERTIFICATE_FILES, CERTIFICATE_USER, SEAL_HEADER } from "../../../steps/loadBalancer/behindPound";
@@ -35,6 +36,12 @@ export interface Seen {
     readonly user: string | undefined;
     readonly groups: readonly string[];
     readonly headers: http.IncomingHttpHeaders;
+}
+
+interface Response {
+    readonly status: number | undefined;
+    readonly text: string;
+    readonly connection: string | undefined;
 }
 
 /** Pound and HAProxy as the steps set them up on one host, before API servers and ingress proxies that tell what they see. */
@@ -77,6 +84,22 @@ export class PoundBalancer {
         rmSync(this.folder, { recursive: true, force: true });
     }
 
+    /** What a reload does: the previous process stops gracefully, and a new one gets new connections. */
+    async reloadHaproxy(): Promise<void> {
+        const [previous] = this.processes;
+        previous?.kill("SIGUSR1");
+        await until({
+            what: "HAProxy to stop listening",
+            deadlineMs: START_MS,
+            intervalMs: 20,
+            observe: () => this.request({}).then(({ status }) => status),
+            satisfied: (status) => status !== 200,
+            describe: String,
+        });
+        this.run("haproxy", "-db", "-f", this.at("/etc/haproxy/haproxy.cfg"));
+        await this.answers();
+    }
+
     /** Where a host's path lies on this machine. */
     at(hostPath: string): string {
         return path.join(this.folder, hostPath);
@@ -89,7 +112,7 @@ export class PoundBalancer {
         return JSON.parse(text) as Seen;
     }
 
-    request(options: https.RequestOptions): Promise<{ readonly status: number | undefined; readonly text: string }> {
+    request(options: https.RequestOptions): Promise<Response> {
         const where = {
             host: BALANCER,
             port: 6443,
@@ -101,7 +124,7 @@ export class PoundBalancer {
             const request = https.request({ ...where, path: "/api", ...options }, (response) => {
                 let text = "";
                 response.setEncoding("utf8").on("data", (part: string) => (text += part));
-                response.on("end", () => resolve({ status: response.statusCode, text }));
+                response.on("end", () => resolve({ status: response.statusCode, text, connection: response.headers.connection }));
             });
             request.on("error", reject).end();
         });

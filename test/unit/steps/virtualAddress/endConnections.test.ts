@@ -4,6 +4,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { endConnectionsScript } from "../../../../steps/virtualAddress/addressScripts";
+import { bashHost } from "../bashHost";
 
 const CLIENTS = [
     { peer: "10.89.0.1:1001", what: "was answered just now", sent: 200, received: 220, ends: "at once" },
@@ -87,5 +88,22 @@ describe("a balancer that has given the address away", () => {
         programs(folder, "0 0 10.89.0.10:80 10.89.0.1:1001\\n");
         assert.equal(end(), "1");
         assert.equal(readFileSync(join(folder, "units"), "utf8"), "reload haproxy\nreload haproxy\nrestart haproxy\n");
+    });
+});
+
+describe("a balancer with Pound that has given the VIP away", () => {
+    const host = bashHost();
+
+    it("lets API clients leave after a reload, and restarts nothing under them", () => {
+        // The client sends its next request some time after the reload.
+        const polls = `sed -n '/reload haproxy/,$p' ${host().at("/calls")} | grep -c ^ss`;
+        host().fake("ss", `[ "$(${polls})" -gt 3 ] || echo "0 0 10.89.0.10:6443 10.89.0.1:1001"`);
+        for (const name of ["systemctl", "socat", "sleep"]) host().fake(name);
+        const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [] };
+        const { stdout } = host().run(endConnectionsScript({ ...moving, behindPound: true }, 15, 30));
+        const units = host()
+            .calls()
+            .filter((call) => call.startsWith("systemctl"));
+        assert.deepEqual([stdout, units], ["0\n", ["systemctl reload haproxy"]]);
     });
 });
