@@ -8,12 +8,12 @@ allow_start() { rm -f "$held"; }
 # end_member SECONDS: systemd kills what does not end.
 end_member() {
     timeout "$1" systemctl stop "$unit" && return
-    echo "$unit has not ended within $1 s; see: journalctl -u $unit" >&2
+    echo "$unit has not stopped within $1 s; see: journalctl -u $unit" >&2
     return 1
 }
 restart_member() {
     timeout "$1" systemctl restart "$unit" && return
-    echo "$unit does not start again; see: journalctl -u $unit" >&2
+    echo "$unit failed to restart; see: journalctl -u $unit" >&2
     return 1
 }
 # Started is one that sees a leader; the others may have still to begin.

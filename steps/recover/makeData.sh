@@ -6,7 +6,7 @@ if [ ! -d "$made" ] && [ ! -d "$data/before-$run" ]; then
     find . -mindepth 1 -maxdepth 1 ! -name etcd -exec rm -rf {} +
     mkdir own && cp -a --reflink=auto "$data/member" own/ || exit 1
     # It may have begun again meanwhile, as kubelet comes back by itself, and units do after a boot.
-    ! member_runs || { echo "etcd runs; expected it to be stopped; run again" >&2; exit 1; }
+    ! member_runs || { echo "etcd is running; expected it to be stopped; rerun the command" >&2; exit 1; }
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=recovery -addext "subjectAltName=$names" \
         -keyout peer.key -out peer.crt 2>/dev/null || exit 1
     export work url

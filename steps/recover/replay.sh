@@ -20,7 +20,7 @@ succeeds() {
     local end=$((SECONDS + $1)) said
     until said=$("${@:2}" 2>&1); do
         kill -0 "${running[@]}" 2>/dev/null && [ $SECONDS -lt $end ] && sleep 0.2 && continue
-        echo "the data cannot be read: $(tail -n 1 <<<"$said"); etcd says: $(tail -q -n 1 ./*.log)" >&2
+        echo "the data cannot be read: $(tail -n 1 <<<"$said"); etcd logged: $(tail -q -n 1 ./*.log)" >&2
         return 1
     done
 }

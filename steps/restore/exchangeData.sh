@@ -5,12 +5,12 @@ hold_member
 # Data of another cluster: no API server begins before adoptOwn.sh has ended. It reads Secrets with that one's key, and writes with its own.
 if [ -e "restored-$run/encryption.yaml" ]; then
     [ ! -e "$server" ] || mv "$server" "$server_kept" || exit 1
-    [ -z "$(own_servers kube-apiserver)" ] || { echo "kube-apiserver runs; expected it to be stopped" >&2; exit 1; }
+    [ -z "$(own_servers kube-apiserver)" ] || { echo "kube-apiserver is running; expected it to be stopped" >&2; exit 1; }
     [ -e "$keys.own" ] || { cp -p "$keys" "$keys.new" && sync "$keys.new" && mv -f "$keys.new" "$keys.own"; } || exit 1
     cp "restored-$run/encryption.yaml" "$keys.new" && sync "$keys.new" && mv -f "$keys.new" "$keys" || exit 1
 fi
 if [ ! -e "before-$run" ]; then
-    [ -d "restored-$run/member" ] || { echo "there is no data of restore $run in $data" >&2; exit 1; }
+    [ -d "restored-$run/member" ] || { echo "$data has no staged data for restore $run" >&2; exit 1; }
     # A member may have lost all it had.
     mkdir -p member && mv member "before-$run" || exit 1
 fi

@@ -25,7 +25,7 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
             const { on, members } = await views.list(host);
             const going = members.find((member) => hostOfMember(inventory, member) === host);
             if (going === undefined) return clearOrphanedAlarms(etcd, views, host);
-            if (on.name === host) throw new Error(`no other etcd member than that of ${host} answers`);
+            if (on.name === host) throw new Error(`no etcd member is reachable except the one on ${host}`);
             await removeById({ etcd, views, clock }, going.id, host);
         },
     };
@@ -43,7 +43,7 @@ export async function removeById({ etcd, views, clock }: Removing, id: string, h
     const { on } = await views.list(host);
     await etcd.removeMember(on, id);
     await until({
-        what: `etcd to be without the member of ${host || `unknown host (${id})`}`,
+        what: `etcd to remove the member of ${host || `unknown host (${id})`}`,
         deadline: REMOVAL_DEADLINE,
         interval: POLL,
         clock,

@@ -26,6 +26,6 @@ export function openEtcdLeader(etcd: Etcd, inventory: ClusterInventory): () => P
                 failures.push(errorLine(error));
             }
         }
-        throw new Error(`no etcd member answers: ${failures.join("; ")}`);
+        throw new Error(`no etcd member is reachable: ${failures.join("; ")}`);
     };
 }

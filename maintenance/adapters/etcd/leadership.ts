@@ -49,12 +49,12 @@ export interface Leading {
 export async function leadElsewhere(host: string, leading: Leading): Promise<void> {
     const led = (what: string, satisfied: (leader?: string) => boolean, why = "") =>
         until({
-            what: `etcd to be led${what}`,
+            what: `an etcd leader${what}`,
             deadline: LEADER_DEADLINE,
             clock: leading.clock,
             observe: () => whoLeads(leading),
             satisfied: ({ leader }) => satisfied(leader),
-            describe: ({ leader }) => why || (leader === undefined ? "no leader" : `${leader} leads`),
+            describe: ({ leader }) => why || (leader === undefined ? "no leader" : `${leader} is the leader`),
         });
     const { heard, leader } = await led("", (now) => now !== undefined);
     if (leader !== host) return;
@@ -62,7 +62,7 @@ export async function leadElsewhere(host: string, leading: Leading): Promise<voi
     if (successor === undefined) throw new Error(`no healthy voter can take etcd's leadership from ${host}`);
     const refusal = await order(successor, leading);
     // Another one than the successor may have been faster.
-    await led(` by another member than ${host}`, (now) => now !== undefined && now !== host, refusal);
+    await led(` other than ${host}`, (now) => now !== undefined && now !== host, refusal);
 }
 
 /** Has this host's member lead; nothing when it does. @throws RemoteError when it does not answer, DeadlineError when it does not lead then */
@@ -74,12 +74,12 @@ export async function leadAt(host: string, leading: Leading): Promise<void> {
     if (own.leaderId === own.id) return;
     const refusal = await order({ ...own, on }, leading);
     await until({
-        what: `etcd to be led by ${host}`,
+        what: `${host} to become the etcd leader`,
         deadline: LEADER_DEADLINE,
         clock,
         observe: () => etcd.status(on).then((now) => now.leaderId === own.id, errorLine),
         satisfied: (answer) => answer === true,
-        describe: (answer) => (answer === false ? refusal || "another member leads" : String(answer)),
+        describe: (answer) => (answer === false ? refusal || "another member is the leader" : String(answer)),
     });
 }
 

@@ -24,7 +24,7 @@ const ENOUGH_WRITES = 1000;
 export function openMemberDisks(remote: Remote): MemberDisks {
     return {
         look: async (host) =>
-            parseDisk(await execOk(remote, host, SHOW_DISK, { timeout: TIMEOUT, what: "looking at etcd's disk" })),
+            parseDisk(await execOk(remote, host, SHOW_DISK, { timeout: TIMEOUT, what: "checking etcd's disk" })),
     };
 }
 
@@ -33,7 +33,7 @@ export function parseDisk(text: string): MemberDisk {
     const [room = "", before = "", after = ""] = text.split(/^look$/m);
     const [, free, total] = /^room\s+(\d+)\s+(\d+)$/m.exec(room) ?? [];
     if (free === undefined || total === undefined)
-        throw new Error(`df says nothing of etcd's data: ${JSON.stringify(text.slice(0, 100))}`);
+        throw new Error(`df reports nothing for etcd's data directory: ${JSON.stringify(text.slice(0, 100))}`);
     const writes = valueOf(after, "count") - valueOf(before, "count");
     return {
         freeBytes: Number(free),

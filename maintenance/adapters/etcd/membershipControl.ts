@@ -33,7 +33,7 @@ export function openMembership(
             const declared = inventory.etcd.members.find((member) => member.host === host);
             if (declared === undefined) throw new Error(`${host} has no etcd member in the inventory`);
             const { members } = await until({
-                what: `etcd to expect a new member on ${host}`,
+                what: `etcd to add a learner on ${host}`,
                 deadline: ADD_DEADLINE,
                 clock,
                 async observe() {
@@ -50,15 +50,15 @@ export function openMembership(
         },
         async promote(host, report) {
             await until({
-                what: `the new etcd member of ${host} to have all data`,
+                what: `the new etcd member on ${host} to catch up`,
                 deadline: SYNC_DEADLINE,
                 clock,
                 async observe() {
                     const { on, own } = await ownOf(host);
-                    if (own === undefined) throw new Error(`etcd has no member on ${host} any more; run again`);
+                    if (own === undefined) throw new Error(`etcd no longer has a member on ${host}; rerun the command`);
                     if (!own.learner && own.started) return "";
                     if (!own.started) return "it has not started yet";
-                    return etcd.promote(on, own.id).then(() => "it gets its vote", errorLine);
+                    return etcd.promote(on, own.id).then(() => "it is being promoted to voting member", errorLine);
                 },
                 satisfied: (why) => why === "",
                 describe: (why) => why,

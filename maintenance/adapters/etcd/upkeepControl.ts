@@ -61,14 +61,14 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async revisionBefore(host, age) {
             const newest = await leaseAt(host, 0);
             if (newest === undefined)
-                throw new RemoteError(host, `etcd has no Lease at ${LEASE}, which tells how old a revision is`);
+                throw new RemoteError(host, `etcd has no Lease at ${LEASE}, which is needed to determine the age of a revision`);
             return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, revision));
         },
         fill: async (host) =>
             parseFill(
                 await execOk(remote, inventoryHost(inventory, host), SHOW_FILL, {
                     timeout: FILL_DEADLINE,
-                    what: "looking what etcd is full of",
+                    what: "measuring etcd's usage by resource",
                 }),
             ),
         async compact(host, revision) {

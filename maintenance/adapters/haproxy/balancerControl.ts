@@ -69,7 +69,7 @@ async function endApiConnections(remote: Remote, balancer: Balancer, host: strin
             ports: frontends.filter(({ backend }) => backend === name).map(({ port }) => port),
         }));
     const script = endApiConnectionsScript(adminSocket, routes, QUIET_SECONDS);
-    const what = `ending the API connections to ${host}`;
+    const what = `closing the API connections to ${host}`;
     const timeout = END_API_CONNECTIONS_DEADLINE;
     const counts = await execOk(remote, balancer.on, script, { timeout, what });
     return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
@@ -100,6 +100,6 @@ function assertTaken(balancer: string, wanted: Servers, state: ServerAdminState,
     const found = others.map(({ backend, host, administrative }) => `${backend}/${host} ${administrative}`).join(", ");
     throw new RemoteError(
         balancer,
-        `HAProxy shows ${found} after they were set to ${state}; expected ${state}; look who else sets them`,
+        `HAProxy shows ${found} after they were set to ${state}; expected ${state}; check whether another client changes them`,
     );
 }

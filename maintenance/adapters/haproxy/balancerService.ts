@@ -18,7 +18,7 @@ export async function unservedByBalancer(
     host: string,
 ): Promise<string[]> {
     const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host);
-    if (balancer === undefined) throw new Error(`${host} is no load balancer`);
+    if (balancer === undefined) throw new Error(`${host} is not a load balancer`);
     const on = inventoryHost(inventory, host);
     const { stdout } = await remote.exec(on, balancerStatesScript(balancer), { timeout: TIMEOUT });
     const local = unservedLocally(stdout, balancer);

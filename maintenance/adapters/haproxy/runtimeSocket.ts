@@ -32,6 +32,6 @@ export async function haproxyServers(
     const middle = answer.search(/^# pxname,/m);
     const refusal = answer.slice(0, start === -1 ? undefined : start).trim();
     if (refusal !== "" || start === -1 || middle < start)
-        throw new RemoteError(host.name, `HAProxy says: ${refusal || "nothing that it should"}`);
+        throw new RemoteError(host.name, `HAProxy reports: ${refusal || "an unexpected response"}`);
     return parseServers(answer.slice(start, middle), answer.slice(middle));
 }

@@ -21,14 +21,14 @@ const PATIENT = Duration.parse("10m");
 export function adoptionControl({ run, change }: HostScripts): AdoptionChanges {
     return {
         async keepOwn(host, id) {
-            await run(host, keepOwnScript(id), "keeping what is this cluster's own", PATIENT);
+            await run(host, keepOwnScript(id), "saving this cluster's nodes and system objects", PATIENT);
         },
         async adoptOwn(host, id, revision) {
             // Followed to its end: what is left of it when its connection breaks must not meet the cluster's own data, put back.
             await change(host, {
                 unit: "quorate-adopt-own",
                 script: adoptOwnScript(id, revision),
-                what: "putting back what is this cluster's own",
+                what: "restoring this cluster's nodes and system objects",
                 deadline: PATIENT,
             });
         },
@@ -36,7 +36,7 @@ export function adoptionControl({ run, change }: HostScripts): AdoptionChanges {
             await change(host, {
                 unit: "quorate-renew-secrets",
                 script: renewSecretsScript(revision),
-                what: "writing Secrets anew",
+                what: "re-encrypting Secrets",
                 deadline: RENEW_DEADLINE,
             });
         },
@@ -52,7 +52,7 @@ export function adoptionControl({ run, change }: HostScripts): AdoptionChanges {
                 report,
             ),
         async forgetKeys(host) {
-            await run(host, FORGET_KEYS, "forgetting the other cluster's keys");
+            await run(host, FORGET_KEYS, "removing the other cluster's encryption keys");
         },
     };
 }

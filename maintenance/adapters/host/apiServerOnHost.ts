@@ -13,7 +13,7 @@ const SERVES = ["200", "401", "403"];
 
 /** Why the API server of a control plane is not ready; empty when it is. @throws RemoteError when there is no answer */
 export async function unreadyApiServer(remote: Remote, host: RemoteHost): Promise<string> {
-    const answer = await execOk(remote, host, READYZ, { timeout: TIMEOUT, what: "asking its API server for /readyz" });
+    const answer = await execOk(remote, host, READYZ, { timeout: TIMEOUT, what: "checking its API server's /readyz" });
     const lines = answer.trimEnd().split("\n");
     const status = lines.pop() ?? "";
     if (SERVES.includes(status)) return "";

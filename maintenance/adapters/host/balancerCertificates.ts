@@ -18,7 +18,7 @@ export async function prepareBalancer(remote: Remote, inventory: ClusterInventor
     if (signer === undefined) throw new Error(`no control plane in the inventory; expected one to sign for ${name}`);
     for (const certificate of BALANCER_CERTIFICATES) {
         const what = (work: string) => ({ timeout: SHORT, what: `${work} the certificate ${certificate.name}` });
-        const request = await execOk(remote, balancer, balancerRequestScript(certificate), what("asking for"));
+        const request = await execOk(remote, balancer, balancerRequestScript(certificate), what("requesting"));
         const signed = await execOk(remote, signer, signForBalancerScript(certificate, request), what("signing"));
         await execOk(remote, balancer, keepForBalancerScript(certificate, signed), what("keeping"));
     }

@@ -52,23 +52,23 @@ export function openCertificateControl(
         async prepare(name) {
             const run = (script: string, what: string) => execOk(remote, host(name), script, { timeout: SHORT, what });
             if (isMemberAlone(name)) {
-                await run(REQUIRE_MEMBER_AUTHORITY, "looking for etcd's authority");
+                await run(REQUIRE_MEMBER_AUTHORITY, "checking for the etcd CA");
                 return;
             }
             if (host(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
             if (host(name).role === "control-plane") {
-                await run(signKubeletScript(name), "signing a certificate of its kubelet");
+                await run(signKubeletScript(name), "signing its kubelet certificate");
                 return;
             }
-            const request = await run(kubeletRequestScript(name), "asking for a certificate of its kubelet");
+            const request = await run(kubeletRequestScript(name), "requesting its kubelet certificate");
             const certificate = await signKubeletRequest(api, name, request, clock);
-            await run(keepCertificateScript(certificate), "keeping the new certificate of its kubelet");
+            await run(keepCertificateScript(certificate), "saving its new kubelet certificate");
         },
         async renewKubelet(name, report) {
             const step = {
                 unit: "quorate-renew-kubelet",
                 script: installKubeletScript(name),
-                what: "giving its kubelet a new certificate",
+                what: "installing its new kubelet certificate",
                 deadline: INSTALL_DEADLINE,
             };
             await change(name, step, report);
@@ -77,7 +77,7 @@ export function openCertificateControl(
             const step = {
                 unit: "quorate-renew-balancer",
                 script: installBalancerScript(inventory.endpoint),
-                what: "giving Pound and HAProxy new certificates",
+                what: "installing new certificates for Pound and HAProxy",
                 deadline: BALANCER_DEADLINE,
             };
             await change(name, step, report);
@@ -88,7 +88,7 @@ export function openCertificateControl(
             const step = {
                 unit: "quorate-renew-in-place",
                 script: renewInPlaceScript(name, inventory),
-                what: "renewing its certificates and starting its servers again",
+                what: "renewing its certificates and restarting its servers",
                 deadline: IN_PLACE_DEADLINE,
             };
             await change(name, step, report);

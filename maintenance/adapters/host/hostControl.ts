@@ -60,11 +60,11 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
             return text.trim();
         },
         async rebootRequired(host) {
-            const answer = (await run(host, REBOOT_REQUIRED, "asking whether it needs a reboot")).trim();
+            const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot")).trim();
             return answer === "unknown" ? undefined : answer === "yes";
         },
         async stepUnderWay(host) {
-            return (await run(host, STEP_UNDER_WAY, "asking whether `pulumi up` is at work there")).trim();
+            return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();
         },
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
         async stopApiServer(host, { withIngress, report }) {

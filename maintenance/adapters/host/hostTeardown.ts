@@ -58,7 +58,7 @@ export function openHostTeardown(remote: Remote, report: (line: string) => void 
     };
     return {
         async traces(host) {
-            const what = "looking for the mark of its cluster";
+            const what = "reading its ownership marker";
             return parseTraces(await execOk(remote, host, SHOW_TRACES, { timeout: SHORT, what }), host.name);
         },
         stopKubelet: change(STEPS.stopKubelet),

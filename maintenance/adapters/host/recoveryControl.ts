@@ -28,13 +28,13 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
     const { members } = inventory.etcd;
     return {
         async remains(host) {
-            const said = await run(host, lookForDataScript(inventory), "looking for data");
+            const said = await run(host, lookForDataScript(inventory), "checking for etcd data");
             const [, size, free] = /^data (\d+) +(\d+)$/m.exec(said) ?? [];
             const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
             return { isMember: said.startsWith("member\n"), data };
         },
         async lastEntry(host) {
-            const said = await run(host, showLastEntryScript(inventory), "looking for the newest entry of etcd's log");
+            const said = await run(host, showLastEntryScript(inventory), "reading the last entry of etcd's log");
             const [, term, index] = /^last (\d+) (\d+)$/m.exec(said) ?? [];
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },
@@ -43,7 +43,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             if (inventory.etcd.topology === "external") await run(host, wakeMemberScript(inventory), "starting etcd");
         },
         async keepProgram(host, id) {
-            await run(host, keepProgramScript(inventory, id), "keeping etcd's program", PATIENT);
+            await run(host, keepProgramScript(inventory, id), "saving the etcd binary", PATIENT);
         },
         async makeData(host, id, report) {
             const own = members.find((member) => member.host === host);
@@ -56,23 +56,23 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
                     token: `recovered-${id}`,
                     revision: revisionBump(id, 0),
                 }),
-                what: "making data of all that its etcd member has",
+                what: "rebuilding the data directory from its etcd member's data",
                 deadline: DATA_DEADLINE,
             };
             await change(host, step, report);
         },
         async askedBy(host) {
-            const urls = (await run(host, SHOW_ASKED_MEMBERS, "looking whom its API server asks")).trim().split(",");
+            const urls = (await run(host, SHOW_ASKED_MEMBERS, "reading its API server's --etcd-servers")).trim().split(",");
             return members.filter(({ clientUrl }) => urls.includes(clientUrl)).map((member) => member.host);
         },
         async askOnly(host, hosts) {
             // In their order, as `pulumi up` writes them.
             const urls = members.filter((member) => hosts.includes(member.host)).map(({ clientUrl }) => clientUrl);
-            await run(host, askMembersScript(urls), "telling its API server whom to ask");
+            await run(host, askMembersScript(urls), "setting its API server's --etcd-servers");
         },
         async forgetOthers(host, hosts) {
             const addresses = hosts.map((name) => inventoryHost(inventory, name).address);
-            await run(host, forgetApiServersScript(addresses), "forgetting API servers that are gone", PATIENT);
+            await run(host, forgetApiServersScript(addresses), "removing the addresses of lost API servers", PATIENT);
         },
     };
 }

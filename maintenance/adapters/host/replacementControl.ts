@@ -21,7 +21,7 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
     const { run } = openHostScripts(remote, inventory, SHORT);
     return {
         async traces(host, id) {
-            const found = (await run(host, showReplacementScript(inventory, id), "looking for a replacement")).split(
+            const found = (await run(host, showReplacementScript(inventory, id), "checking for an interrupted member replacement")).split(
                 "\n",
             );
             return { aside: found.includes("aside"), begun: found.includes("begun") };
@@ -29,10 +29,10 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
         async checkRoom(host) {
             const others = (await voices(openEtcd(remote), inventory)).filter(({ on }) => on.name !== host);
             const size = Math.max(0, ...others.map(({ databaseBytes }) => databaseBytes));
-            await run(host, checkRoomScript(size), "looking for room for a new etcd member");
+            await run(host, checkRoomScript(size), "checking disk space for a new etcd member");
         },
         async layAside(host, id) {
-            await run(host, layAsideScript(inventory, id), "putting etcd's data aside");
+            await run(host, layAsideScript(inventory, id), "moving etcd's data directory aside");
         },
         async begin(host, members) {
             await run(host, beginMemberScript(inventory, members), "starting a new etcd member", PATIENT);

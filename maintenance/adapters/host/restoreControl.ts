@@ -41,31 +41,31 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isBeside = inventory.etcd.topology === "external";
     return {
-        traces: async (host) => parseTraces(await run(host, SHOW_RESTORES, "looking for restores"), host),
+        traces: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
         formerRevision: async (host, id) => Number(await caller.ask(host, ["former_revision", id], PATIENT)),
         snapshotOfFormer: async (host, id, report) => (await caller.watch(host, ["create_former", id], report)).trim(),
         async claim(host, claim, instead) {
             const script = claimScript(claimText(claim), instead === undefined ? "" : claimText(instead));
-            const standing = parseClaim(await run(host, script, "writing down who restores"), host);
-            if (standing === undefined) throw new RemoteError(host, "it does not keep who restores; look at its disk");
+            const standing = parseClaim(await run(host, script, "acquiring the host lock"), host);
+            if (standing === undefined) throw new RemoteError(host, "the host lock could not be written; check its disk");
             return standing;
         },
         async release(host, claim) {
-            await run(host, releaseScript(claimText(claim), claim.id), "ending the restore");
+            await run(host, releaseScript(claimText(claim), claim.id), "releasing the host lock");
         },
         async keepNodes(host, id) {
-            await run(host, keepNodesScript(id), "keeping labels and taints");
+            await run(host, keepNodesScript(id), "saving node labels, taints and cordons");
         },
         makeData: (host, source, report) =>
             isBeside
                 ? makeDataBeside({ remote, caller, scripts: { run, change }, inventory }, host, source, report)
                 : makeData(caller, inventory, host, source, report),
         async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id), "exchanging etcd's data");
+            await run(host, exchangeDataScript(inventory, id), "swapping etcd's data directory");
         },
         async giveDataBack(host, id) {
-            await run(host, giveDataBackScript(inventory, id), "giving etcd its data back");
+            await run(host, giveDataBackScript(inventory, id), "rolling back etcd's data directory");
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
@@ -73,10 +73,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             const said = await run(
                 host,
                 settleScript(inventory, id, revision),
-                "looking at the restored cluster",
+                "reconciling the restored cluster",
                 PATIENT,
             );
-            await run(host, renderHostScript(renderInventoryRecord(inventory)), "keeping the inventory", PATIENT);
+            await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
             return parseRestored(said);
         },
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),

@@ -79,7 +79,7 @@ export class AddressMover {
         const failures = asked.filter((answer) => answer.status === "rejected").map(({ reason }) => errorLine(reason));
         const owners = answers.flatMap(({ value }) => value ?? []);
         if (owners.length === 0 && failures.length > 0)
-            throw new Error(`who has ${this.moving.address} is not known: ${failures.join("; ")}`);
+            throw new Error(`the owner of the VIP ${this.moving.address} is unknown: ${failures.join("; ")}`);
         return owners;
     }
 
@@ -112,7 +112,7 @@ export class AddressMover {
 
     /** Ends what a move has left on the balancer that no longer has the address; nothing is left when it never had it. */
     async finish(host: string, owner: string): Promise<void> {
-        if (host !== owner) await this.run(owner, reconnectScript(this.moving), "having its own programs connect anew");
+        if (host !== owner) await this.run(owner, reconnectScript(this.moving), "reconnecting its local clients");
         if (host !== owner && (await this.isStillServing(host))) {
             const left = await runDetached(
                 this.remote,
@@ -120,14 +120,14 @@ export class AddressMover {
                 {
                     unit: "quorate-end-connections",
                     script: endConnectionsScript(this.moving, API_SECONDS, LAST_REQUESTS_SECONDS),
-                    what: "letting its connections end",
+                    what: "draining its connections",
                     deadline: END_DEADLINE,
                 },
                 { clock: this.clock, report: (line) => this.watch.report(line) },
             );
             if (left.trim() !== "0")
                 this.watch.warn(
-                    `${host}: ${left.trim()} connections were cut, still open after ${LAST_REQUESTS_SECONDS} s`,
+                    `${host}: ${left.trim()} connections were closed, still open after ${LAST_REQUESTS_SECONDS} s`,
                 );
         }
         await this.endPreparation(host, owner);
@@ -148,14 +148,14 @@ export class AddressMover {
         }
         await this.finish(host, owner);
         for (const name of [...others, host]) {
-            await this.run(name, STOP_PASSING_ON, "ending to pass connections on");
+            await this.run(name, STOP_PASSING_ON, "removing the forwarding rule");
             await this.prefer(name, 0);
         }
     }
 
     /** keepalived reads the file at once. */
     async prefer(host: string, preference: Preference): Promise<void> {
-        await this.run(host, `echo ${preference} >${PREFERENCE_FILE}`, "telling keepalived its preference");
+        await this.run(host, `echo ${preference} >${PREFERENCE_FILE}`, "setting keepalived's priority");
     }
 
     /** Where a host cannot do it, the address moves all the same, and connections of before are reset. */
@@ -165,7 +165,7 @@ export class AddressMover {
             await this.run(
                 to,
                 passOnScript(this.moving, next.address, old.address),
-                "preparing to pass connections on",
+                "preparing to forward connections",
             );
             await this.run(from, keepServingScript(this.moving, old.address), "preparing to keep serving");
         } catch (error) {
@@ -175,8 +175,8 @@ export class AddressMover {
     }
 
     private async endPreparation(old: string, owner: string): Promise<void> {
-        await this.run(owner, STOP_PASSING_ON, "ending to pass connections on");
-        await this.run(old, stopServingScript(this.moving, this.host(old).address), "letting go of the address");
+        await this.run(owner, STOP_PASSING_ON, "removing the forwarding rule");
+        await this.run(old, stopServingScript(this.moving, this.host(old).address), "releasing the VIP");
     }
 
     private async isStillServing(host: string): Promise<boolean> {
@@ -185,28 +185,28 @@ export class AddressMover {
 
     private async addresses(host: string): Promise<HostAddresses> {
         return parseAddresses(
-            await this.run(host, `ip -j -4 addr show to ${this.moving.address}`, "asking for addresses"),
+            await this.run(host, `ip -j -4 addr show to ${this.moving.address}`, "listing IP addresses"),
         );
     }
 
     private async awaitOwner(whom: string, satisfied: (owner: string | undefined) => boolean): Promise<string> {
         const owner = await until({
-            what: `${whom} to have ${this.moving.address}`,
+            what: `${whom} to hold the VIP ${this.moving.address}`,
             deadline: MOVE_DEADLINE,
             interval: POLL,
             clock: this.clock,
             observe: async () => onlyOwner(await this.owners()),
             satisfied,
-            describe: (seen) => (seen === undefined ? "nobody has it, or several have" : `${seen} has it`),
+            describe: (seen) => (seen === undefined ? "it has no owner, or several" : `${seen} holds it`),
             report: (line) => this.watch.report(line),
         });
-        if (owner === undefined) throw new DeadlineError(whom, "nobody has it", MOVE_DEADLINE);
+        if (owner === undefined) throw new DeadlineError(whom, "it has no owner", MOVE_DEADLINE);
         return owner;
     }
 
     private host(name: string): InventoryHost {
         const found = this.balancers.find((host) => host.name === name);
-        if (found === undefined) throw new Error(`${name} is no load balancer`);
+        if (found === undefined) throw new Error(`${name} is not a load balancer`);
         return found;
     }
 

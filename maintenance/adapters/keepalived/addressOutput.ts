@@ -29,6 +29,6 @@ function readInterfaces(text: string): z.output<typeof interfacesSchema> {
     try {
         return interfacesSchema.parse(JSON.parse(text));
     } catch {
-        throw new Error(`"ip -j addr" answered ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
+        throw new Error(`"ip -j addr" printed ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
     }
 }

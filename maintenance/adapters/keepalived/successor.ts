@@ -32,7 +32,7 @@ export async function findSuccessor(succession: Succession): Promise<string> {
     let reasons: readonly string[] = [];
     try {
         return await until({
-            what: "another load balancer that can take the virtual address",
+            what: "another load balancer that can take the VIP",
             deadline: DEADLINE,
             clock,
             observe: async () => {
@@ -52,13 +52,13 @@ export async function findSuccessor(succession: Succession): Promise<string> {
 /** For each of the others why it cannot take the address; empty when it can. */
 async function whyUnfit({ owner, others, moving, ask }: Succession): Promise<string[]> {
     const unserved = async (host: string) =>
-        (await ask(host, unservedScript(moving), "asking whom its HAProxy reaches")).split("\n").filter(Boolean);
+        (await ask(host, unservedScript(moving), "checking its HAProxy's backends")).split("\n").filter(Boolean);
     // One that does not answer any more may serve nobody at all.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {
             try {
-                await ask(host, CAN_TAKE_ADDRESS, "asking whether it can take the virtual address");
+                await ask(host, CAN_TAKE_ADDRESS, "checking whether it can take the VIP");
                 const lost = (await unserved(host)).filter((backend) => before?.includes(backend) === false);
                 return lost.length === 0 ? "" : `${host}: its HAProxy has no server that is up for ${lost.join(", ")}`;
             } catch (error) {
@@ -70,8 +70,8 @@ async function whyUnfit({ owner, others, moving, ask }: Succession): Promise<str
 
 function refused({ address }: MovingAddress, leaving: readonly string[], reasons: readonly string[]): RefusedError {
     return new RefusedError(
-        `hand-over of ${address} from ${leaving.join(", ")}`,
+        `moving the VIP ${address} from ${leaving.join(", ")}`,
         reasons,
-        "bring another load balancer into service, then run again",
+        "bring another load balancer into service, then rerun the command",
     );
 }

@@ -85,6 +85,6 @@ async function setServers(balancer: InventoryPound, host: string, state: ServerA
     const found = wrong.map(({ backend, name, administrative }) => `${backend}/${name} ${administrative}`).join(", ");
     throw new RemoteError(
         balancer.host,
-        `Pound shows ${found} after ${host} was set to ${state}; look who else sets them, or whether it was restarted`,
+        `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
     );
 }

@@ -75,6 +75,6 @@ function readList(text: string): z.output<typeof schema> {
     try {
         return schema.parse(JSON.parse(text));
     } catch {
-        throw new Error(`"poundctl list" answered ${JSON.stringify(text.slice(0, 200))}; expected Pound 4.16's list`);
+        throw new Error(`"poundctl list" printed ${JSON.stringify(text.slice(0, 200))}; expected Pound 4.16's list`);
     }
 }

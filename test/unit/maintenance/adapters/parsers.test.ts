@@ -13,7 +13,7 @@ describe("the output of ip -j addr", () => {
     });
 
     it("is named when it is something else", () => {
-        assert.throws(() => parseAddresses("ip: not found"), /answered "ip: not found"; expected a list/);
+        assert.throws(() => parseAddresses("ip: not found"), /printed "ip: not found"; expected a list/);
     });
 });
 

@@ -45,7 +45,7 @@ describe("the host of a member that is replaced", function () {
             return host().run(checkRoomScript(0));
         };
         assert.equal(withFree(251).code, 0);
-        assert.match(withFree(250).stderr, /^\/var\/lib\/etcd has .* free; a new member needs .*: make room$/m);
+        assert.match(withFree(250).stderr, /^\/var\/lib\/etcd has .* free; a new member needs .*: free up disk space$/m);
     });
 
     it("starts the new one with the members that are there, wherever it was interrupted @simulation", () => {
@@ -65,7 +65,7 @@ describe("the host of a member that is replaced", function () {
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         assert.match(
             host().run(layAsideScript(sampleInventory(), "0a")).stderr,
-            /etcd runs; expected it to be stopped/,
+            /etcd is running; expected it to be stopped/,
         );
         assert.deepEqual([host().exists(MANIFEST), stage()], [true, []]);
     });

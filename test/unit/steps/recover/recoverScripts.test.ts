@@ -55,7 +55,7 @@ describe("the host of the member that is left", function () {
     it("is as it was while etcd runs", () => {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
-        assert.match(host().run(script(7)).stderr, /etcd runs; expected it to be stopped/);
+        assert.match(host().run(script(7)).stderr, /etcd is running; expected it to be stopped/);
         assert.ok(!host().exists(`${DATA}/restored-0a`));
     });
 

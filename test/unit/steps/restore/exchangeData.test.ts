@@ -82,7 +82,7 @@ describe("a member whose data is exchanged", function () {
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         assert.match(
             host().run(exchangeDataScript(sampleInventory(), "0a")).stderr,
-            /kube-apiserver runs; expected it to be stopped/,
+            /kube-apiserver is running; expected it to be stopped/,
         );
         assert.equal(serves(), "today");
         assert.equal(host().read(KEYS), "own");
@@ -114,7 +114,7 @@ describe("a member whose data is exchanged", function () {
             host().run(script);
         assert.match(
             host().run(exchangeDataScript(sampleInventory(), "0a")).stderr,
-            /etcd runs; expected it to be stopped/,
+            /etcd is running; expected it to be stopped/,
         );
         assert.equal(serves(), "today");
         assert.equal(host().read(MANIFEST), "kind: Pod\n");

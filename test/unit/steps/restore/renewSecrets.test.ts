@@ -37,7 +37,7 @@ describe("Secrets that another cluster's key has encrypted", () => {
         assert.equal(code, 1);
         assert.match(
             stderr,
-            /202 Secrets could not be written anew, such as \/registry\/secrets\/a\/s1: a webhook is away/,
+            /202 Secrets could not be re-encrypted, such as \/registry\/secrets\/a\/s1: a webhook is away/,
         );
     });
 });

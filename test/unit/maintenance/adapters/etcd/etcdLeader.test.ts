@@ -47,6 +47,6 @@ describe("who leads etcd", () => {
     });
 
     it("is not known when no control plane answers", async () => {
-        await assert.rejects(open(22, ["cp1", "cp2", "cp3"]).ask(), /no etcd member answers: cp1.*cp2.*cp3/);
+        await assert.rejects(open(22, ["cp1", "cp2", "cp3"]).ask(), /no etcd member is reachable: cp1.*cp2.*cp3/);
     });
 });

@@ -29,6 +29,6 @@ describe("the disk of an etcd member", () => {
     });
 
     it("is named when df has no answer", () => {
-        assert.throws(() => parseDisk("room \nlook\nlook\n"), /df says nothing of etcd's data/);
+        assert.throws(() => parseDisk("room \nlook\nlook\n"), /df reports nothing for etcd's data/);
     });
 });

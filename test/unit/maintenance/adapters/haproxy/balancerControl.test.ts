@@ -128,7 +128,7 @@ describe("control of the balancers", () => {
 
     it("fails with HAProxy's words when it refuses a command", async () => {
         const refusing = new FakeHaproxies([], [], "ingress-http/cp1");
-        await assert.rejects(open(refusing).setIngress("cp1", "maint"), /lb1: HAProxy says: No such server\./);
+        await assert.rejects(open(refusing).setIngress("cp1", "maint"), /lb1: HAProxy reports: No such server\./);
     });
 
     it("tells in an observation which balancer does not answer, and fails to set anything then", async () => {

@@ -121,7 +121,7 @@ describe("the virtual address", () => {
         pair.unfit = "lb2";
         await assert.rejects(open(pair).handOver("lb1"), {
             name: "RefusedError",
-            message: /hand-over of 10\.89\.0\.10 from lb1 refused: lb2: .*haproxy is not active/,
+            message: /moving the VIP 10\.89\.0\.10 from lb1 refused: lb2: .*haproxy is not active/,
         });
         assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
         assertTidy(pair);
@@ -145,7 +145,7 @@ describe("the virtual address", () => {
         pair.isStuck = true;
         await assert.rejects(
             open(pair).handOver("lb1"),
-            /waited 20s for lb2 to have 10\.89\.0\.10; last seen: lb1 has it/,
+            /waited 20s for lb2 to hold the VIP 10\.89\.0\.10; last seen: lb1 holds it/,
         );
         assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
         assertTidy(pair);
@@ -159,8 +159,8 @@ describe("the virtual address", () => {
         pair.owner = undefined;
         await assert.rejects(open(pair).release("lb1", { now: true, report }), /waited 20s for one load balancer/);
         assert.deepEqual(reports, [
-            "letting its connections end: no SSH at 10.89.0.21:22; asking again",
-            "nobody has it, or several have",
+            "draining its connections: no SSH at 10.89.0.21:22; asking again",
+            "it has no owner, or several",
         ]);
     });
 
@@ -180,7 +180,7 @@ describe("the virtual address", () => {
     it("has an unknown owner when the balancer that may have it does not answer", async () => {
         const pair = new FakePair();
         pair.unreachable = "lb1";
-        await assert.rejects(open(pair).owners(), /who has 10\.89\.0\.10 is not known: lb1: no SSH/);
+        await assert.rejects(open(pair).owners(), /the owner of the VIP 10\.89\.0\.10 is unknown: lb1: no SSH/);
         pair.owner = "lb2";
         assert.deepEqual(await open(pair).owners(), ["lb2"]);
     });

@@ -38,7 +38,7 @@ describe("the virtual address, before a load balancer leaves", () => {
         pair.unfit = "lb2";
         await assert.rejects(open(pair).retire(["lb1"]), {
             name: "RefusedError",
-            message: new RegExp(`hand-over of ${ADDRESS} from lb1 refused: lb2: .*haproxy is not active`),
+            message: new RegExp(`moving the VIP ${ADDRESS} from lb1 refused: lb2: .*haproxy is not active`),
         });
         assert.deepEqual([pair.owner, preferences(pair)], ["lb1", { lb1: 0, lb2: 0 }]);
     });
