@@ -10,7 +10,7 @@ export const PAUSE_MILLISECONDS = 1000;
 export const FIND_API_SERVERS = maintenanceScript("find-api-servers", {}, OWN_SERVERS, "own_servers kube-apiserver");
 
 /** The function `now`: the host's uptime in milliseconds, which no correction of its clock changes. */
-const NOW = 'now() { local up; read -r up _ </proc/uptime; echo $((10#${up/./}0)); }';
+const NOW = "now() { local up; read -r up _ </proc/uptime; echo $((10#${up/./}0)); }";
 
 /** Prints the same, and then the line `uptime MILLISECONDS`. The other commands take times on this clock. */
 export const FIND_WITH_UPTIME = `${FIND_API_SERVERS}${NOW}\necho "uptime $(now)"\n`;

@@ -74,7 +74,10 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
             await signalAll(({ pids }) => continueCommand(pids));
         }
     }
-    throw new RemoteError(on.name, `etcdctl move-leader outlasted ${ATTEMPTS} pauses of the API servers; check its load`);
+    throw new RemoteError(
+        on.name,
+        `etcdctl move-leader outlasted ${ATTEMPTS} pauses of the API servers; check its load`,
+    );
 }
 
 async function find(remote: Remote, clock: Clock, host: RemoteHost): Promise<Found | undefined> {

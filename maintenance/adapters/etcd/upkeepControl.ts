@@ -61,7 +61,10 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async revisionBefore(host, age) {
             const newest = await leaseAt(host, 0);
             if (newest === undefined)
-                throw new RemoteError(host, `etcd has no Lease at ${LEASE}, which is needed to determine the age of a revision`);
+                throw new RemoteError(
+                    host,
+                    `etcd has no Lease at ${LEASE}, which is needed to determine the age of a revision`,
+                );
             return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, revision));
         },
         fill: async (host) =>

@@ -86,5 +86,7 @@ function field(row: Row, column: string): string {
 }
 
 function unexpected(command: string, text: string): Error {
-    return new Error(`HAProxy responded to "${command}" with ${JSON.stringify(text.slice(0, 200))}; expected its table`);
+    return new Error(
+        `HAProxy responded to "${command}" with ${JSON.stringify(text.slice(0, 200))}; expected its table`,
+    );
 }

@@ -62,7 +62,9 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             await change(host, step, report);
         },
         async askedBy(host) {
-            const urls = (await run(host, SHOW_ASKED_MEMBERS, "reading its API server's --etcd-servers")).trim().split(",");
+            const urls = (await run(host, SHOW_ASKED_MEMBERS, "reading its API server's --etcd-servers"))
+                .trim()
+                .split(",");
             return members.filter(({ clientUrl }) => urls.includes(clientUrl)).map((member) => member.host);
         },
         async askOnly(host, hosts) {

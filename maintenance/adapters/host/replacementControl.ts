@@ -21,9 +21,9 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
     const { run } = openHostScripts(remote, inventory, SHORT);
     return {
         async traces(host, id) {
-            const found = (await run(host, showReplacementScript(inventory, id), "checking for an interrupted member replacement")).split(
-                "\n",
-            );
+            const found = (
+                await run(host, showReplacementScript(inventory, id), "checking for an interrupted member replacement")
+            ).split("\n");
             return { aside: found.includes("aside"), begun: found.includes("begun") };
         },
         async checkRoom(host) {

@@ -41,14 +41,16 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isBeside = inventory.etcd.topology === "external";
     return {
-        traces: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
+        traces: async (host) =>
+            parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
         formerRevision: async (host, id) => Number(await caller.ask(host, ["former_revision", id], PATIENT)),
         snapshotOfFormer: async (host, id, report) => (await caller.watch(host, ["create_former", id], report)).trim(),
         async claim(host, claim, instead) {
             const script = claimScript(claimText(claim), instead === undefined ? "" : claimText(instead));
             const standing = parseClaim(await run(host, script, "acquiring the host lock"), host);
-            if (standing === undefined) throw new RemoteError(host, "the host lock could not be written; check its disk");
+            if (standing === undefined)
+                throw new RemoteError(host, "the host lock could not be written; check its disk");
             return standing;
         },
         async release(host, claim) {

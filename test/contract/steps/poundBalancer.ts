@@ -124,7 +124,9 @@ export class PoundBalancer {
             const request = https.request({ ...where, path: "/api", ...options }, (response) => {
                 let text = "";
                 response.setEncoding("utf8").on("data", (part: string) => (text += part));
-                response.on("end", () => resolve({ status: response.statusCode, text, connection: response.headers.connection }));
+                response.on("end", () =>
+                    resolve({ status: response.statusCode, text, connection: response.headers.connection }),
+                );
             });
             request.on("error", reject).end();
         });

@@ -45,7 +45,10 @@ describe("the host of a member that is replaced", function () {
             return host().run(checkRoomScript(0));
         };
         assert.equal(withFree(251).code, 0);
-        assert.match(withFree(250).stderr, /^\/var\/lib\/etcd has .* free; a new member needs .*: free up disk space$/m);
+        assert.match(
+            withFree(250).stderr,
+            /^\/var\/lib\/etcd has .* free; a new member needs .*: free up disk space$/m,
+        );
     });
 
     it("starts the new one with the members that are there, wherever it was interrupted @simulation", () => {

@@ -28,7 +28,10 @@ describe("a leadership transfer", function () {
         host().fake("ps", "echo /kubepods/pod0123456789abcdef0123");
         host().fake("sleep", `echo "$(awk -v s="$1" '{ printf "%.2f", $1 + s }' ${uptime}) 0" >${uptime}`);
         host().fake("timeout", 'shift; "$@"');
-        host().fake("systemd-run", `[[ $* =~ --on-active=([0-9]+)ms ]]; ${record("/pauses", `$((${now} + \${BASH_REMATCH[1]:-0}))`)}`);
+        host().fake(
+            "systemd-run",
+            `[[ $* =~ --on-active=([0-9]+)ms ]]; ${record("/pauses", `$((${now} + \${BASH_REMATCH[1]:-0}))`)}`,
+        );
         host().fake("etcdctl", `${record("/transfers", now)}; ${etcdctl}`);
         let index = 0;
         const remote: Remote = {
@@ -67,7 +70,10 @@ describe("a leadership transfer", function () {
         assert.deepEqual(others, []);
     });
 
-    const slow = { "its command is late once": (index: number) => (index === 2 ? 1500 : 50), "SSH takes 2 s": () => 2000 };
+    const slow = {
+        "its command is late once": (index: number) => (index === 2 ? 1500 : 50),
+        "SSH takes 2 s": () => 2000,
+    };
     for (const [what, delay] of Object.entries(slow)) {
         it(`waits for another pause when ${what}`, async () => {
             const started = await transfer(delay);

@@ -59,7 +59,12 @@ describe("etcd over SSH", () => {
     });
 
     it("moves the leader beside hosts that are silent or have no API server, and lets API servers go on when it fails", async () => {
-        const script = { pgrep: { stdout: "12\nuptime 70\n" }, "systemd-run": {}, "kill -CONT": {}, "move-leader": { code: 1 } };
+        const script = {
+            pgrep: { stdout: "12\nuptime 70\n" },
+            "systemd-run": {},
+            "kill -CONT": {},
+            "move-leader": { code: 1 },
+        };
         const hosts = new FakeRemote(script, ["w3"]);
         const options = { clientUrls: [], to: "b2", writers: [cp1, w3] };
         await assert.rejects(
