@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { DEFRAGMENT_DEADLINE, defragmentScript, FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
 import type { EtcdUpkeep, MemberDatabase } from "../../cluster/etcdUpkeep";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -61,14 +61,17 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async revisionBefore(host, age) {
             const newest = await leaseAt(host, 0);
             if (newest === undefined)
-                throw new RemoteError(host, `etcd has no Lease at ${LEASE}, which tells how old a revision is`);
+                throw new RemoteError(
+                    host,
+                    `etcd has no Lease at ${LEASE}, which is needed to determine the age of a revision`,
+                );
             return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, revision));
         },
         fill: async (host) =>
             parseFill(
                 await execOk(remote, inventoryHost(inventory, host), SHOW_FILL, {
                     timeout: FILL_DEADLINE,
-                    what: "looking what etcd is full of",
+                    what: "measuring etcd's usage by resource",
                 }),
             ),
         async compact(host, revision) {
@@ -78,9 +81,9 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async defragment(host) {
             const step = {
                 unit: "quorate-etcd-defrag",
-                script: etcdctl("defrag", undefined, LONG.wholeSeconds),
+                script: defragmentScript(host),
                 what: "defragmenting etcd's database",
-                deadline: LONG.plus(MARGIN),
+                deadline: DEFRAGMENT_DEADLINE.plus(MARGIN),
             };
             await runDetached(remote, inventoryHost(inventory, host), step);
         },

@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { initialCluster, type ClusterInventory } from "../../../model/inventory";
+import { initialCluster, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
 import {
@@ -8,6 +8,8 @@ import {
     giveDataBackScript,
     keepNodesScript,
     markDrainedScript,
+    podNetworkScript,
+    recreateNodesScript,
     REGISTER_DEADLINE,
     releaseScript,
     restoreNodesScript,
@@ -22,9 +24,9 @@ import { errorLine } from "../../base/errorLine";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
 import { makeDataBeside } from "./dataBeside";
-import { openHostScripts } from "./hostScripts";
+import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
-import { claimText, parseAbsent, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
+import { byNode, claimText, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
 import { PART_BYTES, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { openingKey } from "./snapshotProgram";
 import { startEtcd } from "./startEtcd";
@@ -40,34 +42,36 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isBeside = inventory.etcd.topology === "external";
     return {
-        traces: async (host) => parseTraces(await run(host, SHOW_RESTORES, "looking for restores"), host),
+        traces: async (host) =>
+            parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
         formerRevision: async (host, id) => Number(await caller.ask(host, ["former_revision", id], PATIENT)),
         snapshotOfFormer: async (host, id, report) => (await caller.watch(host, ["create_former", id], report)).trim(),
         async claim(host, claim, instead) {
             const script = claimScript(claimText(claim), instead === undefined ? "" : claimText(instead));
-            const standing = parseClaim(await run(host, script, "writing down who restores"), host);
-            if (standing === undefined) throw new RemoteError(host, "it does not keep who restores; look at its disk");
+            const standing = parseClaim(await run(host, script, "acquiring the host lock"), host);
+            if (standing === undefined)
+                throw new RemoteError(host, "the host lock could not be written; check its disk");
             return standing;
         },
         async release(host, claim) {
-            await run(host, releaseScript(claimText(claim), claim.id), "ending the restore");
+            await run(host, releaseScript(claimText(claim), claim.id), "releasing the host lock");
         },
         async markDrained(host, isDrained) {
             await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
         },
         async keepNodes(host, id) {
-            await run(host, keepNodesScript(id), "keeping labels and taints");
+            await run(host, keepNodesScript(id), "saving node labels, taints and cordons");
         },
         makeData: (host, source, report) =>
             isBeside
                 ? makeDataBeside({ remote, caller, scripts: { run, change }, inventory }, host, source, report)
                 : makeData(caller, inventory, host, source, report),
         async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id), "exchanging etcd's data");
+            await run(host, exchangeDataScript(inventory, id), "swapping etcd's data directory");
         },
         async giveDataBack(host, id) {
-            await run(host, giveDataBackScript(inventory, id), "giving etcd its data back");
+            await run(host, giveDataBackScript(inventory, id), "rolling back etcd's data directory");
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
@@ -75,26 +79,54 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             const said = await run(
                 host,
                 settleScript(inventory, id, revision),
-                "looking at the restored cluster",
+                "reconciling the restored cluster",
                 PATIENT,
             );
-            await run(host, renderHostScript(renderInventoryRecord(inventory)), "keeping the inventory", PATIENT);
+            await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
             return parseRestored(said);
         },
-        async restoreNodes(host, id, unknown, report) {
-            const begun = await Promise.allSettled(
-                unknown.map((node) => run(node, "systemctl restart kubelet", "starting kubelet anew", PATIENT)),
-            );
-            begun.forEach((each) => each.status === "rejected" && report(errorLine(each.reason)));
-            const beginning = unknown.filter((_, index) => begun[index]?.status === "fulfilled");
-            const silent = unknown.filter((node) => !beginning.includes(node));
-            const script = restoreNodesScript(id, beginning, silent);
-            const said = await run(host, script, "giving nodes their labels and taints", REGISTER_DEADLINE);
-            for (const { node, had } of parseAbsent(said))
-                report(`${node} registers when its kubelet starts${had && `; give it then what it had: ${had}`}`);
-        },
+        restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
         ...adoptionControl({ run, change }),
     };
+}
+
+interface NodeAccess {
+    readonly run: HostScripts["run"];
+    readonly inventory: ClusterInventory;
+    readonly report: Report;
+}
+
+/** A node's host that fails is reported, and does not stop the restore. */
+async function restoreNodes(
+    { run, inventory, report }: NodeAccess,
+    host: string,
+    id: string,
+    unknown: readonly string[],
+): Promise<void> {
+    const nodes = inventoryNodes(inventory).map(({ name }) => name);
+    const tryOn = (node: string, script: string, what: string) =>
+        run(node, script, what, PATIENT).catch((error: unknown) => {
+            report(errorLine(error));
+            return undefined;
+        });
+    const recreated = byNode(await run(host, recreateNodesScript(id), "recreating nodes", PATIENT), "recreated");
+    const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
+    const results = await Promise.all(
+        restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
+    );
+    const silent = restarted.filter((_, index) => results[index] === undefined);
+    const beginning = restarted.filter((node) => !silent.includes(node));
+    const script = restoreNodesScript(id, beginning, silent);
+    const said = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
+    for (const [node, had] of byNode(said, "absent"))
+        report(`${node} registers when its kubelet starts${had && `; then set its labels and taints again: ${had}`}`);
+    const networks = [...byNode(said, "network")].filter(([node]) => nodes.includes(node) && !silent.includes(node));
+    await Promise.all(
+        networks.map(async ([node, subnet]) => {
+            const result = await tryOn(node, podNetworkScript(subnet), "checking the pod network");
+            if (result?.includes("rebuilt")) report(`${node}: pod network rebuilt for its new subnet ${subnet}`);
+        }),
+    );
 }
 
 async function makeData(
