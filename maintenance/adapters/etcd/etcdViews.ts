@@ -1,8 +1,12 @@
+import { setTimeout } from "node:timers/promises";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import type { EtcdMemberView, EtcdView } from "../../cluster/etcd";
 import { errorLine } from "../../base/errorLine";
 import type { EtcdHealth, EtcdMember } from "./etcdOutput";
 import type { Etcd } from "./etcdctl";
+
+/** How long the first host is queried alone. It usually responds sooner, so a poll costs one command. */
+const HEAD_START_MS = 500;
 
 /** Control plane that answered. */
 interface Asked {
@@ -16,18 +20,25 @@ export class EtcdViews {
         private readonly inventory: ClusterInventory,
     ) {}
 
-    /** The member list. @param askLast host that is asked only when no other one answers @throws when none does */
+    /**
+     * The member list. Unreachable hosts are waited for concurrently, so together they cost one timeout.
+     * @param askLast host whose response is used only if all others fail
+     * @throws when no host responds
+     */
     async list(askLast?: string): Promise<Asked & { readonly members: readonly EtcdMember[] }> {
-        const controlPlanes = inventoryMembers(this.inventory);
-        const failures: string[] = [];
-        for (const on of [...controlPlanes].sort((a, b) => Number(a.name === askLast) - Number(b.name === askLast))) {
-            try {
-                return { on, members: await this.etcd.members(on, { consistent: true }) };
-            } catch (error) {
-                failures.push(errorLine(error));
-            }
-        }
-        throw new Error(`no etcd member answers through consensus: ${failures.join("; ")}`);
+        const all = inventoryMembers(this.inventory);
+        const preferred = all.filter(({ name }) => name !== askLast);
+        const hosts = [...preferred, ...all.filter(({ name }) => name === askLast)];
+        const query = async (on: InventoryHost) => ({ on, members: await this.etcd.members(on, { consistent: true }) });
+        const queries = hosts.slice(0, 1).map(query);
+        const headStart = setTimeout(HEAD_START_MS, undefined, { ref: false });
+        const early = await Promise.race([...queries, headStart]).catch(() => undefined);
+        if (early !== undefined) return early;
+        queries.push(...hosts.slice(1).map(query));
+        const anyHost = Promise.any(queries).catch(errorLine);
+        const result = await Promise.any(queries.slice(0, preferred.length)).catch(() => anyHost);
+        if (typeof result === "string") throw new Error(`no etcd member answers through consensus: ${result}`);
+        return result;
     }
 
     /** The same, with what each member says when it is asked itself. */
