@@ -121,6 +121,7 @@ function notUp(view: ServerView): Finding[] {
         return [
             problem({
                 subject: balancer,
+                host,
                 found: `server ${server} is set to ${administrative}`,
                 expected: "ready, while nobody works on its host",
                 next: putBack(view),
@@ -131,6 +132,7 @@ function notUp(view: ServerView): Finding[] {
     return [
         problem({
             subject: balancer,
+            host,
             found: `server ${server} is down${lastCheck ? ` (${lastCheck})` : ""}`,
             expected: "up",
             next: `look at ${host}, and if it is well, at the way from ${balancer} to it`,

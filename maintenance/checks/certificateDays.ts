@@ -1,7 +1,7 @@
 import { KUBECONFIG, LAST_DAYS, renewerOf, WARN_DAYS, type Renewer } from "../cluster/certificates";
-import type { Observation } from "../facts/clusterFacts";
-import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
-import { problem, warning, type Check, type Finding } from "./check";
+import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
+import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
+import { listed, problem, warning, type Check, type Finding } from "./check";
 
 const NEXT: Readonly<Record<Renewer, string>> = {
     kubelet: "see why kubelet does not rotate it (`journalctl -u kubelet` on the host), or run `quorate certs renew`",
@@ -20,6 +20,29 @@ export const certificates: Check<Observation> = {
         ...observation.inventory.hosts.flatMap(({ name }) => unread(observation, name)),
         ...certificateHolders(observation).flatMap((name) => soonEnding(observation, name)),
     ],
+};
+
+/** No server is down because of an expired certificate. One finding for all hosts, with the command that renews them. */
+export const expiredCertificates: Check<Observation> = {
+    name: "expired-certificates",
+    title: "no certificate that a server needs has expired",
+
+    findings(view) {
+        const hosts = expiredHosts(view);
+        const { hosts: members, mostReachable } = memberHosts(view);
+        const hasServer = hosts.some((host) => members.includes(host) || host in view.facts.apiServers.direct);
+        // Without the API, only servers can be renewed, and only with a majority of the etcd hosts.
+        if (hosts.length === 0 || !mostReachable || !(hasServer || isApiUp(view.facts))) return [];
+        // While the API is up, a renewal is a rolling update with gates.
+        const wait = Object.values(view.facts.units).every(({ answered }) => answered)
+            ? ""
+            : "once every host is reachable, ";
+        const next = isApiUp(view.facts)
+            ? `${wait}run \`quorate certs renew --host ${hosts.join(",")}\``
+            : "run `quorate certs renew`";
+        const found = `expired on ${listed(hosts)}`;
+        return [problem({ subject: "certificates", found, expected: "valid certificates", next })];
+    },
 };
 
 function unread({ facts }: Observation, host: string): Finding[] {

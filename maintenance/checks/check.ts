@@ -4,6 +4,8 @@ export interface Finding {
     readonly severity: "problem" | "warning";
     /** Name of the host, or of the thing that has none; empty where `found` names it. */
     readonly subject: string;
+    /** The host whose failure would account for it, if that is not the subject. */
+    readonly host?: string;
     readonly found: string;
     /** Empty where `found` says it. */
     readonly expected: string;
@@ -41,6 +43,11 @@ export function warning(finding: Omit<Finding, "severity">): Finding {
 /** A finding about taking hosts out: what comes of it, in a clause that names everybody, and what to do. */
 export function against(found: string, next: string): Finding {
     return problem({ subject: "", found, expected: "", next });
+}
+
+/** Joins names as in `cp1, cp2 and cp3`. */
+export function listed(names: readonly string[]): string {
+    return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");
 }
 
 /** Whether a host stays while the others go. */

@@ -5,8 +5,9 @@ import { apiEndpoint } from "./apiEndpoint";
 import { apiServers } from "./apiServers";
 import { backups } from "./backups";
 import { balancerServers, goingServers } from "./balancerServers";
-import { certificates } from "./certificateDays";
+import { certificates, expiredCertificates } from "./certificateDays";
 import type { Check } from "./check";
+import { hostLocks, maintenanceLease } from "./clusterLock";
 import { cordons } from "./cordons";
 import { daemonSets } from "./daemonSets";
 import { deployments } from "./deployments";
@@ -15,10 +16,12 @@ import { etcdDatabase } from "./etcdDatabase";
 import { etcdDisks } from "./etcdDisks";
 import { etcdHealth } from "./etcdHealth";
 import { etcdMembers } from "./etcdMembers";
+import { etcdQuorum } from "./etcdQuorum";
 import { hostServices } from "./hostServices";
 import { hostsReachable } from "./hostsReachable";
 import { leases } from "./leases";
 import { goingNodes, nodes } from "./nodesReady";
+import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
 import { evictionsPermitted, podsAreLost, podsCanMove, waitsCanEnd } from "./takeOut/evictions";
@@ -33,9 +36,12 @@ import { virtualAddress } from "./virtualAddress";
 /** What `quorate status` tells, in the order in which it is read: from the ground up. */
 export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     hostsReachable,
+    hostLocks,
+    maintenanceLease,
     hostServices,
     // First: a leader that waits for its disk is why others do not answer.
     etcdDisks,
+    etcdQuorum,
     etcdMembers,
     etcdHealth,
     etcdDatabase,
@@ -46,9 +52,11 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     virtualAddress,
     leases,
     nodes,
+    podStartup,
     cordons,
     undeclared,
     versions,
+    expiredCertificates,
     certificates,
     daemonSets,
     deployments,

@@ -7,15 +7,20 @@ export const daemonSets: Check<Observation> = {
     name: "daemonsets",
     title: "every DaemonSet is ready on its nodes",
 
-    findings: ({ facts }) =>
-        (valueOf(facts.kubernetes)?.daemonSets ?? [])
+    findings({ facts }) {
+        const { daemonSets = [], nodes = [] } = valueOf(facts.kubernetes) ?? {};
+        // Each of these accounts for one unready pod.
+        const down = nodes.filter(({ ready }) => !ready);
+        return daemonSets
             .filter(({ desired, ready }) => ready < desired)
             .map(({ namespace, name, desired, ready }) =>
                 problem({
                     subject: `DaemonSet ${namespace}/${name}`,
+                    ...(down[0] && desired - ready <= down.length && { host: down[0].name }),
                     found: `${ready} of ${desired} pods are ready`,
                     expected: `${desired} ready`,
                     next: `see which one is not: \`kubectl -n ${namespace} get pods -o wide\``,
                 }),
-            ),
+            );
+    },
 };

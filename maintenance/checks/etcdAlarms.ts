@@ -1,19 +1,20 @@
 import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../cluster/etcd";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { problem, stays, type Check } from "./check";
+import { replaceMember } from "./memberWords";
 
-const NEXT: Readonly<Record<string, (host: string) => string>> = {
+const NEXT: Readonly<Record<string, (host: string, etcd: EtcdView) => string>> = {
     NOSPACE: () => "run `quorate etcd repair`: until then etcd refuses writes; do not restart its members",
-    CORRUPT: (host) =>
-        `run \`quorate etcd replace ${host} --even-healthy\`, which gives it the others' data; do not restart it with its own`,
+    CORRUPT: (host, { members }) =>
+        `${replaceMember(host, members, " --even-healthy")}; do not restart the member with its current data`,
 };
 
-function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView | string): string {
+function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView): string {
     if (found.host === UNIDENTIFIED_MEMBER)
         return "no majority of the members has the same data; restore a snapshot with `quorate restore`";
-    if (typeof etcd !== "string" && isOrphaned(found, etcd))
+    if (isOrphaned(found, etcd))
         return "run `quorate etcd repair`: the member has been removed, but etcd refuses writes until its alarm is cleared";
-    return NEXT[found.alarm]?.(found.host) ?? "look it up in etcd's documentation before anything else";
+    return NEXT[found.alarm]?.(found.host, etcd) ?? "look it up in etcd's documentation before anything else";
 }
 
 /** No member has raised an alarm; one that leaves for good takes its own with it. */
@@ -21,15 +22,18 @@ export const etcdAlarms: Check<MemberFacts> = {
     name: "etcd-alarms",
     title: "etcd has no alarm",
 
-    findings: (view) =>
-        (typeof view.etcd === "string" ? [] : view.etcd.alarms)
+    findings(view) {
+        const { etcd } = view;
+        if (typeof etcd === "string") return [];
+        return etcd.alarms
             .filter(({ host }) => stays(view, host) || !view.forGood)
             .map(({ host, alarm }) =>
                 problem({
                     subject: host,
                     found: `etcd alarm ${alarm}`,
                     expected: "no alarm",
-                    next: nextStep({ host, alarm }, view.etcd),
+                    next: nextStep({ host, alarm }, etcd),
                 }),
-            ),
+            );
+    },
 };

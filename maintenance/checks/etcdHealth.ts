@@ -1,7 +1,7 @@
-import type { EtcdMemberView, EtcdView } from "../cluster/etcd";
+import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { hostInWords } from "./etcdMembers";
-import { readMemberLog } from "./memberWords";
+import { readMemberLog, replaceMember } from "./memberWords";
 import { against, problem, stays, type Check, type Finding, type Going } from "./check";
 
 /**
@@ -24,6 +24,8 @@ interface Votes {
     readonly voters: number;
     /** Those that go. */
     readonly out: readonly EtcdMemberView[];
+    /** The first that stays and is not healthy. */
+    readonly failed: EtcdMemberView | undefined;
     /** Of those that stay. */
     readonly healthy: number;
     /** For a quorum without those that go. */
@@ -36,7 +38,8 @@ function count(view: Going, { members }: EtcdView): Votes {
     const healthy = voters.filter((member) => stays(view, member.host) && isHealthy(member)).length;
     // One that leaves for good counts until it is removed, which a dead one does not help with (TRAPS 74).
     const counted = view.forGood && out.every(isHealthy) ? voters.length - out.length : voters.length;
-    return { voters: voters.length, out, healthy, needed: Math.floor(counted / 2) + 1 };
+    const failed = voters.find((member) => stays(view, member.host) && !isHealthy(member));
+    return { voters: voters.length, out, failed, healthy, needed: Math.floor(counted / 2) + 1 };
 }
 
 function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy, needed }: Votes): Finding[] {
@@ -52,10 +55,17 @@ function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy
                     subject: hostInWords(member),
                     found: `its etcd member does not answer a linearizable read (${member.unhealthy})`,
                     expected: "an answer within 3 s",
-                    next: `${readMemberLog(view.inventory)}, and if its data is lost or damaged, run \`quorate etcd replace ${member.host || "HOST"}\``,
+                    next: `${readMemberLog(view.inventory)}${ifLost(member, members)}`,
                 }),
             )
     );
+}
+
+/** Several members that fail at once rarely have all lost their data, and none of them could be replaced. */
+function ifLost({ host, id }: EtcdMemberView, members: readonly EtcdMemberView[]): string {
+    if (host === "") return `, and if it is permanently lost, run \`quorate etcd remove ${id}\``;
+    const isOnlyOne = members.every((other) => other.id === id || isHealthyVoter(other));
+    return isOnlyOne ? `, and if its data is lost or damaged, ${replaceMember(host, members)}` : "";
 }
 
 function leader({ leader: host }: EtcdView): Finding[] {
@@ -70,7 +80,7 @@ function leader({ leader: host }: EtcdView): Finding[] {
     ];
 }
 
-function quorum({ going }: Going, { voters, out, healthy, needed }: Votes): Finding[] {
+function quorum({ going }: Going, { voters, out, failed, healthy, needed }: Votes): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");
     const together = out.length > 1 ? [against(`${names} would be out together`, "etcd members go one at a time")] : [];
     const expected = going.length === 0 ? voters : needed;
@@ -80,6 +90,7 @@ function quorum({ going }: Going, { voters, out, healthy, needed }: Votes): Find
         ...together,
         problem({
             subject: "etcd",
+            ...(failed && { host: failed.host }),
             found: `${without}${healthy} of ${voters} voters are healthy and quorum needs ${needed}`,
             expected: `${expected} healthy voters`,
             next:

@@ -1,6 +1,6 @@
 import type { EtcdMemberView } from "../cluster/etcd";
 import type { MemberFacts } from "../facts/sharedFacts";
-import { startMembers } from "./memberWords";
+import { replaceMember, startMembers } from "./memberWords";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
 
 /** The live member list is the declared one: none missing, none more, all voters that have started (TRAPS 1, 4). */
@@ -36,7 +36,7 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
                 subject: host,
                 found: `etcd has no member ${name} at ${peerUrl}`,
                 expected: "the member that the inventory declares",
-                next: `run \`quorate etcd replace ${host}\`; if the host was installed anew, write its new hostKey and run \`pulumi up\``,
+                next: `${replaceMember(host, members)}; if the host was installed anew, write its new hostKey and run \`pulumi up\``,
             }),
         ),
         ...members

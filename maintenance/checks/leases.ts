@@ -5,7 +5,7 @@ import type { LeaseFacts } from "../cluster/leaders";
 import { problem, type Check, type Finding } from "./check";
 
 /** Renewals are stamped by the holder's clock and read by ours; twice the duration leaves room between them. */
-const GRACE_FACTOR = 2;
+export const GRACE_FACTOR = 2;
 
 /** Scheduler and controller-manager each have a leader on a declared control plane that renews its lease. */
 export const leases: Check<Observation> = {
@@ -43,8 +43,7 @@ function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] 
         );
     }
     if (age <= lease.durationSeconds * GRACE_FACTOR) return [];
-    return fault(
-        `${host} holds its lease but has not renewed it for ${age} s`,
-        `look at the ${lease.name} static pods on every control plane`,
-    );
+    const found = `${host} holds its lease but has not renewed it for ${age} s`;
+    const next = `check the ${lease.name} static pods on every control plane`;
+    return [problem({ subject: lease.name, host, found, expected, next })];
 }

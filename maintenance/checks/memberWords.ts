@@ -1,5 +1,15 @@
 import { ETCD_UNIT } from "../../steps/etcd/etcdUnit";
 import type { EtcdTopology } from "../../steps/members/memberProcess";
+import { isHealthyVoter, type EtcdMemberView } from "../cluster/etcd";
+
+/** How to replace a host's member. `quorate etcd replace` needs all other members healthy, and a quorum of them. */
+export function replaceMember(host: string, members: readonly EtcdMemberView[], flags = ""): string {
+    const others = members.filter((member) => member.host !== host);
+    if (others.length < members.length && others.length < 2)
+        return "restore a snapshot with `quorate restore`, because too few other members exist to replace it";
+    const wait = others.every(isHealthyVoter) ? "" : "once the other members are healthy, ";
+    return `${wait}run \`quorate etcd replace ${host}${flags}\``;
+}
 
 /** How a person reads what a member has to say: `read ...`. */
 export function readMemberLog({ etcd }: EtcdTopology): string {

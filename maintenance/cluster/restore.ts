@@ -13,6 +13,11 @@ export interface RestoreClaim {
     readonly since: string;
 }
 
+/** The command that holds a host lock. */
+export function lockedCommand({ snapshot }: Pick<RestoreClaim, "snapshot">): string {
+    return snapshot.startsWith("quorate ") ? snapshot : `quorate restore ${snapshot}`;
+}
+
 /** What restores have left on a control plane. */
 export interface RestoreTraces {
     /** Of the restore that is under way. */

@@ -1,4 +1,4 @@
-import { daysLeft, KUBECONFIG } from "../cluster/certificates";
+import { daysLeft, KUBECONFIG, NEEDED_TO_SERVE, renewerOf } from "../cluster/certificates";
 import { apiServerPort } from "./topology";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
@@ -6,6 +6,17 @@ import type { Observation } from "./clusterFacts";
 /** Whoever may have certificates: hosts, and the operator's kubeconfig. */
 export function certificateHolders({ inventory }: Observation): string[] {
     return [...inventory.hosts.map(({ name }) => name), KUBECONFIG];
+}
+
+/** Hosts that cannot serve until their certificates are renewed. Empty once a CA has expired, which no renewal fixes. */
+export function expiredHosts(observation: Observation): string[] {
+    const expired = observation.inventory.hosts.flatMap(({ name, role }) =>
+        certificatesOf(observation, name)
+            .filter(({ notAfter }) => notAfter <= observation.facts.observedAt)
+            .map(({ path }) => ({ name, path, isNeeded: role === "load-balancer" || NEEDED_TO_SERVE.includes(path) })),
+    );
+    if (expired.some(({ path }) => renewerOf(path) === "nobody")) return [];
+    return [...new Set(expired.filter(({ isNeeded }) => isNeeded).map(({ name }) => name))];
 }
 
 /** A certificate of one host and how long it is still good for. */

@@ -1,6 +1,9 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { CertificateFacts } from "../cluster/certificates";
+import type { RestoreClaim } from "../cluster/restore";
+import type { LeaseRecord } from "../cluster/runStore";
+import type { SandboxFailure } from "../adapters/kubernetes/apiInspection";
 import type { SnapshotLook } from "../cluster/snapshots";
 import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/etcd/etcdOutput";
 import type { MemberDisk } from "../adapters/etcd/memberDisks";
@@ -30,6 +33,15 @@ export interface ClusterFacts {
     readonly kubernetes: Answer<KubernetesFacts>;
     /** Of every control plane; undefined where it has not looked yet. Empty without a policy. */
     readonly snapshots: ByHost<SnapshotLook | undefined>;
+    /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */
+    readonly hostLocks: ByHost<RestoreClaim | string | undefined>;
+    /** The cluster lock's Lease. */
+    readonly lease: Answer<LeaseRecord | undefined>;
+    /** Whether a member's data is available; false for an unreachable host. */
+    readonly etcdData: ByHost<boolean>;
+    /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
+    readonly podBridges: ByHost<readonly string[]>;
+    readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }
 
 export interface EtcdFacts {
@@ -79,6 +91,36 @@ export function ownersOf(facts: ClusterFacts, address: string): string[] {
     return Object.entries(facts.balancerAddresses).flatMap(([host, answer]) =>
         answer.answered && answer.value.includes(address) ? [host] : [],
     );
+}
+
+/** The locked hosts, each with its lock. */
+export function hostLocksOf({ hostLocks }: ClusterFacts): { readonly host: string; readonly claim: RestoreClaim }[] {
+    return Object.entries(hostLocks).flatMap(([host, answer]) =>
+        answer.answered && typeof answer.value === "object" ? { host, claim: answer.value } : [],
+    );
+}
+
+/** Hosts of the declared etcd members. */
+export interface MemberHosts {
+    readonly hosts: readonly string[];
+    readonly unreachable: readonly string[];
+    /** The size of a quorum. */
+    readonly needed: number;
+    /** Whether enough hosts for a quorum are reachable. */
+    readonly mostReachable: boolean;
+}
+
+/** Counts them. */
+export function memberHosts({ inventory, facts }: Observation): MemberHosts {
+    const hosts = inventory.etcd.members.map(({ host }) => host);
+    const unreachable = hosts.filter((host) => !facts.units[host]?.answered);
+    const needed = Math.floor(hosts.length / 2) + 1;
+    return { hosts, unreachable, needed, mostReachable: hosts.length - unreachable.length >= needed };
+}
+
+/** Whether an API server is ready, directly or at the endpoint. */
+export function isApiUp({ apiServers: { direct, endpoint } }: ClusterFacts): boolean {
+    return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === "");
 }
 
 /** Why a way to the API is not ready; empty when it is, and when nobody has asked. */

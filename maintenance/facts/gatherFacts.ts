@@ -3,16 +3,16 @@ import {
     inventoryBalancers,
     inventoryHosts,
     inventoryMembers,
+    inventoryNodes,
     type ClusterInventory,
     type InventoryHost,
 } from "../../model/inventory";
 import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
 import { balancerOn } from "../adapters/haproxy/loadBalancer";
-import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
 import type { Clock } from "../base/clock";
-import { ask, unanswered, type Answer } from "./answer";
-import type { ApiServerFacts, ByHost, ClusterFacts, EtcdFacts } from "./clusterFacts";
+import { ask, type Answer } from "./answer";
+import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
 import type { ObservationPorts } from "./observationPorts";
 import { apiFrontendPort, apiServerPort, unitsOf } from "./topology";
 
@@ -22,53 +22,44 @@ export interface GatherOptions {
     readonly clock: Clock;
 }
 
-/** Asks everything at once; takes no longer than two answers in a row, whatever is dead. */
+/** Queries everything concurrently: all that is unreachable costs one timeout together. */
 export async function gatherFacts(
     inventory: ClusterInventory,
     ports: ObservationPorts,
-    options: GatherOptions,
+    { timeout, clock }: GatherOptions,
 ): Promise<ClusterFacts> {
-    const { timeout } = options;
     const balancers = inventoryBalancers(inventory);
     const members = inventoryMembers(inventory);
-    const takingSnapshots = inventory.snapshotPolicy === null ? [] : inventoryHosts(inventory, "control-plane");
-    const observedAt = options.clock.now();
-    const [
-        units,
-        certificates,
-        etcd,
-        etcdDisks,
+    const controlPlanes = inventoryHosts(inventory, "control-plane");
+    const bridged = inventory.network.mode === "none" ? [] : inventoryNodes(inventory);
+    const apiServers = apiServerFacts(inventory, ports, timeout);
+    const fromApi = <T>(read: (server: string) => Promise<T>) => askApi(inventory, apiServers, timeout, read);
+    const servers = askEach(balancers, timeout, (host) => balancerServersOn(inventory, ports, host));
+    const ownServers = askOwnBalancer(inventory, ports, timeout);
+    const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
+    const observedAt = clock.now();
+    // All queries start here, and none rejects.
+    const pending = {
+        units: askEach(inventory.hosts, timeout, (host) => ports.systemd.states(host, unitsOf(inventory, host))),
+        certificates: askEach(certifiedHosts(inventory), timeout, (host) => ports.certificates.onHost(host)),
+        etcd: etcdFacts(inventory, ports, timeout),
+        etcdDisks: askEach(members, timeout, (host) => ports.memberDisks.look(host)),
+        hostLocks: askEach([...new Set([...controlPlanes, ...members])], timeout, (host) => ports.hosts.lock(host)),
+        etcdData: askEach(members, timeout, (host) => ports.hosts.hasEtcdData(host)),
+        snapshots: askEach(takingSnapshots, timeout, (host) => ports.snapshots.last(host)),
+        podBridges: askEach(bridged, timeout, (host) => ports.hosts.podBridge(host)),
         apiServers,
-        balancerServers,
-        balancerAddresses,
-        kubernetes,
-        snapshots,
-        ownBalancer,
-    ] = await Promise.all([
-        askEach(inventory.hosts, timeout, (host) => ports.systemd.states(host, unitsOf(inventory, host))),
-        askEach(certifiedHosts(inventory), timeout, (host) => ports.certificates.onHost(host)),
-        etcdFacts(inventory, ports, timeout),
-        askEach(members, timeout, (host) => ports.memberDisks.look(host)),
-        apiServerFacts(inventory, ports, timeout),
-        askEach(balancers, timeout, (host) => balancerServersOn(inventory, ports, host)),
-        askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),
-        kubernetesFacts(inventory, ports, timeout),
-        askEach(takingSnapshots, timeout, (host) => ports.snapshots.last(host)),
-        askOwnBalancer(inventory, ports, timeout),
-    ]);
-    return {
-        observedAt,
-        units,
-        certificates,
-        etcd,
-        etcdDisks,
-        apiServers,
-        balancers: { ...balancerServers, ...ownBalancer },
-        balancerAddresses,
-        kubernetes,
-        snapshots,
+        balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
+        balancerAddresses: askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),
+        kubernetes: fromApi((server) => ports.kubernetes.facts(server)),
+        lease: fromApi((server) => ports.api.lease(server)),
+        sandboxFailures: fromApi((server) => ports.api.sandboxFailures(server)),
     };
+    const entries = await Promise.all(Object.entries(pending).map(async ([key, fact]) => [key, await fact] as const));
+    return { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>) };
 }
+
+type Resolved<T> = { readonly [Key in keyof T]: Awaited<T[Key]> };
 
 async function askEach<T>(
     hosts: readonly InventoryHost[],
@@ -136,18 +127,20 @@ async function askOwnBalancer(
     return { [OWN_BALANCER]: await ask(() => ownBalancer.servers(balancerHook), timeout) };
 }
 
-/** Through the endpoint as clients do; when nothing answers there, from whichever control plane does. */
-async function kubernetesFacts(
+/** Reads through the endpoint, as clients do. Falls back only to API servers that are ready: the others would cost a second timeout. */
+async function askApi<T>(
     inventory: ClusterInventory,
-    { kubernetes }: ObservationPorts,
+    apiServers: Promise<ApiServerFacts>,
     timeout: Duration,
-): Promise<Answer<KubernetesFacts>> {
+    read: (server: string) => Promise<T>,
+): Promise<Answer<T>> {
     const { address, port } = inventory.endpoint;
-    const first = await ask(() => kubernetes.facts(`https://${address}:${port}`), timeout);
+    const first = await ask(() => read(`https://${address}:${port}`), timeout);
     if (first.answered) return first;
-    const servers = inventoryHosts(inventory, "control-plane").map((host) => directServer(inventory, host));
-    const second = await ask(() => Promise.any(servers.map((server) => kubernetes.facts(server))), timeout);
-    return second.answered ? second : unanswered(first.why);
+    const { direct } = await apiServers;
+    const ready = inventoryHosts(inventory, "control-plane").filter(({ name }) => whyUnready(direct[name]) === "");
+    const second = await ask(() => Promise.any(ready.map((host) => read(directServer(inventory, host)))), timeout);
+    return second.answered ? second : first;
 }
 
 function directServer(inventory: ClusterInventory, host: InventoryHost): string {

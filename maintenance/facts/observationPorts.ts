@@ -6,6 +6,8 @@ import type { Kubernetes } from "../adapters/kubernetes/kubernetes";
 import type { LoadBalancers } from "../adapters/haproxy/loadBalancer";
 import type { OwnBalancer } from "../adapters/ownBalancer/ownBalancer";
 import type { SnapshotLooks } from "../adapters/host/snapshotLooks";
+import type { HostInspection } from "../adapters/host/hostInspection";
+import type { ApiInspection } from "../adapters/kubernetes/apiInspection";
 import type { Systemd } from "../adapters/host/systemd";
 
 /** Everything a cluster is observed through. */
@@ -19,4 +21,6 @@ export interface ObservationPorts {
     readonly ownBalancer: OwnBalancer;
     readonly kubernetes: Kubernetes;
     readonly snapshots: SnapshotLooks;
+    readonly hosts: HostInspection;
+    readonly api: ApiInspection;
 }

@@ -1,6 +1,7 @@
 import { STATUS } from "../checks/checks";
-import { judge, sentence, type NamedFinding } from "../checks/judge";
+import { judge, sentence } from "../checks/judge";
 import { holderHost, leaseAge } from "../checks/leases";
+import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
 import { valueOf } from "../facts/answer";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
 import { ownersOf, type Observation } from "../facts/clusterFacts";
@@ -57,11 +58,8 @@ export function statusReport(observation: Observation): StatusReport {
     };
 }
 
-/** Everything that is not as it should be, problems before warnings. */
-export function statusFindings(observation: Observation): NamedFinding[] {
-    const findings = judge(STATUS, { ...sharedFacts(observation), ...observation, going: [], runId: "" });
-    return [
-        ...findings.filter(({ severity }) => severity === "problem"),
-        ...findings.filter(({ severity }) => severity === "warning"),
-    ];
+/** Everything that is not as it should be, root causes first and problems before warnings. */
+export function statusFindings(observation: Observation): DiagnosedFinding[] {
+    const view = { ...sharedFacts(observation), ...observation, going: [], runId: "" };
+    return diagnose(judge(STATUS, view), view);
 }

@@ -1,5 +1,5 @@
 import type { InventoryHost } from "../../model/inventory";
-import type { NamedFinding } from "../checks/judge";
+import type { DiagnosedFinding } from "../checks/rootCauses";
 import type { ObservedVersion } from "../facts/observedVersions";
 import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
 import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../adapters/kubernetes/kubernetes";
@@ -20,7 +20,7 @@ export interface StatusReport {
     readonly observedAt: string;
     /** True when no finding is a problem: the exit status is 0 then, and 4 otherwise. */
     readonly healthy: boolean;
-    /** Problems first, then warnings. */
+    /** Problems first, then warnings; in both, root causes first and consequences last. */
     readonly findings: readonly ReportedFinding[];
     readonly hosts: readonly HostRow[];
     /** Declared members first. */
@@ -44,7 +44,7 @@ export interface StatusReport {
 }
 
 /** A finding; `message` is its sentence, made of subject, found, expected and next. */
-export interface ReportedFinding extends NamedFinding {
+export interface ReportedFinding extends DiagnosedFinding {
     readonly message: string;
 }
 

@@ -41,6 +41,12 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             facts: async () => given(facts.kubernetes),
             version: async (server) => given(facts.apiServers.versions[hostOfServer(server)]),
         },
+        hosts: {
+            lock: async (host) => given(facts.hostLocks[host.name]),
+            hasEtcdData: async (host) => given(facts.etcdData[host.name]),
+            podBridge: async (host) => given(facts.podBridges[host.name]),
+        },
+        api: { lease: async () => given(facts.lease), sandboxFailures: async () => given(facts.sandboxFailures) },
         snapshots: { last: async (host) => given(facts.snapshots[host.name]) },
     };
 }

@@ -1,6 +1,7 @@
 import { answered, type Answer } from "../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterFacts";
 import { unitsOf } from "../../maintenance/facts/topology";
+import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
 import type { EtcdMember, EtcdStatus } from "../../maintenance/adapters/etcd/etcdOutput";
 import type { MemberDisk } from "../../maintenance/adapters/etcd/memberDisks";
@@ -93,6 +94,19 @@ export function sampleBackups(change: Partial<BackupSchedule> = {}): BackupSched
     };
 }
 
+/** The cluster lock's Lease, held by a live run. */
+export function sampleLease(change: Partial<LeaseRecord> = {}): LeaseRecord {
+    return {
+        holder: "ann@bastion pid 4711 run 20261121-115500-9f3a",
+        lender: "",
+        acquiredAt: new Date("2026-11-21T11:55:00Z"),
+        renewedAt: NOW,
+        durationSeconds: 60,
+        resourceVersion: "1",
+        ...change,
+    };
+}
+
 /** What the sample cluster answers while all is well. */
 export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     const each = <T>(role: string | undefined, value: (name: string) => T): Record<string, Answer<T>> =>
@@ -114,8 +128,14 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     const members = inventoryMembers(inventory).map(({ name }) => name);
     const eachMember = <T>(value: (name: string) => T): Record<string, Answer<T>> =>
         Object.fromEntries(members.map((name) => [name, answered(value(name))]));
+    const nodes = inventory.hosts.filter(isNode).map(({ name }) => name);
     return {
         observedAt: NOW,
+        hostLocks: { ...each("control-plane", () => undefined), ...eachMember(() => undefined) },
+        etcdData: eachMember(() => true),
+        podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`10.244.${index}.1`])])),
+        lease: answered(undefined),
+        sandboxFailures: answered([]),
         units: Object.fromEntries(
             inventory.hosts.map((host) => [
                 host.name,
@@ -157,6 +177,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 kubeletVersion: "v1.36.3",
                 containerRuntimeVersion: "containerd://2.4.2",
             })),
+            podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `10.244.${index}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,
                 holder: "cp2_0b9f",

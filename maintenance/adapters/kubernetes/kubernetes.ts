@@ -47,6 +47,8 @@ export interface DeploymentFacts {
 /** Everything that one API server is asked about the cluster. */
 export interface KubernetesFacts {
     readonly nodes: readonly NodeFacts[];
+    /** By node. */
+    readonly podCidrs: Readonly<Record<string, string | undefined>>;
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly DaemonSetFacts[];
     /** Of kube-system: the cluster's DNS, and what else serves all. */
@@ -88,6 +90,7 @@ async function clusterFacts(config: KubeConfig, timeout: Duration): Promise<Kube
     ]);
     return {
         nodes: nodes.items.map(nodeFacts),
+        podCidrs: Object.fromEntries(nodes.items.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.podCIDR])),
         daemonSets: daemonSets.items.map(daemonSetFacts),
         deployments: deployments.items.map(deploymentFacts),
         leases: leases.map(leaseFacts),

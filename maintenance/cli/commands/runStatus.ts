@@ -20,12 +20,15 @@ import type { Remote } from "../../adapters/ssh/remote";
 import { openSsh } from "../../adapters/ssh/ssh";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { openSnapshotLooks } from "../../adapters/host/snapshotLooks";
+import { openHostInspection } from "../../adapters/host/hostInspection";
+import { openApiInspection } from "../../adapters/kubernetes/apiInspection";
 import { openSystemd } from "../../adapters/host/systemd";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
 import type { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
 import { systemClock } from "../../base/clock";
 
 /** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
@@ -42,7 +45,7 @@ export async function runStatus(options: ClusterOptions, io: Io): Promise<number
     });
     try {
         const { inventory } = outputs;
-        const ports = openPorts(remote, access, options.timeout);
+        const ports = openPorts(inventory, remote, access, options.timeout);
         const facts = await gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock });
         const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access)) };
         const report = statusReport({ inventory, facts: { ...facts, certificates } });
@@ -55,7 +58,12 @@ export async function runStatus(options: ClusterOptions, io: Io): Promise<number
     }
 }
 
-function openPorts(remote: Remote, access: ClusterAccess, timeout: Duration): ObservationPorts {
+function openPorts(
+    inventory: ClusterInventory,
+    remote: Remote,
+    access: ClusterAccess,
+    timeout: Duration,
+): ObservationPorts {
     return {
         systemd: openSystemd(remote),
         certificates: openCertificates(remote),
@@ -66,5 +74,7 @@ function openPorts(remote: Remote, access: ClusterAccess, timeout: Duration): Ob
         apiServers: openApiServers(access.certificateAuthority, timeout),
         kubernetes: openKubernetes(access, timeout),
         snapshots: openSnapshotLooks(remote),
+        hosts: openHostInspection(remote, inventory),
+        api: openApiInspection(access, timeout),
     };
 }

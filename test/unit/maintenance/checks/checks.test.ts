@@ -29,8 +29,9 @@ describe("the checks", () => {
         });
     }
 
-    it("all have a failing case here", () => {
-        const tested = new Set([...CASES.map(({ check }) => check)]);
+    it("all have a failing case here or in rootCauses.test.ts", () => {
+        const causes = ["host-locks", "maintenance-lease", "etcd-quorum", "pod-startup", "expired-certificates"];
+        const tested = new Set([...CASES.map(({ check }) => check), ...causes]);
         assert.deepEqual(
             STATUS.map(({ name }) => name).filter((name) => !tested.has(name)),
             [],

@@ -92,7 +92,7 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "problem",
-        says: /^w1: .*kubelet-client-current\.pem expired on 2026-11-20; .*rotate/,
+        says: /^w1: .*kubelet-client-current\.pem expired on 2026-11-20; .*certificates: expired on w1/,
     },
     {
         check: "certificates",

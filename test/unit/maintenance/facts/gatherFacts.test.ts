@@ -65,6 +65,17 @@ describe("gathering facts", () => {
         assert.equal(servers.length, 4);
     });
 
+    it("does not wait a second time for API servers that are not ready", async () => {
+        const down = unanswered<never>("timed out");
+        const { facts } = observation(({ apiServers }) => ({
+            apiServers: { ...apiServers, direct: { cp1: down, cp2: down, cp3: down } },
+        }));
+        const ports = observationPorts(inventory, facts);
+        const servers: string[] = [];
+        await gather({ ...ports, kubernetes: { ...ports.kubernetes, facts: (at) => (servers.push(at), never()) } });
+        assert.deepEqual(servers, ["https://10.89.0.10:6443"]);
+    });
+
     it("tells why the endpoint failed when no control plane answers either", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const facts = await gather({

@@ -164,7 +164,10 @@ describe("the status tables", () => {
         const text = statusTable(statusReport(observation(withDeadHost)), noColours);
         assert.match(lineOf(text, "cp2   control-plane"), /no answer\s+-$/);
         assert.match(text, /^PROBLEM cp2: no SSH/m);
-        assert.match(text.split("\n").at(-1) ?? "", /^cluster sample is not healthy: 2 problems \(/);
+        assert.match(
+            text.split("\n").at(-1) ?? "",
+            /^cluster sample is not healthy: 1 problem with 1 related finding \(/,
+        );
     });
 
     it("show each server on every balancer side by side", () => {

@@ -1,0 +1,46 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { StoredFormatError } from "../../../model/storedFormat";
+import { lookForDataScript } from "../../../steps/recover/recoverScripts";
+import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import type { RestoreClaim } from "../../cluster/restore";
+import { parseAddresses } from "../keepalived/addressOutput";
+import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
+import { parseTraces } from "./restoreOutput";
+
+/** On-host state that explains an outage. */
+export interface HostInspection {
+    /** The host lock, if any; for a lock file that cannot be parsed, the reason. */
+    lock(host: RemoteHost): Promise<RestoreClaim | string | undefined>;
+    /** As `quorate recover` sees it: false if the host is unreachable or was reinstalled. @throws RemoteError if the login fails */
+    hasEtcdData(host: RemoteHost): Promise<boolean>;
+    /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
+    podBridge(host: RemoteHost): Promise<readonly string[]>;
+}
+
+/** Reads it over SSH. */
+export function openHostInspection(remote: Remote, inventory: ClusterInventory): HostInspection {
+    return {
+        async lock(host) {
+            const output = await execOk(remote, host, SHOW_RESTORES, { what: "reading the host lock" });
+            try {
+                return parseTraces(output, host.name).claim;
+            } catch (error) {
+                if (error instanceof StoredFormatError) return error.problems.map(({ message }) => message).join("; ");
+                throw error;
+            }
+        },
+        async hasEtcdData(host) {
+            try {
+                const what = "checking etcd's data";
+                return /^data /m.test(await execOk(remote, host, lookForDataScript(inventory), { what }));
+            } catch (error) {
+                if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
+                throw error;
+            }
+        },
+        async podBridge(host) {
+            const { code, stdout } = await remote.exec(host, "ip -j -4 addr show dev cni0");
+            return code === 0 ? parseAddresses(stdout).reachable : [];
+        },
+    };
+}

@@ -1,0 +1,71 @@
+import { groupBy } from "../../model/groupBy";
+import { CLAIM } from "../../steps/restore/restoreFiles";
+import { isPlanning, parseHolder } from "../cluster/lockHolder";
+import { lockedCommand } from "../cluster/restore";
+import { isUpRun } from "../cluster/upRun";
+import { hostLocksOf, type Observation } from "../facts/clusterFacts";
+import { listed, problem, warning, type Check, type Finding } from "./check";
+import { GRACE_FACTOR } from "./leases";
+
+/** No host is locked by a restore, a recovery or another operation on etcd, whether running or interrupted. */
+export const hostLocks: Check<Observation> = {
+    name: "host-locks",
+    title: "no host is locked",
+
+    findings({ facts }) {
+        const byHolder = groupBy(hostLocksOf(facts), ({ claim }) => `${claim.id} ${claim.holder}`);
+        const held = [...byHolder.values()].flatMap((locks) =>
+            locks.slice(0, 1).map(({ claim }) =>
+                problem({
+                    subject: "host lock",
+                    found: `\`${lockedCommand(claim)}\` has locked ${listed(locks.map(({ host }) => host))} since ${claim.since} (${claim.holder})`,
+                    expected: "no operation in progress",
+                    next: "wait for it to finish, or, if that process is gone, run `quorate resume` (with `--take-over` from another machine) or `quorate abort`",
+                }),
+            ),
+        );
+        return [...held, ...unreadable(facts.hostLocks)];
+    },
+};
+
+function unreadable(locks: Observation["facts"]["hostLocks"]): Finding[] {
+    return Object.entries(locks).flatMap(([subject, answer]) => {
+        const why = answer.answered ? answer.value : answer.why;
+        if (typeof why !== "string") return [];
+        // A file that cannot be parsed is still a lock.
+        return (answer.answered ? problem : warning)({
+            subject,
+            found: `its host lock cannot be read (${why})`,
+            expected: "a valid lock file, or none",
+            next: `inspect ${CLAIM.file} on the host`,
+        });
+    });
+}
+
+/** Shows who holds the Lease. Only a warning: a rolling reboot holds it while the cluster serves. */
+export const maintenanceLease: Check<Observation> = {
+    name: "maintenance-lease",
+    title: "no run holds the maintenance Lease",
+
+    findings({ facts: { lease, kubernetes, observedAt } }) {
+        const report = (found: string, next: string) => [
+            warning({ subject: "Lease kube-system/quorate-maintenance", found, expected: "no holder", next }),
+        ];
+        if (!lease.answered)
+            return kubernetes.answered ? report(`cannot be read (${lease.why})`, "inspect it with kubectl") : [];
+        if (lease.value === undefined || lease.value.holder === "") return [];
+        const { holder, lender, acquiredAt, renewedAt, durationSeconds } = lease.value;
+        const held = `held by ${holder} since ${acquiredAt.toISOString()}`;
+        if (observedAt.getTime() - renewedAt.getTime() <= durationSeconds * GRACE_FACTOR * 1000)
+            return report(held, "wait for that run to finish");
+        return report(`${held}, and not renewed since ${renewedAt.toISOString()}`, afterInterruption(lender || holder));
+    },
+};
+
+function afterInterruption(holder: string): string {
+    const runId = parseHolder(holder)?.runId;
+    if (runId === undefined) return `find out what ${holder} is; quorate did not write this holder`;
+    if (isUpRun(runId)) return "rerun `pulumi up`";
+    if (isPlanning(holder)) return "that run changed nothing, so the next run takes the lock";
+    return `run \`quorate resume\` or \`quorate abort\` on that run's machine or, if the machine is permanently lost, \`quorate unlock --run ${runId}\``;
+}

@@ -1,0 +1,64 @@
+import { Cidr } from "../../model/address";
+import { Duration } from "../../model/duration";
+import { groupBy } from "../../model/groupBy";
+import { cutTo } from "../base/textWidth";
+import { valueOf } from "../facts/answer";
+import type { ClusterFacts, Observation } from "../facts/clusterFacts";
+import { problem, warning, type Check, type Finding } from "./check";
+
+/** After a boot, sandboxes fail until the pod network is up. */
+const STUCK_AFTER = Duration.parse("1m");
+/** The kubelet throttles a repeated event to one in five minutes. */
+const EVENT_MAX_AGE = Duration.parse("10m");
+const MESSAGE_COLUMNS = 300;
+
+/** Pods can start on every node. A node with a broken pod network stays Ready. */
+export const podStartup: Check<Observation> = {
+    name: "pod-startup",
+    title: "pods can start on every node",
+
+    findings({ facts }) {
+        const bridges = staleBridges(facts);
+        const stuck = stuckPods(facts).filter(({ subject }) => !bridges.some((other) => other.subject === subject));
+        return [...bridges, ...stuck];
+    },
+};
+
+/** A node that registers again may get another podCIDR, while its bridge keeps the old address until the next boot. */
+function staleBridges({ podBridges, kubernetes }: ClusterFacts): Finding[] {
+    return Object.entries(podBridges).flatMap(([node, answer]) => {
+        const podCidr = valueOf(kubernetes)?.podCidrs[node];
+        const stale = podCidr && valueOf(answer)?.find((address) => !Cidr.parse(podCidr).contains(address));
+        if (!stale) return [];
+        return problem({
+            subject: node,
+            found: `its pod network is broken: the bridge cni0 has ${stale}`,
+            expected: `an address in the node's podCIDR ${podCidr}`,
+            next: "delete the node's flannel pod, wait for its replacement, run `ip link delete cni0` on the host, then delete the node's other pods so that they are recreated",
+        });
+    });
+}
+
+function stuckPods({ sandboxFailures, kubernetes, observedAt }: ClusterFacts): Finding[] {
+    if (!sandboxFailures.answered) {
+        const found = `cannot check whether pods start (${sandboxFailures.why})`;
+        const next = "check that the kubeconfig may list pods and events";
+        const expected = "a list of pending pods";
+        return kubernetes.answered ? [warning({ subject: "Kubernetes", found, expected, next })] : [];
+    }
+    const age = (moment: Date) => observedAt.getTime() - moment.getTime();
+    const stuck = sandboxFailures.value.filter(
+        ({ since, failedAt }) => age(since) > STUCK_AFTER.milliseconds && age(failedAt) < EVENT_MAX_AGE.milliseconds,
+    );
+    return [...groupBy(stuck, ({ node }) => node)].flatMap(([node, [first, ...others]]) => {
+        if (first === undefined) return [];
+        const pods = others.length === 0 ? `${first.pod} is` : `${first.pod} and ${others.length} more are`;
+        const reason = cutTo(first.message.replace(/\s+/g, " "), MESSAGE_COLUMNS);
+        return problem({
+            subject: node,
+            found: `pods cannot start: ${pods} stuck in ContainerCreating (${reason})`,
+            expected: `a pod sandbox within ${STUCK_AFTER}`,
+            next: "check the node's CNI plugin, and read `journalctl -u containerd` on the host",
+        });
+    });
+}

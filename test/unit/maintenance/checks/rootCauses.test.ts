@@ -1,0 +1,376 @@
+import assert from "node:assert/strict";
+import { lockedCommand } from "../../../../maintenance/cluster/restore";
+import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
+import { noColours } from "../../../../maintenance/report/paint";
+import { statusReport } from "../../../../maintenance/report/statusReport";
+import { statusTable } from "../../../../maintenance/report/statusTable";
+import { inventoryWithExternalEtcd, sampleInventory } from "../../../fakes/sampleCluster";
+import { healthyFacts, NOW, sampleLease, sampleMember, sampleServer } from "../../../fakes/sampleFacts";
+import { api, days, disk, etcd, kubeconfig, kubernetes, members, server, status, type Change } from "./changes";
+
+const all =
+    (...changes: Change[]): Change =>
+    (facts) =>
+        changes.reduce((before, change) => ({ ...before, ...change(before) }), facts);
+const each = (hosts: string[], change: (host: string) => Change) => all(...hosts.map(change));
+const set =
+    (key: keyof ClusterFacts, host: string, answer: unknown): Change =>
+    (facts) => ({ [key]: { ...facts[key], [host]: answer } });
+const failing = <T extends object>(answers: T, host: string, why: string): T =>
+    host in answers ? { ...answers, [host]: unanswered(why) } : answers;
+
+const memberDown = (host: string) =>
+    etcd((facts) => ({
+        members: failing(facts.members, host, "context deadline exceeded"),
+        status: failing(facts.status, host, "context deadline exceeded"),
+        health: failing(facts.health, host, "context deadline exceeded"),
+        alarms: failing(facts.alarms, host, "context deadline exceeded"),
+    }));
+const backendDown = (backend: string, host: string) =>
+    each(["lb1", "lb2"], (lb) => server(lb, sampleServer(backend, host, { operational: "down" })));
+const apiServerDown = (host: string) =>
+    all(
+        api(({ direct }) => ({ direct: failing(direct, host, "connect ECONNREFUSED") })),
+        backendDown("k8s-api", host),
+    );
+const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
+const apiDown = all(
+    (facts) => each(Object.keys(facts.apiServers.direct), apiServerDown)(facts),
+    api(() => ({
+        endpoint: unanswered("socket hang up"),
+        throughBalancer: { lb1: unanswered("socket hang up"), lb2: unanswered("socket hang up") },
+    })),
+    () => ({
+        kubernetes: unanswered("socket hang up"),
+        lease: unanswered("socket hang up"),
+        sandboxFailures: unanswered("socket hang up"),
+    }),
+);
+const notReady = (host: string) =>
+    kubernetes(({ nodes, daemonSets }) => ({
+        nodes: nodes.map((node) => (node.name === host ? { ...node, ready: false } : node)),
+        daemonSets: daemonSets.map((one) => ({ ...one, ready: one.ready - 1 })),
+    }));
+const withoutSsh =
+    (host: string, why: string): Change =>
+    (facts) =>
+        Object.fromEntries(
+            (["units", "certificates", "etcdDisks", "etcdData", "hostLocks", "podBridges", "snapshots"] as const).map(
+                (key) => [key, failing(facts[key] ?? {}, host, `${host}: ${why}`)],
+            ),
+        );
+const dataLost = (host: string) => all(memberDown(host), set("etcdData", host, answered(false)));
+const off = (host: string) => all(withoutSsh(host, "no SSH"), dataLost(host));
+const leaderless = (host: string) =>
+    all(
+        status(host, { leaderId: undefined }),
+        etcd(({ health, alarms }) => ({
+            health: { ...health, [host]: answered({ healthy: false, reason: "context deadline exceeded" }) },
+            alarms: failing(alarms, host, "context deadline exceeded"),
+        })),
+    );
+const expired = (host: string, ...paths: string[]) =>
+    set("certificates", host, answered(paths.map((path) => ({ path, notAfter: days(-1), serial: "01" }))));
+const alarms = (...raised: [memberId: string, alarm: string][]) =>
+    etcd(() => ({ alarms: { cp1: answered(raised.map(([memberId, alarm]) => ({ memberId, alarm }))) } }));
+const HOLDER = "ann@bastion pid 4711 run 20261121-115500-9f3a";
+const locked = (snapshot: string, ...hosts: string[]) =>
+    each(hosts, (host) =>
+        set("hostLocks", host, answered({ id: "1", snapshot, holder: HOLDER, since: "2026-11-21T11:55:00.000Z" })),
+    );
+
+function diagnosed(changes: Change[], inventory = sampleInventory()) {
+    const report = statusReport({ inventory, facts: all(...changes)(healthyFacts(inventory)) as ClusterFacts });
+    const text = statusTable(report, noColours);
+    return {
+        report,
+        text,
+        problems: text.split("\n").filter((line) => line.startsWith("PROBLEM")),
+        advice: report.findings.map(({ next }) => next).join("\n"),
+    };
+}
+
+function onlyProblem(changes: Change[], inventory = sampleInventory()): string {
+    const { problems, report } = diagnosed(changes, inventory);
+    assert.equal(problems.length, 1, problems.join("\n"));
+    assert.equal(report.healthy, false);
+    return problems[0]!;
+}
+
+describe("status after quorum loss", () => {
+    const lost = [leaderless("cp1"), off("cp2"), off("cp3"), apiDown];
+
+    it("prints one problem: wait for the hosts, or recover", () => {
+        assert.match(
+            onlyProblem(lost),
+            /^PROBLEM etcd: quorum is lost \(cp2 and cp3 unreachable\).*wait for cp2 and cp3.*permanently lost, run `quorate recover`/,
+        );
+    });
+
+    it("advises nothing that needs quorum", () => {
+        assert.doesNotMatch(diagnosed(lost).advice, /etcd replace|pulumi up/);
+    });
+
+    it("folds the consequences in the table, and lists each of them in JSON", () => {
+        const { report, text } = diagnosed(lost);
+        const [cause, ...others] = report.findings;
+        assert.deepEqual([cause?.check, cause?.causedBy], ["etcd-quorum", null]);
+        for (const { causedBy } of others) assert.deepEqual(causedBy, { check: "etcd-quorum", subject: "etcd" });
+        assert.equal(others.filter(({ check }) => check === "balancer-servers").length, 6);
+        assert.match(text, /^ {2}- cp2: no SSH \(1 more: cp3\)$/m);
+        assert.match(text, new RegExp(`is not healthy: 1 problem with ${others.length} related findings \\(`));
+    });
+
+    it("keeps an unrelated problem visible, and postpones a command that needs quorum", () => {
+        const soon = answered([{ path: "/etc/kubernetes/admin.conf", notAfter: days(2), serial: "01" }]);
+        const { problems } = diagnosed([...lost, set("certificates", "cp1", soon), withoutSsh("w1", "no SSH")]);
+        assert.equal(problems.length, 3);
+        assert.match(problems[1]!, /^PROBLEM w1: no SSH/);
+        assert.match(problems[2]!, /once etcd has quorum, run `quorate certs renew/);
+    });
+
+    it("does the same with external etcd", () => {
+        const problem = onlyProblem([leaderless("e1"), off("e2"), off("e3"), apiDown], inventoryWithExternalEtcd());
+        assert.match(problem, /wait for e2 and e3.*`quorate recover`.* e1/);
+    });
+
+    it("advises recover at once if the hosts are up and their data is lost", () => {
+        const problem = onlyProblem([leaderless("cp1"), dataLost("cp2"), dataLost("cp3"), apiDown]);
+        assert.match(problem, /\(no data on cp2 and cp3\).*; run `quorate recover`/);
+    });
+
+    it("does not advise plain recover while a majority has its data", () => {
+        const problem = onlyProblem([leaderless("cp1"), memberDown("cp2"), off("cp3"), apiDown]);
+        assert.match(problem, /cp1 and cp2 still have their data.*\/var\/log\/pods/);
+        assert.doesNotMatch(problem, /`quorate recover`/);
+    });
+
+    it("advises restore if no voting member has data", () => {
+        const learner = all(leaderless("cp1"), status("cp1", { learner: true }));
+        for (const first of [dataLost("cp1"), learner]) {
+            const problem = onlyProblem([first, dataLost("cp2"), dataLost("cp3"), apiDown]);
+            assert.match(problem, /`quorate restore NAME`/);
+            assert.doesNotMatch(problem, /quorate recover/);
+        }
+    });
+
+    it("advises recreating the cluster if every etcd host is permanently lost", () => {
+        const problem = onlyProblem([each(CONTROL_PLANES, off), apiDown]);
+        assert.match(problem, /quorum cannot be confirmed.*check this machine's network first/);
+        assert.match(problem, /wait for cp1, cp2 and cp3.*`quorate restore NAME --from-cluster sample`/);
+        assert.doesNotMatch(problem, /quorate recover/);
+    });
+
+    it("does not take a refused login for lost data", () => {
+        const refused = each(["cp2", "cp3"], (host) => all(withoutSsh(host, "login refused"), memberDown(host)));
+        const { advice, problems } = diagnosed([leaderless("cp1"), refused, apiDown]);
+        assert.match(problems[0]!, /fix SSH access to cp2 and cp3/);
+        assert.doesNotMatch(advice, /quorate (recover|restore)/);
+    });
+
+    it("is not reported while the API is ready, or a member has a leader", () => {
+        const slow = etcd(() => ({ health: { cp1: unanswered("timeout") } }));
+        for (const changes of [[each(CONTROL_PLANES, off)], [slow, apiDown]]) {
+            const { advice, text } = diagnosed(changes);
+            assert.doesNotMatch(text, /quorum is lost/);
+            assert.doesNotMatch(advice, /quorate (recover|etcd replace)/);
+        }
+    });
+});
+
+describe("status with one host in trouble", () => {
+    it("prints one problem for an unreachable control plane", () => {
+        const changes = [off("cp2"), apiServerDown("cp2"), backendDown("ingress-http", "cp2"), notReady("cp2")];
+        assert.match(onlyProblem(changes), /^PROBLEM cp2: no SSH/);
+    });
+
+    it("prints one problem for an unreachable worker or etcd host", () => {
+        assert.match(onlyProblem([withoutSsh("w1", "no SSH"), notReady("w1")]), /^PROBLEM w1: no SSH/);
+        assert.match(onlyProblem([off("e2")], inventoryWithExternalEtcd()), /^PROBLEM e2: no SSH/);
+    });
+
+    it("does not blame it for more unready DaemonSet pods than it has", () => {
+        const { problems } = diagnosed([withoutSsh("w1", "no SSH"), notReady("w1"), notReady("none")]);
+        assert.match(problems.join("\n"), /^PROBLEM DaemonSet kube-system\/kube-proxy: 4 of 6/m);
+    });
+
+    it("prints one problem for a member that lost its data", () => {
+        assert.match(onlyProblem([dataLost("cp2"), apiServerDown("cp2")]), /run `quorate etcd replace cp2`/);
+    });
+
+    it("names the leader's slow disk, not the members that wait for it", () => {
+        const waiting = etcd(() => ({ health: { cp1: unanswered("timeout") } }));
+        assert.match(onlyProblem([disk("cp1", { nowSeconds: 4 }), waiting]), /`quorate etcd move-leader cp2`/);
+    });
+
+    it("postpones replacing a member while another one is down", () => {
+        const without = members(sampleMember("cp1"), sampleMember("cp2"));
+        for (const changes of [[alarms(["a1", "CORRUPT"])], [without]]) {
+            const { advice } = diagnosed([off("cp2"), ...changes]);
+            assert.match(advice, /once the other members are healthy, run `quorate etcd replace cp[13]/);
+        }
+    });
+});
+
+describe("status with an etcd alarm", () => {
+    it("prints NOSPACE once, with repair and without defrag", () => {
+        const changes = [
+            alarms(["a1", "NOSPACE"], ["b2", "NOSPACE"]),
+            status("cp1", { databaseBytes: 8 * 1024 ** 3 }),
+            kubernetes(({ leases }) => ({ leases: leases.map((one) => ({ ...one, renewedAt: days(-1) })) })),
+        ];
+        assert.match(onlyProblem(changes), /NOSPACE.*; run `quorate etcd repair`/);
+        assert.doesNotMatch(diagnosed(changes).advice, /etcd defrag/);
+    });
+
+    it("prints CORRUPT as the cause of an API outage", () => {
+        const problem = onlyProblem([alarms(["b2", "CORRUPT"]), apiDown]);
+        assert.match(problem, /; run `quorate etcd replace cp2 --even-healthy`/);
+    });
+
+    it("puts CORRUPT before NOSPACE, because repair refuses a corrupt cluster", () => {
+        const { problems } = diagnosed([alarms(["a1", "NOSPACE"], ["b2", "CORRUPT"])]);
+        assert.match(problems[0]!, /CORRUPT/);
+        assert.match(problems[1]!, /once the alarm CORRUPT is cleared, run `quorate etcd repair`/);
+    });
+});
+
+describe("status with expired certificates", () => {
+    const FILES = ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/admin.conf"];
+    const expiredOn = (host: string) => all(expired(host, ...FILES), memberDown(host));
+
+    it("advises renewal, not recovery", () => {
+        for (const [hosts, inventory] of [
+            [CONTROL_PLANES, sampleInventory()],
+            [["e1", "e2", "e3"], inventoryWithExternalEtcd()],
+        ] as const) {
+            const changes = [each([...hosts], expiredOn), apiDown];
+            assert.match(
+                onlyProblem(changes, inventory),
+                /expired on \w+1, \w+2 and \w+3.*; run `quorate certs renew`$/,
+            );
+            assert.doesNotMatch(diagnosed(changes, inventory).advice, /quorate recover|etcd replace/);
+        }
+    });
+
+    it("names the host while the API is up", () => {
+        const changes = [expired("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem"), notReady("w1")];
+        assert.match(onlyProblem(changes), /; run `quorate certs renew --host w1`$/);
+        assert.match(diagnosed([...changes, withoutSsh("w2", "no SSH")]).advice, /once every host is reachable, run/);
+    });
+
+    it("puts the lost quorum first if most etcd hosts are unreachable", () => {
+        const { problems } = diagnosed([expired("cp1", ...FILES), leaderless("cp1"), off("cp2"), off("cp3"), apiDown]);
+        assert.match(problems[0]!, /quorum is lost/);
+        assert.match(problems[1]!, /once etcd has quorum, run `quorate certs renew/);
+    });
+
+    it("does not advise renewing a worker while the API is down", () => {
+        const worker = expired("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem");
+        const { problems } = diagnosed([worker, each(CONTROL_PLANES, leaderless), apiDown]);
+        assert.match(problems[0]!, /quorum is lost/);
+        assert.match(problems[1]!, /once etcd has quorum, .*`quorate certs renew`/);
+    });
+
+    it("blames an expired kubeconfig for the API's refusal", () => {
+        const refused = () => ({ kubernetes: unanswered("the API server says 401") });
+        assert.match(onlyProblem([kubeconfig(-1), refused]), /^PROBLEM \(kubeconfig\)/);
+    });
+});
+
+describe("status with a cluster lock", () => {
+    const stopped = (host: string) =>
+        all(memberDown(host), set("units", host, answered({ containerd: "active", kubelet: "inactive" })));
+
+    it("names an interrupted restore as the cause of stopped members and API servers", () => {
+        const changes = [locked("nightly-1", ...CONTROL_PLANES), each(CONTROL_PLANES, stopped), apiDown];
+        const problem = onlyProblem(changes);
+        assert.match(problem, /`quorate restore nightly-1` has locked cp1, cp2 and cp3 since 2026-11-21T11:55:00/);
+        assert.ok(problem.includes(HOLDER));
+        assert.match(problem, /wait.*`quorate resume` \(with `--take-over` from another machine\) or `quorate abort`/);
+        assert.doesNotMatch(diagnosed(changes).advice, /quorate recover|systemctl start|etcd replace/);
+    });
+
+    it("names an interrupted recovery, not the quorum that it was restoring", () => {
+        const changes = [locked("quorate recover", "cp1"), stopped("cp1"), off("cp2"), off("cp3"), apiDown];
+        assert.match(onlyProblem(changes), /`quorate recover` has locked cp1/);
+    });
+
+    it("finds a lock on an etcd host", () => {
+        const changes = [locked("quorate etcd replace e2", "e2"), memberDown("e2")];
+        assert.match(onlyProblem(changes, inventoryWithExternalEtcd()), /`quorate etcd replace e2` has locked e2/);
+    });
+
+    it("does not blame a lock for other hosts", () => {
+        const lock = locked("quorate etcd defrag", "cp1");
+        assert.match(diagnosed([lock, apiServerDown("cp3")]).problems[1]!, /^PROBLEM cp3: its API server/);
+        const { problems } = diagnosed([lock, leaderless("cp1"), off("cp2"), off("cp3"), apiDown]);
+        assert.match(problems[1]!, /quorum is lost.*once the lock is released, .*`quorate recover`/);
+    });
+
+    it("is unhealthy with a damaged lock file, and warns if the file cannot be checked", () => {
+        assert.match(onlyProblem([set("hostLocks", "cp1", answered("is damaged"))]), /is damaged/);
+        const { report } = diagnosed([set("hostLocks", "cp1", unanswered("timed out"))]);
+        assert.deepEqual([report.healthy, report.findings.length], [true, 1]);
+    });
+
+    for (const [when, change, says] of [
+        ["a live run", {}, /held by ann@bastion pid 4711 .* since 2026-11-21T11:55.*wait for/],
+        ["an interrupted run", { renewedAt: days(-1) }, /not renewed.*`quorate resume`.*`quorate unlock --run 2026/],
+        ["`pulumi up`", { holder: "ann@bastion pid 1 run leave-w1", renewedAt: days(-1) }, /rerun `pulumi up`$/m],
+        ["a run that changed nothing", { holder: `${HOLDER} planning`, renewedAt: days(-1) }, /next run takes/],
+        ["another program", { holder: "kured", renewedAt: days(-1) }, /find out what kured is/],
+    ] as const) {
+        it(`shows the Lease of ${when}, and stays healthy`, () => {
+            const { report, text } = diagnosed([
+                () => ({ lease: answered(sampleLease({ holder: HOLDER, ...change })) }),
+            ]);
+            assert.equal(report.healthy, true);
+            assert.match(text, /^WARNING Lease kube-system\/quorate-maintenance: /m);
+            assert.match(text, says);
+        });
+    }
+
+    it("does not show a released Lease", () => {
+        const released = sampleLease({ holder: "", renewedAt: NOW });
+        assert.deepEqual(diagnosed([() => ({ lease: answered(released) })]).report.findings, []);
+    });
+
+    it("reads the command from both forms of a lock", () => {
+        assert.equal(lockedCommand({ snapshot: "nightly-1" }), "quorate restore nightly-1");
+        assert.equal(lockedCommand({ snapshot: "quorate recover" }), "quorate recover");
+    });
+});
+
+describe("status with a node where pods cannot start", () => {
+    const stuck = (minutes: number, ...pods: string[]): Change => {
+        const since = new Date(NOW.getTime() - minutes * 60_000);
+        const failure = { node: "w2", since, failedAt: NOW, message: "no IP addresses available in range" };
+        return () => ({ sandboxFailures: answered(pods.map((pod) => ({ ...failure, pod }))) });
+    };
+
+    it("names a bridge outside of the node's podCIDR, even without a stuck pod", () => {
+        const bridge = set("podBridges", "w2", answered(["10.244.9.1"]));
+        for (const changes of [[bridge], [bridge, stuck(2, "shop/web-1")]])
+            assert.match(onlyProblem(changes), /^PROBLEM w2: .*cni0 has 10\.244\.9\.1.*podCIDR 10\.244\.\d\.0\/24/);
+    });
+
+    it("names the node once, with the kubelet's reason", () => {
+        const problem = onlyProblem([stuck(2, "shop/web-1", "shop/web-2")]);
+        assert.match(problem, /^PROBLEM w2: .*shop\/web-1 and 1 more.*no IP addresses available/);
+    });
+
+    it("ignores a pod in its first minute, an old event and a node without a bridge", () => {
+        const old = { node: "w2", pod: "a/b", since: days(-1), failedAt: days(-0.02), message: "" };
+        const quiet = [stuck(0.5, "a/b"), () => ({ sandboxFailures: answered([old]) })];
+        for (const change of [...quiet, set("podBridges", "w2", answered([]))])
+            assert.deepEqual(diagnosed([change]).report.findings, []);
+    });
+
+    it("warns if the kubeconfig cannot list pods", () => {
+        const { report, text } = diagnosed([() => ({ sandboxFailures: unanswered("pods is forbidden") })]);
+        assert.equal(report.healthy, true);
+        assert.match(text, /^WARNING .*pods is forbidden/m);
+    });
+});
