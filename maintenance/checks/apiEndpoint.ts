@@ -13,21 +13,21 @@ export const apiEndpoint: Check<Observation> = {
             judge(
                 whyUnready(facts.apiServers.throughBalancer[name]),
                 name,
-                "the API through this balancer",
-                `see the balancer's servers, and ${answerOf(inventory, name).look}`,
+                "the API through this load balancer",
+                `check the load balancer's servers, and ${answerOf(inventory, name).look}`,
             ),
         ),
         ...judge(
             whyUnready(facts.apiServers.endpoint),
             `endpoint ${inventory.endpoint.address}:${inventory.endpoint.port}`,
             "the API",
-            "see who owns the address and whether its balancer has servers that are up",
+            "check which load balancer owns the VIP, and whether its servers are up",
         ),
         ...judge(
             whyUnready(facts.apiServers.byName),
             `endpoint ${inventory.endpoint.name}:${inventory.endpoint.port}`,
             "the API",
-            `let the name lead to ${inventory.endpoint.address} in DNS`,
+            `point the name to ${inventory.endpoint.address} in DNS`,
         ),
     ],
 };

@@ -16,13 +16,18 @@ export const apiServers: Check<SharedFacts> = {
             ...unready.map((name) =>
                 problem({
                     subject: name,
-                    found: `its API server is not ready (${view.apiServers[name] ?? "it was not asked"})`,
+                    found: `its API server is not ready (${view.apiServers[name] ?? "it was not queried"})`,
                     expected: "200 from /readyz and the cluster's certificate",
                     next: "read the log of the kube-apiserver static pod in /var/log/pods on the host",
                 }),
             ),
             ...(out !== "" && unready.length === staying.length
-                ? [against(`without ${out}, no API server would answer`, "have another control plane that is ready")]
+                ? [
+                      against(
+                          `without ${out}, no API server would be available`,
+                          "make sure that another control plane is ready",
+                      ),
+                  ]
                 : []),
         ];
     },

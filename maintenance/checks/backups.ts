@@ -22,7 +22,7 @@ function failed({ namespace, name, last }: BackupSchedule): Finding | undefined 
         subject: `Velero's schedule ${namespace}/${name}`,
         found: `its last backup ${last.name} is ${last.phase}${last.reason && `: ${last.reason}`}`,
         expected: "Completed",
-        next: `\`velero -n ${namespace} backup describe ${last.name} --details\` says why`,
+        next: `\`velero -n ${namespace} backup describe ${last.name} --details\` shows why`,
     });
 }
 
@@ -31,8 +31,8 @@ function late({ namespace, name, schedule, createdAt, completedAt }: BackupSched
     const subject = `Velero's schedule ${namespace}/${name}`;
     const next = dueBy(schedule);
     if (next === undefined) {
-        const found = `nobody here can read ${JSON.stringify(schedule)}, nor tell when it is late`;
-        return [warning({ subject, found, expected: "a schedule as in cron", next: "write it in five fields" })];
+        const found = `cannot parse ${JSON.stringify(schedule)}, so late backups are not detected`;
+        return [warning({ subject, found, expected: "a cron schedule", next: "write it in five fields" })];
     }
     const since = completedAt ?? createdAt;
     const first = next(since);
@@ -43,9 +43,11 @@ function late({ namespace, name, schedule, createdAt, completedAt }: BackupSched
         problem({
             subject,
             found:
-                completedAt === undefined ? `it has no backup after ${age}` : `its newest whole backup is ${age} old`,
-            expected: `one at each time of ${JSON.stringify(schedule)}`,
-            next: `\`kubectl -n ${namespace} logs deployment/velero\` says what is in the way`,
+                completedAt === undefined
+                    ? `it has no backup after ${age}`
+                    : `its newest complete backup is ${age} old`,
+            expected: `a backup on the schedule ${JSON.stringify(schedule)}`,
+            next: `\`kubectl -n ${namespace} logs deployment/velero\` shows why`,
         }),
     ];
 }

@@ -86,7 +86,7 @@ export function drifted(balancer: string, found: string, { reread }: BalancerPro
         subject: balancer,
         found,
         expected: "the servers of the inventory",
-        next: `run \`pulumi up\`, and if that sees nothing to do, \`${reread}\` on the host`,
+        next: `run \`pulumi up\`, and if that changes nothing, \`${reread}\` on the host`,
     });
 }
 
@@ -102,8 +102,8 @@ function unused(pools: readonly Pool[]): Finding[] {
         warning({
             subject: `backend ${name}`,
             found: `no server is up on ${on.map(({ balancer }) => balancer).join(" and ")}`,
-            expected: "an ingress proxy on the ingress hosts",
-            next: "install the ingress proxy, or write endpoint.ingress: [] if none is meant",
+            expected: "an ingress controller on the ingress hosts",
+            next: "install an ingress controller, or set endpoint.ingress: [] if you need none",
         }),
     );
 }
@@ -123,7 +123,7 @@ function notUp(view: ServerView): Finding[] {
                 subject: balancer,
                 host,
                 found: `server ${server} is set to ${administrative}`,
-                expected: "ready, while nobody works on its host",
+                expected: "ready, unless its host is under maintenance",
                 next: putBack(view),
             }),
         ];
@@ -135,7 +135,7 @@ function notUp(view: ServerView): Finding[] {
             host,
             found: `server ${server} is down${lastCheck ? ` (${lastCheck})` : ""}`,
             expected: "up",
-            next: `look at ${host}, and if it is well, at the way from ${balancer} to it`,
+            next: `check ${host}, and if it is healthy, the network from ${balancer} to it`,
         }),
     ];
 }

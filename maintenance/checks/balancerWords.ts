@@ -8,18 +8,18 @@ type Balancers = Pick<ClusterInventory, "loadBalancers">;
 const ANSWERS = {
     haproxy: {
         whose: "HAProxy's",
-        expected: "an answer on its admin socket",
+        expected: "a response on its admin socket",
         look: "read `journalctl -u haproxy` on the host",
     },
     pound: {
         whose: "its",
-        expected: "an answer of Pound and of the HAProxy beside it",
+        expected: "a response from both Pound and HAProxy",
         look: "read `journalctl -u pound -u haproxy` on the host",
     },
     own: {
         whose: "its",
-        expected: "an answer of endpoint.balancerHook",
-        look: "call that program by hand, with arguments 1 and state",
+        expected: "a response from endpoint.balancerHook",
+        look: "run the hook manually with the arguments 1 and state",
     },
 } as const;
 
@@ -46,7 +46,7 @@ export function programWith({ loadBalancers }: Balancers, balancer: string, back
 /** How a person puts a server back that somebody has taken out. */
 export function putBack({ balancer, backend, host, path }: ServerView): string {
     const unless = "if no maintenance is running";
-    if (balancer === OWN_BALANCER) return `${unless}, put it back there`;
+    if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;
     if (path !== undefined) return `${unless}: poundctl enable ${path}`;
     return `${unless}: echo "set server ${backend}/${host} state ready" | socat - the admin socket`;
 }

@@ -4,11 +4,12 @@ import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certi
 import { listed, problem, warning, type Check, type Finding } from "./check";
 
 const NEXT: Readonly<Record<Renewer, string>> = {
-    kubelet: "see why kubelet does not rotate it (`journalctl -u kubelet` on the host), or run `quorate certs renew`",
+    kubelet:
+        "check why the kubelet does not rotate it (`journalctl -u kubelet` on the host), or run `quorate certs renew`",
     "quorate certs renew": "run `quorate certs renew --within 30d`",
-    "pulumi up": "run `pulumi up`, which brings a new one, and take the stack's output `kubeconfig` from then on",
-    "whoever made it": "it is none of kubeadm's: whoever put it there renews it, or takes it away",
-    nobody: "plan a new certificate authority: everything that it has signed must be made anew",
+    "pulumi up": "run `pulumi up`, which fetches a new certificate, then use the stack's output `kubeconfig`",
+    "whoever made it": "kubeadm does not manage this file: renew or remove it manually",
+    nobody: "plan a CA rotation: every certificate that this CA signed must be reissued",
 };
 
 /** No certificate ends soon: files on the hosts, those inside kubeconfigs, what the API servers present, and the operator's own. */
@@ -52,8 +53,8 @@ function unread({ facts }: Observation, host: string): Finding[] {
         warning({
             subject: host,
             found: `its certificates could not be read (${answer.why})`,
-            expected: "their end dates",
-            next: "look at the files of that host in /etc/kubernetes",
+            expected: "their expiry dates",
+            next: "inspect the files in /etc/kubernetes on the host",
         }),
     ];
 }
@@ -68,7 +69,7 @@ function soonEnding(observation: Observation, host: string): Finding[] {
             const isProblem = host === KUBECONFIG ? expired : daysLeft < LAST_DAYS;
             return (isProblem ? problem : warning)({
                 subject: host,
-                found: expired ? `${path} expired on ${day}` : `${path} ends in ${daysLeft} days, on ${day}`,
+                found: expired ? `${path} expired on ${day}` : `${path} expires in ${daysLeft} days, on ${day}`,
                 expected: `at least ${WARN_DAYS} days`,
                 next: NEXT[renewerOf(path)],
             });

@@ -14,8 +14,8 @@ export const cordons: Check<SharedFacts> = {
             .map(({ name, cordonedByRun }) =>
                 warning({
                     subject: name,
-                    found: `the node is cordoned${cordonedByRun ? ` by run ${cordonedByRun}, which has not ended` : ""}`,
-                    expected: "schedulable, while nobody works on it",
+                    found: `the node is cordoned${cordonedByRun ? ` by run ${cordonedByRun}, which has not finished` : ""}`,
+                    expected: "schedulable, unless it is under maintenance",
                     next: nextFor(name, cordonedByRun),
                 }),
             ),
@@ -23,7 +23,7 @@ export const cordons: Check<SharedFacts> = {
 
 function nextFor(node: string, run: string | undefined): string {
     const uncordon = `run \`kubectl uncordon ${node}\``;
-    if (!run) return `wait for whoever works on it, or ${uncordon}`;
-    if (isUpRun(run)) return `run \`pulumi up\` if the host is to leave, else ${uncordon}`;
-    return "run `quorate resume` or `quorate abort` where it ran";
+    if (!run) return `wait for its maintenance to finish, or ${uncordon}`;
+    if (isUpRun(run)) return `run \`pulumi up\` if the host is being removed, otherwise ${uncordon}`;
+    return "run `quorate resume` or `quorate abort` on the machine that started the run";
 }

@@ -19,7 +19,7 @@ export const daemonSets: Check<Observation> = {
                     ...(down[0] && desired - ready <= down.length && { host: down[0].name }),
                     found: `${ready} of ${desired} pods are ready`,
                     expected: `${desired} ready`,
-                    next: `see which one is not: \`kubectl -n ${namespace} get pods -o wide\``,
+                    next: `find the unready pods with \`kubectl -n ${namespace} get pods -o wide\``,
                 }),
             );
     },

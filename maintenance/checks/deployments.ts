@@ -15,7 +15,7 @@ export const deployments: Check<Observation> = {
                     subject: `Deployment ${namespace}/${name}`,
                     found: `${ready} of ${desired} pods are ready`,
                     expected: `${desired} ready`,
-                    next: `see which one is not: \`kubectl -n ${namespace} get pods -o wide\``,
+                    next: `find the unready pods with \`kubectl -n ${namespace} get pods -o wide\``,
                 }),
             ),
 };

@@ -14,7 +14,7 @@ function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView): string {
         return "no majority of the members has the same data; restore a snapshot with `quorate restore`";
     if (isOrphaned(found, etcd))
         return "run `quorate etcd repair`: the member has been removed, but etcd refuses writes until its alarm is cleared";
-    return NEXT[found.alarm]?.(found.host, etcd) ?? "look it up in etcd's documentation before anything else";
+    return NEXT[found.alarm]?.(found.host, etcd) ?? "look the alarm up in the etcd documentation first";
 }
 
 /** No member has raised an alarm; one that leaves for good takes its own with it. */

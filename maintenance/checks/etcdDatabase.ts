@@ -29,7 +29,7 @@ function lag({ facts }: Observation, host: string): Finding[] {
             subject: host,
             found: `its etcd member is ${behind} revisions behind`,
             expected: `at most ${CATCH_UP_ENTRIES}`,
-            next: "look at its disk latency and its network to the leader",
+            next: "check its disk latency and its network to the leader",
         }),
     ];
 }
@@ -44,7 +44,7 @@ function quota({ facts }: Observation, host: string): Finding[] {
             subject: host,
             found: `its etcd database fills ${Math.round(share * 100)} % of the quota`,
             expected: `less than ${QUOTA_SHARE * 100} %`,
-            next: "run `quorate etcd defrag`, after a flood of writes `quorate etcd compact` before it",
+            next: "run `quorate etcd defrag`; after a burst of writes, run `quorate etcd compact` first",
         }),
     ];
 }

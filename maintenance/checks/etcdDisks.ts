@@ -38,7 +38,7 @@ export const etcdDisks: Check<SharedFacts & Observation> = {
 /** @param hasImages whether containers run beside the member */
 function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages: boolean): Finding[] {
     const images = hasImages ? "`crictl rmi --prune` removes unused images, and " : "";
-    const next = `make room there: ${images}restores keep etcd's data of before in /var/lib/etcd/before-*`;
+    const next = `free up disk space: ${images}restores keep etcd's previous data in /var/lib/etcd/before-*`;
     const where = "are free on the disk of its etcd data";
     if (freeBytes < LEAST_FREE_BYTES)
         return [
@@ -63,7 +63,7 @@ function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages:
 
 /** @param successor who could lead instead; undefined for a follower, whose disk holds up nobody */
 function speed(subject: string, disk: MemberDisk, successor: string | undefined): Finding[] {
-    const look = "look what else writes to its disk";
+    const look = "check what else writes to its disk";
     const next = successor === undefined ? look : `run \`quorate etcd move-leader ${successor}\`, then ${look}`;
     const expected = `${USUAL_SECONDS * 1000} ms at most`;
     if (isSlowNow(disk)) {
@@ -73,7 +73,7 @@ function speed(subject: string, disk: MemberDisk, successor: string | undefined)
             : [problem({ subject, found: `it leads etcd, and ${took}, which all writes wait for`, expected, next })];
     }
     if ((disk.usualSeconds ?? 0) <= USUAL_SECONDS) return [];
-    const found = `one of a hundred writes of its etcd member takes ${milliseconds(disk.usualSeconds)} or more`;
+    const found = `the 99th percentile of its etcd member's write latency is ${milliseconds(disk.usualSeconds)}`;
     return [warning({ subject, found, expected, next })];
 }
 

@@ -53,8 +53,8 @@ function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy
             .map((member) =>
                 problem({
                     subject: hostInWords(member),
-                    found: `its etcd member does not answer a linearizable read (${member.unhealthy})`,
-                    expected: "an answer within 3 s",
+                    found: `its etcd member fails a linearizable read (${member.unhealthy})`,
+                    expected: "a response within 3 s",
                     next: `${readMemberLog(view.inventory)}${ifLost(member, members)}`,
                 }),
             )
@@ -73,8 +73,8 @@ function leader({ leader: host }: EtcdView): Finding[] {
     return [
         problem({
             subject: "etcd",
-            found: "the members name no leader, or several",
-            expected: "one leader that all of them name",
+            found: "the members report no leader, or several",
+            expected: "the same leader on all members",
             next: "check the network between the members on port 2380",
         }),
     ];
@@ -82,7 +82,10 @@ function leader({ leader: host }: EtcdView): Finding[] {
 
 function quorum({ going }: Going, { voters, out, failed, healthy, needed }: Votes): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");
-    const together = out.length > 1 ? [against(`${names} would be out together`, "etcd members go one at a time")] : [];
+    const together =
+        out.length > 1
+            ? [against(`${names} would be down at the same time`, "take etcd members down one at a time")]
+            : [];
     const expected = going.length === 0 ? voters : needed;
     if (healthy >= expected) return together;
     const without = names && `without ${names}, `;

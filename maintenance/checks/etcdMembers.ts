@@ -20,9 +20,9 @@ export const etcdMembers: Check<MemberFacts> = {
 function noList({ inventory }: MemberFacts, why: string): Finding {
     return problem({
         subject: "etcd",
-        found: `no member tells the member list (${why})`,
+        found: `no member returns the member list (${why})`,
         expected: `${inventory.etcd.members.length} members`,
-        next: `${startMembers(inventory)}, or with most of them gone for ever, run \`quorate recover\``,
+        next: `${startMembers(inventory)}, or if most of them are permanently lost, run \`quorate recover\``,
     });
 }
 
@@ -36,7 +36,7 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
                 subject: host,
                 found: `etcd has no member ${name} at ${peerUrl}`,
                 expected: "the member that the inventory declares",
-                next: `${replaceMember(host, members)}; if the host was installed anew, write its new hostKey and run \`pulumi up\``,
+                next: `${replaceMember(host, members)}; if the host was reinstalled, update its hostKey and run \`pulumi up\``,
             }),
         ),
         ...members

@@ -50,7 +50,7 @@ function nextStep(view: Observation, survivors: readonly string[], unknown: read
     if (survivors.length >= needed)
         return `${listed(survivors)} still ${survivors.length > 1 ? "have their" : "has its"} data: ${readMemberLog(inventory)}, and check port 2380 between the members${needed > 1 ? ". If a member's data is damaged, run `quorate recover --gone HOST`" : ""}`;
     if (unknown.length > 0) return `fix SSH access to ${listed(unknown)}, then check the status again`;
-    const wait = `wait for ${listed(unreachable)} or restore power and network there; etcd then resumes without data loss. If permanently lost, `;
+    const wait = `wait for ${listed(unreachable)} to come back (check power and network); etcd then resumes without data loss. If permanently lost, `;
     if (survivors.length === 0)
         return unreachable.length === 0
             ? "no voting member has data: pick a snapshot from `quorate snapshot list` and run `quorate restore NAME`"

@@ -15,7 +15,7 @@ export const hostsReachable: Check<SharedFacts> = {
                     subject: name,
                     found: withoutName(unreachable[name] ?? "", name),
                     expected: `SSH as ${ssh.user} at ${address}:${ssh.port}`,
-                    next: "look at its console and power if nothing answers at all, or take it out of the configuration",
+                    next: "check its power, console and network; if it is permanently lost, remove it from the configuration",
                 }),
             ),
 };

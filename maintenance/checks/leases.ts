@@ -33,7 +33,7 @@ function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] 
     const fault = (found: string, next: string) => [problem({ subject: lease.name, found, expected, next })];
     const age = leaseAge(lease, facts.observedAt);
     if (lease.holder === "" || age === undefined) {
-        return fault("nobody holds its lease", `read the logs of the ${lease.name} static pods on the control planes`);
+        return fault("its lease has no holder", `read the logs of the ${lease.name} static pods on the control planes`);
     }
     const host = holderHost(lease);
     if (!inventoryHosts(inventory, "control-plane").some(({ name }) => name === host)) {

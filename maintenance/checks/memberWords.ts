@@ -21,6 +21,6 @@ export function readMemberLog({ etcd }: EtcdTopology): string {
 /** How a person has members run again that are down: `start ...`. */
 export function startMembers({ etcd }: EtcdTopology): string {
     return etcd.topology === "external"
-        ? `start ${ETCD_UNIT} on the hosts of etcd`
+        ? `start ${ETCD_UNIT} on the etcd hosts`
         : "start the etcd static pods on the control planes";
 }

@@ -40,8 +40,8 @@ export function withReady<Facts extends TakeOutFacts>(facts: Facts, hosts: reado
 function unknown(why: string): Finding {
     return problem({
         subject: "Kubernetes",
-        found: `no API server tells the nodes (${why})`,
-        expected: "an answer through the endpoint or from a control plane",
+        found: `no API server lists the nodes (${why})`,
+        expected: "a response through the endpoint or from a control plane",
         next: "bring an API server back, or check that the kubeconfig belongs to this cluster",
     });
 }
@@ -67,7 +67,7 @@ function missing(name: string): Finding {
         subject: name,
         found: "the cluster has no such node",
         expected: "the node that the inventory declares",
-        next: "run `pulumi up` so that the host joins, or take it out of the configuration",
+        next: "run `pulumi up` so that the host joins, or remove it from the configuration",
     });
 }
 

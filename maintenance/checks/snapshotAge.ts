@@ -6,7 +6,7 @@ import { problem, warning, type Check, type Finding } from "./check";
 
 type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
 
-const NEXT = "read `journalctl -u quorate-snapshot` there, then run `quorate snapshot create`";
+const NEXT = "read `journalctl -u quorate-snapshot` on the host, then run `quorate snapshot create`";
 
 /** Snapshots of etcd are taken, whole, and not late (TRAPS 14). Nothing to find where none are wanted. */
 export const snapshots: Check<Observation> = {
@@ -24,16 +24,19 @@ export const snapshots: Check<Observation> = {
 function lastLook({ facts }: Observation, host: string, { alarmAgeMs }: Policy): Finding[] {
     const answer = facts.snapshots[host];
     if (answer === undefined) return [];
-    const expected = "a look every 5 minutes whether a snapshot is due";
+    const expected = "a check every 5 minutes whether a snapshot is due";
     if (!answer.answered) {
-        const found = `nobody knows of its snapshots (${answer.why})`;
+        const found = `its snapshot status cannot be read (${answer.why})`;
         return [warning({ subject: host, found, expected, next: "run `quorate snapshot list`" })];
     }
     const look = answer.value;
     const age = look === undefined ? Infinity : facts.observedAt.getTime() - look.lookedAt.getTime();
     if (look === undefined || age > alarmAgeMs) {
-        const found = look === undefined ? "it has not looked for snapshots yet" : `it looked ${ageInWords(age)} ago`;
-        const next = "see `systemctl status quorate-snapshot.timer` there; `pulumi up` starts it";
+        const found =
+            look === undefined
+                ? "its snapshot timer has not run yet"
+                : `its snapshot timer last ran ${ageInWords(age)} ago`;
+        const next = "check `systemctl status quorate-snapshot.timer` on the host; `pulumi up` starts it";
         return [problem({ subject: host, found, expected, next })];
     }
     if (look.failure === "") return [];
@@ -50,8 +53,8 @@ function late(observation: Observation, { alarmAgeMs }: Policy): Finding[] {
             problem({
                 subject: place,
                 found: takenAt === null ? "it has no snapshot" : `its newest snapshot is ${ageInWords(age)} old`,
-                expected: `one of the last ${ageInWords(alarmAgeMs)}`,
-                next: "run `quorate snapshot create`, which says what is in the way",
+                expected: `a snapshot from the last ${ageInWords(alarmAgeMs)}`,
+                next: "run `quorate snapshot create`, which reports the cause",
             }),
         ];
     });

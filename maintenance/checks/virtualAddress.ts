@@ -22,7 +22,7 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
             expected: "one owner",
             next: isNobody
                 ? "read `journalctl -u keepalived` on the load balancers"
-                : "let VRRP (protocol 112) through between the load balancers",
+                : "allow VRRP (protocol 112) between the load balancers",
         }),
     ];
 }

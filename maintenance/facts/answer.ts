@@ -24,7 +24,7 @@ export function valueOf<T>(answer: Answer<T> | undefined): T | undefined {
 export async function ask<T>(question: () => Promise<T>, timeout: Duration): Promise<Answer<T>> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<Answer<T>>((resolve) => {
-        timer = setTimeout(() => resolve(unanswered(`no answer within ${timeout}`)), timeout.milliseconds);
+        timer = setTimeout(() => resolve(unanswered(`no response within ${timeout}`)), timeout.milliseconds);
     });
     const asked = question().then(answered, (error: unknown) => unanswered<T>(errorLine(error)));
     try {

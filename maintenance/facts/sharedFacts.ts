@@ -73,7 +73,7 @@ function etcdView(inventory: ClusterInventory, facts: ClusterFacts): EtcdView | 
 }
 
 function whyUnhealthy(answer: Answer<EtcdHealth> | undefined): string {
-    if (answer === undefined) return "it was not asked";
+    if (answer === undefined) return "it was not queried";
     if (!answer.answered) return answer.why;
     return answer.value.healthy ? "" : answer.value.reason || "no linearizable read";
 }

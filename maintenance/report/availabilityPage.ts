@@ -29,7 +29,7 @@ ${chart(report)}
 ${failureTable(report)}
 ${targetTable(report)}
 ${phaseTable(report)}
-<footer>quorate probe, ${report.startedAt}, seed ${report.seed}. Requests were sent at planned times whatever became of the ones before. All samples are in samples.ndjson, all figures in report.json.</footer>
+<footer>quorate probe, ${report.startedAt}, seed ${report.seed}. Requests were sent at planned times, regardless of earlier responses. All samples are in samples.ndjson, all figures in report.json.</footer>
 </main>
 <script>${new Markup(SCRIPT)}</script>
 </body>

@@ -72,7 +72,7 @@ function notes(report: ProbeReport): string[] {
         );
     const gaps = watch === null || watch.gaps.length === 0 ? [] : [gapLine(watch.gaps)];
     const share = seconds > 0 ? Math.round((cost.cpuSeconds / seconds) * 100) : 0;
-    const own = `The prober: at most ${Math.round(sendLag.max)} ms behind its plan, ${share} % of a processor, ${cost.peakMemoryMiB} MiB.`;
+    const own = `The prober: at most ${Math.round(sendLag.max)} ms behind its plan, ${share} % of a CPU, ${cost.peakMemoryMiB} MiB.`;
     return [[...closed, ...gaps, own, ...standstills(report)].join("\n")];
 }
 
@@ -84,16 +84,16 @@ function standstills(report: ProbeReport): string[] {
     const longest = Math.max(0, ...stalls.map(({ milliseconds }) => milliseconds));
     const whole = stalls.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
     const times = `${stalls.length} time${stalls.length === 1 ? "" : "s"}`;
-    const waited = cost.waitedSeconds === null ? "" : `; it waited ${cost.waitedSeconds.toFixed(1)} s for a processor`;
+    const waited = cost.waitedSeconds === null ? "" : `; it waited ${cost.waitedSeconds.toFixed(1)} s for CPU time`;
     return [
-        `It stood still ${times}, for ${longest} ms at most and ${(whole / 1000).toFixed(1)} s in all${waited}.`,
-        `${notJudged} requests tell nothing about the cluster and are not judged; an outage shorter than ${longest} ms may have gone unseen.`,
+        `It stalled ${times}, for ${longest} ms at most and ${(whole / 1000).toFixed(1)} s in all${waited}.`,
+        `${notJudged} requests are inconclusive and not judged; an outage shorter than ${longest} ms may have gone unseen.`,
     ];
 }
 
 function gapLine(gaps: readonly { readonly milliseconds: number }[]): string {
     const longest = Math.max(...gaps.map(({ milliseconds }) => milliseconds));
-    return `The watch was opened again ${gaps.length} time${gaps.length === 1 ? "" : "s"}, after ${longest} ms at most.`;
+    return `The watch was reopened ${gaps.length} time${gaps.length === 1 ? "" : "s"}, after ${longest} ms at most.`;
 }
 
 function verdict(report: ProbeReport, paint: Paint): string {

@@ -29,7 +29,7 @@ export function memberTable({ cluster, members }: MemberList, paint: Paint): str
     ]);
     const left = COLUMNS.filter((name) => !NUMBERS.includes(name));
     return [
-        paint.title(`etcd members of ${cluster}; "behind" counts entries of the log`),
+        paint.title(`etcd members of ${cluster}; "behind" counts Raft log entries`),
         plainTable(COLUMNS, rows, paint, left),
         ...members.flatMap(({ host, name, healthy, reason }) =>
             healthy || reason === ""

@@ -1,5 +1,6 @@
 import { WARN_DAYS } from "../cluster/certificates";
 import { mebibytes } from "../../model/mebibytes";
+import { RENEWERS } from "./certificateTable";
 import type { Paint } from "./paint";
 import type { StatusReport } from "./statusShape";
 
@@ -25,7 +26,7 @@ export const SECTIONS: readonly Section[] = [
                 name,
                 role,
                 address,
-                state(reachable, "ok", "no answer", paint),
+                state(reachable, "ok", "unreachable", paint),
                 Object.entries(units)
                     .map(([unit, unitState]) => (unitState === "active" ? unit : paint.bad(`${unit} ${unitState}`)))
                     .join(", ") || NONE,
@@ -47,17 +48,17 @@ export const SECTIONS: readonly Section[] = [
     },
     {
         title: "API servers",
-        columns: () => ["asked", "at", "/readyz", "ms"],
+        columns: () => ["target", "address", "/readyz", "ms"],
         rows: ({ apiServers }, paint) =>
             apiServers.map(({ via, name, address, port, ready, status, milliseconds }) => [
                 via === "balancer" ? `through ${name}` : name,
                 `${address}:${port}`,
-                state(ready, "ready", status === null ? "no answer" : `${status}`, paint),
+                state(ready, "ready", status === null ? "no response" : `${status}`, paint),
                 milliseconds ?? NONE,
             ]),
     },
     {
-        title: "Balancer servers",
+        title: "Load balancer servers",
         columns: (report) => ["server", ...balancersOf(report)],
         rows: (report, paint) =>
             unique(report.balancerServers.map(serverLabel)).map((label) => [
@@ -72,12 +73,12 @@ export const SECTIONS: readonly Section[] = [
     },
     {
         title: "Leaders",
-        columns: () => ["what", "who", "renewed"],
+        columns: () => ["role", "holder", "renewed"],
         rows: ({ virtualAddress, leases }, paint) => [
-            [`address ${virtualAddress.address}`, virtualAddress.owners.join(", ") || paint.bad("nobody"), NONE],
+            [`VIP ${virtualAddress.address}`, virtualAddress.owners.join(", ") || paint.bad("none"), NONE],
             ...leases.map(({ name, holder, ageSeconds }) => [
                 name,
-                holder || paint.bad("nobody"),
+                holder || paint.bad("none"),
                 ageSeconds === null ? NONE : `${ageSeconds} s ago`,
             ]),
         ],
@@ -89,7 +90,7 @@ export const SECTIONS: readonly Section[] = [
             nodes.map((node) => [
                 node.declared ? node.name : `${node.name} (undeclared)`,
                 state(node.ready, "yes", node.present ? "no" : "missing", paint),
-                node.cordoned ? paint.warn("cordoned") : "open",
+                node.cordoned ? paint.warn("cordoned") : "schedulable",
                 node.kubeletVersion || NONE,
             ]),
     },
@@ -103,14 +104,21 @@ export const SECTIONS: readonly Section[] = [
             }),
     },
     {
-        title: "Certificates, the soonest to end on each host",
+        title: "Certificates, the first to expire on each host",
         columns: () => ["host", "days left", "certificate", "renewed by"],
         rows: ({ certificates }, paint) =>
             unique(certificates.map(({ host }) => host)).flatMap((name) => {
                 const soonest = certificates.find(({ host }) => host === name);
                 if (soonest === undefined) return [];
                 const { daysLeft, path, renewedBy } = soonest;
-                return [[name, daysLeft < WARN_DAYS ? paint.warn(String(daysLeft)) : daysLeft, path, renewedBy]];
+                return [
+                    [
+                        name,
+                        daysLeft < WARN_DAYS ? paint.warn(String(daysLeft)) : daysLeft,
+                        path,
+                        RENEWERS[renewedBy] ?? renewedBy,
+                    ],
+                ];
             }),
     },
     {
@@ -124,8 +132,8 @@ export const SECTIONS: readonly Section[] = [
         rows: ({ deployments }, paint) => readyRows(deployments, paint),
     },
     {
-        title: "Snapshots, the newest of each place",
-        columns: () => ["in", "taken (UTC)"],
+        title: "Snapshots, the newest in each location",
+        columns: () => ["location", "taken (UTC)"],
         rows: ({ snapshots }, paint) =>
             snapshots.map(({ place, takenAt }) => [place, takenAt === null ? paint.bad("none") : minuteOf(takenAt)]),
     },

@@ -136,7 +136,7 @@ describe("the upkeep of etcd", function () {
         await etcd().stopMember("cp2");
         await assert.rejects(repair(), (error) => {
             assert.ok(error instanceof RefusedError);
-            assert.match(error.message, /cp2: its etcd member does not answer .* run `quorate etcd replace cp2`/);
+            assert.match(error.message, /cp2: its etcd member fails .* run `quorate etcd replace cp2`/);
             return true;
         });
     });

@@ -21,8 +21,8 @@ export const budgetsTogether: Check<TakeOutFacts> = {
             .filter(({ taken, disruptionsAllowed }) => taken > 1 && taken > disruptionsAllowed)
             .map(({ namespace, name, taken, disruptionsAllowed }) =>
                 against(
-                    `budget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.going.join(" and ")}`,
-                    "reboot them one after the other",
+                    `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.going.join(" and ")}`,
+                    "reboot them one at a time",
                 ),
             );
     },
@@ -55,7 +55,7 @@ function lackOfRoom(view: Going, pods: readonly EvictablePod[], others: readonly
     if (short.length > 0) {
         return short.map((kind) =>
             against(
-                `the pods on ${view.going.join(" and ")} ask for ${inWords(kind, needed[kind])} and the other nodes have ${inWords(kind, total[kind])} free`,
+                `the pods on ${view.going.join(" and ")} request ${inWords(kind, needed[kind])} and the other nodes have ${inWords(kind, total[kind])} free`,
                 "add a worker, or lower requests",
             ),
         );

@@ -11,7 +11,12 @@ export const evictionsPermitted: Check<TakeOutFacts> = {
     findings: ({ forbidden }) =>
         forbidden === ""
             ? []
-            : [against(`this kubeconfig may not evict pods (${forbidden})`, "give one that may create pods/eviction")],
+            : [
+                  against(
+                      `this kubeconfig may not evict pods (${forbidden})`,
+                      "use one with the RBAC permission to create pods/eviction",
+                  ),
+              ],
 };
 
 /**
@@ -48,15 +53,15 @@ export const waitsCanEnd: Check<TakeOutFacts> = {
         Object.entries(view.unwell)
             .filter(([host]) => !stays(view, host))
             .flatMap(([host, found]) =>
-                found.map((what) => against(`${what}, and ${host} would wait for that`, "mend it first")),
+                found.map((what) => against(`${what}, and ${host} would wait for that`, "fix it first")),
             ),
 };
 
 function blocked({ pod: { namespace, name, node }, budget, reason }: BlockedPod): Finding {
     const pod = `pod ${namespace}/${name} on ${node}`;
     if (budget === "") return against(`${pod} cannot be evicted (${reason})`, remedy(reason));
-    const next = "run more replicas, or let the budget allow one disruption";
-    return against(`budget ${budget} blocks ${pod} (${reason})`, next);
+    const next = "run more replicas, or let the PDB allow one disruption";
+    return against(`PodDisruptionBudget ${budget} blocks ${pod} (${reason})`, next);
 }
 
 function hindered({ pod, node, why, next }: PodObstacle): Finding {
@@ -70,10 +75,13 @@ function oneForAll([first, ...others]: readonly PodObstacle[]): Finding[] {
 
 /** What to do about words of the API server that no budget has caused. */
 const REMEDIES: readonly (readonly [words: RegExp, next: string])[] = [
-    [/being terminated/, "wait until its namespace is deleted, or look what holds that (`kubectl describe namespace`)"],
-    [/webhook|AdmissionPolicy/i, "ask who has set that up, or mend it"],
+    [
+        /being terminated/,
+        "wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
+    ],
+    [/webhook|AdmissionPolicy/i, "fix the webhook or policy, or contact its owner"],
 ];
 
 function remedy(reason: string): string {
-    return REMEDIES.find(([words]) => words.test(reason))?.[1] ?? "mend what blocks it";
+    return REMEDIES.find(([words]) => words.test(reason))?.[1] ?? "fix what blocks it";
 }

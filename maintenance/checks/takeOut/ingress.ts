@@ -9,7 +9,9 @@ export const oneIngress: Check<Pick<TakeOutFacts, "inventory">> = {
     findings(view) {
         const names = goingIngress(view);
         if (names.length < 2) return [];
-        return [against(`${names.join(" and ")} would be out together`, "ingress hosts go one at a time")];
+        return [
+            against(`${names.join(" and ")} would be down at the same time`, "take ingress hosts down one at a time"),
+        ];
     },
 };
 
@@ -20,7 +22,7 @@ export const ingressProof: Check<TakeOutFacts> = {
 
     findings: (view) =>
         goingIngress(view).length > 0 && view.ingressDoubt !== ""
-            ? [against("the ingress proof will prove no route", view.ingressDoubt)]
+            ? [against("the ingress verification will check no route", view.ingressDoubt)]
             : [],
 };
 

@@ -11,7 +11,7 @@ export const rebootNeeds: Check<TakeOutFacts> = {
             .filter((host) => !stays(view, host))
             .map((host) =>
                 against(
-                    `${host} cannot tell whether it needs a reboot (its packages leave no mark, and its kernel is none of its own)`,
+                    `${host} cannot report whether it needs a reboot (its packages write no reboot marker, and the running kernel is not installed on it)`,
                     "name the hosts to reboot with --host, without --only-required",
                 ),
             ),

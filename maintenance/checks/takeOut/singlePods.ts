@@ -13,9 +13,9 @@ export const singlePods: Check<TakeOutFacts> = {
             .filter(({ node }) => !stays(view, node))
             .map(({ namespace, name, node, owner, obstacle }) =>
                 against(
-                    `pod ${namespace}/${name} on ${node} is the only one of ${owner}, so nobody serves while it moves`,
+                    `pod ${namespace}/${name} on ${node} is the only one of ${owner}, so it is unavailable while it moves`,
                     obstacle === ""
-                        ? "`--surge` makes the new one first"
+                        ? "`--surge` starts the replacement first"
                         : `\`--surge\` cannot help, because the owner ${obstacle}`,
                 ),
             ),

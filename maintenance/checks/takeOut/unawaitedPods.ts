@@ -31,9 +31,9 @@ function ofOneOwner(pods: readonly EvictablePod[]): Finding {
     const [{ namespace = "", name = "", node = "", owner = "" } = {}, ...others] = pods;
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
     const pod = `pod ${namespace}/${name} on ${node}${more}`;
-    if (owner === "") return against(`nobody makes ${pod} anew`, "no controller keeps them");
+    if (owner === "") return against(`${pod} will not be recreated`, "no controller owns them");
     return against(
-        `nobody waits for replacements of ${pod}, because ${owner} is of a kind that is not known here`,
-        "a budget would make the next host wait",
+        `quorate does not wait for replacements of ${pod}, because ${owner} is of an unknown kind`,
+        "a PodDisruptionBudget would make the next host wait",
     );
 }

@@ -8,16 +8,16 @@ export function statusCommand(io: Io): Command {
     const command = new Command("status")
         .summary("compare the cluster with its inventory")
         .description(
-            "Asks hosts, etcd members, API servers, balancers and Kubernetes, and compares with the inventory.\nExits with 0 when the cluster is healthy and 4 when it is not.",
+            "Queries hosts, etcd members, API servers, load balancers and Kubernetes, and compares them with the inventory. Reports root causes first, each with the next step.\nExits with 0 when the cluster is healthy and 4 when it is not.",
         );
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod", "tables for people"],
-            ["--stack prod -o json | jq .findings", "for programs"],
+            ["--stack prod", "print tables"],
+            ["--stack prod -o json | jq .findings", "print the findings as JSON"],
         ]),
     );
-    return addClusterOptions(command, { meaning: "longest wait for one answer", value: "6s" }).action(
+    return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }).action(
         async (options: ClusterOptions) => {
             const { runStatus } = require("./runStatus") as typeof import("./runStatus");
             io.exit(await runStatus(options, io));

@@ -54,7 +54,7 @@ export function chartRows({ phases, lanes }: ProbeReport): Row[] {
 
 function clusterRow(spans: readonly LaneSpan[]): Row {
     const [first] = spans;
-    const label = first?.lane === "etcd-leader" ? "etcd leader" : `address ${first?.subject}`;
+    const label = first?.lane === "etcd-leader" ? "etcd leader" : `VIP ${first?.subject}`;
     return { label, kind: "cluster", bars: spans.map((span) => stateBar(span, label)) };
 }
 

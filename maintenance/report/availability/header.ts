@@ -50,9 +50,9 @@ function tiles(report: ProbeReport): Tile[] {
         },
         { term: "Requests a second", value: countInWords(Math.round(rate)), note: "open loop, at planned times" },
         {
-            term: "A closed loop would say",
+            term: "A closed loop would report",
             value: loop === undefined ? "-" : `${countInWords(loop.failed)} of ${countInWords(loop.requests)}`,
-            note: "one request a second, one after the other",
+            note: "one request a second, one at a time",
         },
         {
             term: "Prober behind its plan",
@@ -62,7 +62,7 @@ function tiles(report: ProbeReport): Tile[] {
         {
             term: "Not judged",
             value: countInWords(totals(report).notJudged),
-            note: "requests that tell of the prober, not of the cluster",
+            note: "requests that the prober itself delayed",
         },
     ];
 }

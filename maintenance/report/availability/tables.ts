@@ -48,15 +48,15 @@ function words(tallied: ReturnType<typeof tally>): Markup {
     return markup`${[...shown, ...(tallied.length > 3 ? ["..."] : [])].join(", ")}`;
 }
 
-/** Servers asked directly fail while they are rebooted; it is told where, not counted. */
+/** Servers probed directly fail while they are rebooted; it is told where, not counted. */
 function informative({ targets }: ProbeReport): Markup {
     const failing = targets.filter(({ counted, failed }) => !counted && failed > 0);
     if (failing.length === 0) return nothing;
     const items = failing.map(
         ({ name, failed, sent, longestOutage }) =>
-            markup`<li>${name}: ${failed} of ${sent}, away for ${lengthInWords(longestOutage)} at most</li>`,
+            markup`<li>${name}: ${failed} of ${sent}, unavailable for ${lengthInWords(longestOutage)} at most</li>`,
     );
-    return markup`<details><summary>Servers asked directly, which no user does (not counted)</summary><ul>${items}</ul></details>`;
+    return markup`<details><summary>Servers probed directly, which no user does (not counted)</summary><ul>${items}</ul></details>`;
 }
 
 const HEADS = [
@@ -92,7 +92,7 @@ export function targetTable({ targets }: ProbeReport): Markup {
         return markup`<tr class="${look}"><th scope="row">${target.name}</th>${cells}<td>${answersInWords(target)}</td></tr>`;
     });
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Answers</th></tr></thead><tbody>${rows}</tbody></table></div>
-<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a kept connection had been closed, and the request went over a fresh one, as every HTTP client does. "Not judged": the prober itself stood in the way. Targets in grey are servers asked directly and do not count.</p></section>`;
+<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, and the request went over a fresh one, as every HTTP client does. "Not judged": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
 }
 
 /** The bars of the chart as text. */

@@ -20,8 +20,14 @@ export function refused(lab: ClusterLab): void {
             await untilPrinted("the budget to count its pods", 20_000, () => lab.kubectl(...counted), /^3$/);
             await kubectlOk(lab, "cordon", "w2");
             const said = await refusal(lab, ["--host", "w1"]);
-            assert.match(said, /budget default\/idle blocks pod default\/bulky-\S+ on w1 \(.*\): run more replicas/);
-            assert.match(said, /w2: the node is cordoned: wait for whoever works on it, or run `kubectl uncordon w2`/);
+            assert.match(
+                said,
+                /PodDisruptionBudget default\/idle blocks pod default\/bulky-\S+ on w1 \(.*\): run more replicas/,
+            );
+            assert.match(
+                said,
+                /w2: the node is cordoned: wait for its maintenance to finish, or run `kubectl uncordon w2`/,
+            );
             assert.match(
                 said,
                 /the pods on w1 ask for [\d.]+ GiB of memory and the other nodes have [\d.]+ GiB of memory free: add a worker/,
@@ -37,7 +43,7 @@ export function refused(lab: ClusterLab): void {
         try {
             await untilDown(lab, "cp3");
             const said = await refusal(lab, ["--host", "w1"]);
-            assert.match(said, /cp3: its etcd member does not answer a linearizable read \(.*\)/);
+            assert.match(said, /cp3: its etcd member fails a linearizable read \(.*\)/);
         } finally {
             await lab.on("cp3", "pkill -CONT -x etcd");
         }
@@ -67,7 +73,7 @@ export function refused(lab: ClusterLab): void {
             assert.match(said, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
             assert.match(
                 said,
-                /lb2: .*: look at its console and power if nothing answers at all, or take it out of the configuration/,
+                /lb2: .*: check its power, console and network; if it is permanently lost, remove it from the configuration/,
             );
         } finally {
             await lab.on("w3", "systemctl start kubelet");

@@ -29,7 +29,7 @@ export function renewed(lab: ClusterLab, rate: number): void {
         assert.equal(status, 4);
         assert.match(
             stdout,
-            /PROBLEM cp2: \/etc\/kubernetes\/scheduler\.conf ends in \d days, .*quorate certs renew --within 30d/,
+            /PROBLEM cp2: \/etc\/kubernetes\/scheduler\.conf expires in \d days, .*quorate certs renew --within 30d/,
         );
         const before = await certificates(lab);
         const renewal = await lab.quorate("certs", "renew", "--within", "30d", "--no-probe");

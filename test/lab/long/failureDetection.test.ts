@@ -117,6 +117,9 @@ describe("a cluster that notices failures fast, and has a name", function () {
         }
         // The lab has no DNS that knows the name.
         const { stdout } = await lab.quorate("status");
-        assert.match(stdout, new RegExp(`endpoint ${NAME}:6443: .*lead to ${labNetwork.virtualAddress} in DNS`));
+        assert.match(
+            stdout,
+            new RegExp(`endpoint ${NAME}:6443: .*point the name to ${labNetwork.virtualAddress} in DNS`),
+        );
     });
 });

@@ -33,7 +33,7 @@ describe("API servers, asked themselves", () => {
     it("are each named when they do not answer, and no control plane goes without another one that does", () => {
         const facts = external({ cp2: "connection refused", cp3: "/readyz says 500: etcd failed" });
         const found = [words("cp2", "connection refused"), words("cp3", "/readyz says 500: etcd failed")];
-        const none = "without cp1, no API server would answer: have another control plane that is ready";
+        const none = "without cp1, no API server would be available: make sure that another control plane is ready";
         assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
         assert.deepEqual(reasons(GATE, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
         assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["w1"] }), found);
@@ -49,7 +49,7 @@ describe("API servers, asked themselves", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
         const found = reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] });
         assert.deepEqual(found, [
-            "cp3: no SSH: look at its console and power if nothing answers at all, or take it out of the configuration",
+            "cp3: no SSH: check its power, console and network; if it is permanently lost, remove it from the configuration",
         ]);
     });
 });

@@ -54,7 +54,7 @@ describe("etcd health", () => {
 
     it("names the member, and how many quorum needs", () => {
         const [member, quorum] = healthOf(sick("cp3"));
-        assert.match(member ?? "", /^cp3: its etcd member does not answer a linearizable read \(deadline\)/);
+        assert.match(member ?? "", /^cp3: its etcd member fails a linearizable read \(deadline\)/);
         assert.match(quorum ?? "", /2 of 3 voters are healthy and quorum needs 2; expected 3/);
     });
 
@@ -118,7 +118,7 @@ describe("ingress frontends without a server that is up", () => {
         );
         assert.match(
             findings.map(sentence).join(),
-            /^backend ingress-http: no server is up on lb1 and lb2; expected an ingress proxy/,
+            /^backend ingress-http: no server is up on lb1 and lb2; expected an ingress controller/,
         );
     });
 

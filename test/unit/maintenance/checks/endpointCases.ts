@@ -30,7 +30,7 @@ export const endpointCases: readonly Case[] = [
             },
         })),
         severity: "problem",
-        says: /^lb2: the API through this balancer is not ready \(wrong certificate: not trusted/,
+        says: /^lb2: the API through this load balancer is not ready \(wrong certificate: not trusted/,
     },
     {
         check: "api-endpoint",
@@ -79,7 +79,7 @@ export const endpointCases: readonly Case[] = [
         when: "HAProxy does not answer",
         change: ({ balancers }) => ({ balancers: { ...balancers, lb1: unanswered("exit status 1") } }),
         severity: "problem",
-        says: /^lb1: HAProxy's servers are unknown \(exit status 1\); expected an answer on its admin socket/,
+        says: /^lb1: HAProxy's servers are unknown \(exit status 1\); expected a response on its admin socket/,
     },
     {
         check: "virtual-address",

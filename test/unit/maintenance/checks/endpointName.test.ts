@@ -45,7 +45,7 @@ describe("the name of an endpoint", () => {
         );
         assert.match(
             found.map(sentence).join(),
-            /^endpoint k8s\.example\.org:6443: the API is not ready \(getaddrinfo ENOTFOUND .*\); .*lead to 10\.89\.0\.10 in DNS/,
+            /^endpoint k8s\.example\.org:6443: the API is not ready \(getaddrinfo ENOTFOUND .*\); .*point the name to 10\.89\.0\.10 in DNS/,
         );
     });
 

@@ -37,21 +37,21 @@ export const etcdCases: readonly Case[] = [
         when: "nobody tells the member list",
         change: etcd(() => ({ members: { cp1: unanswered("cp1: exit status 1") } })),
         severity: "problem",
-        says: /no member tells the member list \(cp1: exit status 1\); expected 3 members/,
+        says: /no member returns the member list \(cp1: exit status 1\); expected 3 members/,
     },
     {
         check: "etcd-health",
         when: "the members name different leaders",
         change: status("cp3", { leaderId: "b2" }),
         severity: "problem",
-        says: /the members name no leader, or several; expected one leader/,
+        says: /the members report no leader, or several; expected the same leader/,
     },
     {
         check: "etcd-health",
         when: "a member knows no leader",
         change: etcd(() => ({ status: { cp1: answered(sampleStatus("cp1", { leaderId: undefined })) } })),
         severity: "problem",
-        says: /the members name no leader, or several/,
+        says: /the members report no leader, or several/,
     },
     {
         check: "etcd-disks",
@@ -72,7 +72,7 @@ export const etcdCases: readonly Case[] = [
         when: "a disk is slow now and then",
         change: disk("cp2", { usualSeconds: 0.0153 }),
         severity: "warning",
-        says: /^cp2: one of a hundred writes of its etcd member takes 15 ms or more; expected 10 ms at most; /,
+        says: /^cp2: the 99th percentile of its etcd member's write latency is 15 ms; expected 10 ms at most; /,
     },
     {
         check: "etcd-disks",

@@ -25,15 +25,15 @@ describe("the checks of a cluster whose etcd has hosts of its own", () => {
             },
         })).join("\n");
         assert.match(found, /e1: quorate-etcd is failed/);
-        assert.match(found, /e2: 0 MiB are free on the disk of its etcd data.*make room there: restores keep/);
-        assert.match(found, /e3: \/etc\/kubernetes\/pki\/etcd\/peer\.crt ends in 1 days/);
+        assert.match(found, /e2: 0 MiB are free on the disk of its etcd data.*free up disk space: restores keep/);
+        assert.match(found, /e3: \/etc\/kubernetes\/pki\/etcd\/peer\.crt expires in 1 days/);
     });
 
     it("say where a member's log is, and how members are started", () => {
         const sick = answered({ healthy: false, reason: "deadline" });
         const one = findings(etcd(({ health }) => ({ health: { ...health, e1: sick } })));
-        assert.match(one.join(), /e1: its etcd member does not answer.*read `journalctl -u quorate-etcd` on the host/);
+        assert.match(one.join(), /e1: its etcd member fails.*read `journalctl -u quorate-etcd` on the host/);
         const none = findings(etcd(() => ({ members: { e1: unanswered("no SSH") } })));
-        assert.match(none.join(), /no member tells the member list.*start quorate-etcd on the hosts of etcd/);
+        assert.match(none.join(), /no member returns the member list.*start quorate-etcd on the etcd hosts/);
     });
 });

@@ -24,7 +24,7 @@ export const hostCases: readonly Case[] = [
         when: "a store's newest one is late",
         change: looks({ newest: { offsite: days(-0.2) } }),
         severity: "problem",
-        says: /^offsite: its newest snapshot is 5 h old; expected one of the last 2 h; run `quorate snapshot create`/,
+        says: /^offsite: its newest snapshot is 5 h old; expected a snapshot from the last 2 h; run `quorate snapshot create`/,
     },
     {
         check: "snapshots",
@@ -38,21 +38,21 @@ export const hostCases: readonly Case[] = [
         when: "a control plane looks no more",
         change: looks({ lookedAt: days(-0.1) }, ["cp3"]),
         severity: "problem",
-        says: /^cp3: it looked 2 h ago; expected a look every 5 minutes .*systemctl status quorate-snapshot\.timer/,
+        says: /^cp3: its snapshot timer last ran 2 h ago; expected a check every 5 minutes .*systemctl status quorate-snapshot\.timer/,
     },
     {
         check: "snapshots",
         when: "a control plane has never looked",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp3: answered(undefined) } }),
         severity: "problem",
-        says: /^cp3: it has not looked for snapshots yet; /,
+        says: /^cp3: its snapshot timer has not run yet; /,
     },
     {
         check: "snapshots",
         when: "a control plane does not tell",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp1: unanswered("exit status 1") } }),
         severity: "warning",
-        says: /^cp1: nobody knows of its snapshots \(exit status 1\)/,
+        says: /^cp1: its snapshot status cannot be read \(exit status 1\)/,
     },
     {
         check: "hosts-reachable",
@@ -78,7 +78,7 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "warning",
-        says: /^cp1: \/etc\/kubernetes\/admin\.conf ends in 29 days, on 2026-12-21; expected at least 30 days/,
+        says: /^cp1: \/etc\/kubernetes\/admin\.conf expires in 29 days, on 2026-12-21; expected at least 30 days/,
     },
     {
         check: "certificates",
@@ -101,7 +101,7 @@ export const hostCases: readonly Case[] = [
             direct: { ...direct, cp2: answered({ ...readiness, certificateNotAfter: days(7.1) }) },
         })),
         severity: "warning",
-        says: /^cp2: https:\/\/10\.89\.0\.22:6443 ends in 7 days/,
+        says: /^cp2: https:\/\/10\.89\.0\.22:6443 expires in 7 days/,
     },
     {
         check: "certificates",
@@ -113,14 +113,14 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "problem",
-        says: /^cp1: \/etc\/kubernetes\/pki\/apiserver\.crt ends in 6 days, .*run `quorate certs renew --within 30d`/,
+        says: /^cp1: \/etc\/kubernetes\/pki\/apiserver\.crt expires in 6 days, .*run `quorate certs renew --within 30d`/,
     },
     {
         check: "certificates",
         when: "the one of the operator's kubeconfig ends soon, which is no trouble of the cluster",
         change: kubeconfig(2.5),
         severity: "warning",
-        says: /^\(kubeconfig\): client certificate ends in 2 days, on 2026-11-24; .*`pulumi up`/,
+        says: /^\(kubeconfig\): client certificate expires in 2 days, on 2026-11-24; .*`pulumi up`/,
     },
     {
         check: "certificates",

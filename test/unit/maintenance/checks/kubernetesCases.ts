@@ -14,7 +14,7 @@ export const kubernetesCases: readonly Case[] = [
             leases: leases.map((lease, index) => (index === 0 ? { ...lease, holder: "" } : lease)),
         })),
         severity: "problem",
-        says: /^kube-scheduler: nobody holds its lease/,
+        says: /^kube-scheduler: its lease has no holder/,
     },
     {
         check: "leases",
@@ -77,7 +77,7 @@ export const kubernetesCases: readonly Case[] = [
         when: "no API server answers",
         change: () => ({ kubernetes: unanswered("connect ETIMEDOUT") }),
         severity: "problem",
-        says: /no API server tells the nodes \(connect ETIMEDOUT\)/,
+        says: /no API server lists the nodes \(connect ETIMEDOUT\)/,
     },
     {
         check: "versions",
@@ -147,7 +147,7 @@ export const kubernetesCases: readonly Case[] = [
         when: "the time of two backups has passed since the last one",
         change: backups({ completedAt: new Date("2026-11-20T00:59:00Z") }),
         severity: "problem",
-        says: /its newest whole backup is 35 h old; expected one at each time of "0 1 \* \* \*"/,
+        says: /its newest complete backup is 35 h old; expected a backup on the schedule "0 1 \* \* \*"/,
     },
     {
         check: "backups",
@@ -161,6 +161,6 @@ export const kubernetesCases: readonly Case[] = [
         when: "nobody can tell when one is late",
         change: backups({ schedule: "TZ=Mars/Olympus 0 1 * * *" }),
         severity: "warning",
-        says: /nobody here can read "TZ=Mars\/Olympus 0 1 \* \* \*", nor tell when it is late/,
+        says: /cannot parse "TZ=Mars\/Olympus 0 1 \* \* \*", so late backups are not detected/,
     },
 ];

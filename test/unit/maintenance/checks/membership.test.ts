@@ -43,11 +43,11 @@ describe("a member of etcd that goes for good", () => {
     });
 
     const refusals: readonly [string, EtcdView | string, RegExp][] = [
-        ["another one is not healthy", etcd(3, { cp2: DEAD }), /^cp2: its etcd member does not .*\(no route to host\)/],
+        ["another one is not healthy", etcd(3, { cp2: DEAD }), /^cp2: its etcd member fails .*\(no route to host\)/],
         [
             "one on no known host is not",
             etcd(4, { cp4: { ...DEAD, host: "" } }),
-            /^unknown host of member id-cp4: its etcd member does not/,
+            /^unknown host of member id-cp4: its etcd member fails/,
         ],
         ["another one is a learner", etcd(4, { cp4: { learner: true } }), /^cp4: its etcd member is a learner/],
         [
@@ -61,7 +61,7 @@ describe("a member of etcd that goes for good", () => {
             /^cp2: etcd alarm NOSPACE/,
         ],
         ["nobody leads", { ...etcd(3), leader: undefined }, /no leader/],
-        ["etcd does not answer", "no quorum", /^etcd: no member tells the member list \(no quorum\)/],
+        ["etcd does not answer", "no quorum", /^etcd: no member returns the member list \(no quorum\)/],
     ];
     for (const [reason, view, says] of refusals)
         it(`stays while ${reason}`, () => assert.match(against(view, "cp3").join("; "), says));

@@ -37,14 +37,14 @@ describe("the status of a cluster behind a balancer of the user's own", () => {
         const drained = sampleServer("k8s-api", "cp1", { administrative: "drain" });
         const found = statusFindings(await observed(answered([drained, ...SERVERS.slice(1)])));
         assert.deepEqual(found.map(sentence), [
-            "own balancer: server k8s-api/cp1 is set to drain; expected ready, while nobody works on its host; if no maintenance is running, put it back there",
+            "own balancer: server k8s-api/cp1 is set to drain; expected ready, unless its host is under maintenance; if no maintenance is running, return it to rotation there",
         ]);
     });
 
     it("is not healthy when the hook says nothing", async () => {
         const found = statusFindings(await observed(unanswered("own-balancer 1 state cannot be run")));
         assert.deepEqual(found.map(sentence), [
-            "own balancer: its servers are unknown (own-balancer 1 state cannot be run); expected an answer of endpoint.balancerHook; call that program by hand, with arguments 1 and state",
+            "own balancer: its servers are unknown (own-balancer 1 state cannot be run); expected a response from endpoint.balancerHook; run the hook manually with the arguments 1 and state",
         ]);
     });
 });

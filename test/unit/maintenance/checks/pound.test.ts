@@ -18,7 +18,7 @@ describe("the status of a cluster with Pound", () => {
         const left = (backend: string, path = {}) =>
             server("lb1", sampleServer(backend, "cp2", { administrative: "maint", ...path }));
         assert.deepEqual(told(left("ingress-http", { path: "/ingress-http/ingress-http/1" })), [
-            "lb1: server ingress-http/cp2 is set to maint; expected ready, while nobody works on its host; if no maintenance is running: poundctl enable /ingress-http/ingress-http/1",
+            "lb1: server ingress-http/cp2 is set to maint; expected ready, unless its host is under maintenance; if no maintenance is running: poundctl enable /ingress-http/ingress-http/1",
         ]);
         assert.match(told(left("k8s-api")).join("\n"), /: echo "set server k8s-api\/cp2 state ready" \| socat/);
     });
@@ -35,7 +35,7 @@ describe("the status of a cluster with Pound", () => {
             balancers: { ...balancers, lb1: unanswered('Pound "list" failed') },
         });
         assert.deepEqual(told(silent), [
-            'lb1: its servers are unknown (Pound "list" failed); expected an answer of Pound and of the HAProxy beside it; read `journalctl -u pound -u haproxy` on the host',
+            'lb1: its servers are unknown (Pound "list" failed); expected a response from both Pound and HAProxy; read `journalctl -u pound -u haproxy` on the host',
         ]);
         const unready = answered({ ...readiness, status: 503, answer: "" });
         const api503 = api(({ throughBalancer }) => ({ throughBalancer: { ...throughBalancer, lb1: unready } }));

@@ -26,8 +26,8 @@ describe("the plan's warnings of pods whose replacements nobody waits for", () =
             samplePod("w1", "tool", { owner: "" }),
         ];
         assert.deepEqual(warnings(pods), [
-            "nobody waits for replacements of pod shop/web-1 on w1 and 1 more, because CloneSet.apps.kruise.io/web is of a kind that is not known here: a budget would make the next host wait",
-            "nobody makes pod shop/tool on w1 anew: no controller keeps them",
+            "quorate does not wait for replacements of pod shop/web-1 on w1 and 1 more, because CloneSet.apps.kruise.io/web is of an unknown kind: a PodDisruptionBudget would make the next host wait",
+            "pod shop/tool on w1 will not be recreated: no controller owns them",
         ]);
     });
 

@@ -41,9 +41,9 @@ describe("gathering facts", () => {
         const started = Date.now();
         const facts = await gather(stuck);
         assert.ok(Date.now() - started < 5000);
-        assert.deepEqual(facts.units.cp1, unanswered("no answer within 200ms"));
+        assert.deepEqual(facts.units.cp1, unanswered("no response within 200ms"));
         assert.equal(facts.units.cp2?.answered, true);
-        assert.deepEqual(facts.kubernetes, unanswered("no answer within 200ms"));
+        assert.deepEqual(facts.kubernetes, unanswered("no response within 200ms"));
     });
 
     it("asks a control plane for the nodes when nothing answers at the endpoint", async () => {

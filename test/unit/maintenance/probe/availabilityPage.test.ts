@@ -63,7 +63,7 @@ describe("the availability page", () => {
         const page = pageOf(every(100), { events: reboot });
         assert.match(page, /aria-label="cp2: cp2: reboot, finished, 00:00:03, 2.5 s"/);
         assert.match(page, /<td>cp2<\/td><td>reboot<\/td><td class="n">2.5 s<\/td><td>finished/);
-        assert.match(page, /address 10\.89\.0\.10/);
+        assert.match(page, /VIP 10\.89\.0\.10/);
         assert.doesNotMatch(page, /node w9/);
     });
 
@@ -84,7 +84,7 @@ describe("the availability page", () => {
         const direct = every(100, (planned) => ({ target: BACKEND.name, ok: planned > 5000 }));
         const page = pageOf([...every(100), ...direct], { targets: [INGRESS, BACKEND] });
         assert.match(page, /No request failed/);
-        assert.match(page, /backend\/cp1: 51 of 100, away for 5.1 s at most/);
+        assert.match(page, /backend\/cp1: 51 of 100, unavailable for 5.1 s at most/);
     });
 
     it("has a row for each of 300 hosts and stays below 1 MB", () => {

@@ -83,7 +83,7 @@ describe("the status report", () => {
         const [finding] = statusReport(observation(withDeadHost)).findings;
         assert.equal(finding?.check, "hosts-reachable");
         assert.equal(finding?.severity, "problem");
-        assert.match(finding?.message ?? "", /^cp2: no SSH at .*; expected SSH as root at 10\.89\.0\.22:22; look at/);
+        assert.match(finding?.message ?? "", /^cp2: no SSH at .*; expected SSH as root at 10\.89\.0\.22:22; check its/);
     });
 
     it("stays healthy with warnings alone", () => {
@@ -141,7 +141,7 @@ describe("the status tables", () => {
             "Hosts",
             "etcd",
             "API servers",
-            "Balancer servers",
+            "Load balancer servers",
             "Leaders",
             "Nodes",
             "Versions",
@@ -162,7 +162,7 @@ describe("the status tables", () => {
 
     it("name what is wrong, in the row and as a sentence", () => {
         const text = statusTable(statusReport(observation(withDeadHost)), noColours);
-        assert.match(lineOf(text, "cp2   control-plane"), /no answer\s+-$/);
+        assert.match(lineOf(text, "cp2   control-plane"), /unreachable\s+-$/);
         assert.match(text, /^PROBLEM cp2: no SSH/m);
         assert.match(
             text.split("\n").at(-1) ?? "",
@@ -209,6 +209,15 @@ describe("the status tables", () => {
     it("tell when the certificate of the operator's kubeconfig ends, and who renews it", () => {
         const text = statusTable(statusReport(observation(kubeconfig(40.5))), noColours);
         assert.match(lineOf(text, "(kubeconfig)"), /40\s+client certificate\s+pulumi up$/);
+    });
+
+    it("print who renews a certificate in standard terms, while JSON keeps the released values", () => {
+        const foreign = answered([{ path: "/etc/kubernetes/pki/own.crt", notAfter: NOW, serial: "01" }]);
+        const report = statusReport(
+            observation(({ certificates }) => ({ certificates: { ...certificates, w1: foreign } })),
+        );
+        assert.equal(report.certificates.find(({ host }) => host === "w1")?.renewedBy, "whoever made it");
+        assert.match(statusTable(report, noColours), /own\.crt +unmanaged$/m);
     });
 
     it("tell Velero's last backup, and nothing where there is no Velero", () => {

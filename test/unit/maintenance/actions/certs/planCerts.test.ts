@@ -92,7 +92,7 @@ describe("the plan of a certificate renewal", () => {
     it("is refused for pods that a host's way back would wait for in vain", () => {
         const unwell = { w1: ["DaemonSet gpu/exporter is not ready"] };
         assert.deepEqual(steps(plan({}, undefined, ["w1"], { unwell })), [
-            "DaemonSet gpu/exporter is not ready, and w1 would wait for that: mend it first",
+            "DaemonSet gpu/exporter is not ready, and w1 would wait for that: fix it first",
         ]);
         assert.deepEqual(steps(plan({}, undefined, ["w2"], { unwell })), ["w2"]);
     });

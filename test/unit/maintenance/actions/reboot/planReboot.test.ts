@@ -52,7 +52,7 @@ describe("the plan of a rolling reboot", () => {
         const facts = sampleTakeOutFacts({ unreachable: { w2: "no SSH" } });
         const planned = planReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
-        assert.match(planned.objections.join("; "), /^w2: no SSH: look at its console/);
+        assert.match(planned.objections.join("; "), /^w2: no SSH: check its power/);
         const others = plan(facts, options({}, { onlyRequired: true, hosts: ["w1", "w3"] }));
         assert.deepEqual([plannedHosts(others), others.skipped.length], [[], 2]);
     });
@@ -61,7 +61,10 @@ describe("the plan of a rolling reboot", () => {
         const facts = sampleTakeOutFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
         const planned = planReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
-        assert.match(planned.objections.join("; "), /^w2 cannot tell whether it needs a reboot .*with --host, without/);
+        assert.match(
+            planned.objections.join("; "),
+            /^w2 cannot report whether it needs a reboot .*with --host, without/,
+        );
         const others = plan(facts, options({}, { onlyRequired: true, hosts: ["w1", "w3"] }));
         assert.deepEqual(plannedHosts(others), ["w1"]);
     });
@@ -111,7 +114,9 @@ describe("the plan of a rolling reboot", () => {
         const pod = samplePod("w2", "a");
         const facts = sampleTakeOutFacts({ blocked: [{ pod, budget: "shop/shop", reason: "0 allowed" }] });
         const { skipped } = plan(facts, options({ policy: "skip" }));
-        assert.deepEqual(skipped, [{ host: "w2", why: "budget shop/shop blocks pod shop/a on w2 (0 allowed)" }]);
+        assert.deepEqual(skipped, [
+            { host: "w2", why: "PodDisruptionBudget shop/shop blocks pod shop/a on w2 (0 allowed)" },
+        ]);
         assert.ok(plannedHosts(plan(facts, options({ policy: "force" }))).includes("w2"));
     });
 
@@ -121,7 +126,7 @@ describe("the plan of a rolling reboot", () => {
         const planned = planReboot(facts, options());
         assert.deepEqual(planned, {
             kind: "refused",
-            objections: ["kube-system/flannel-1 is not ready, and w1 would wait for that: mend it first"],
+            objections: ["kube-system/flannel-1 is not ready, and w1 would wait for that: fix it first"],
         });
         assert.deepEqual(steps(facts, options({}, { hosts: ["w2"] })), ["w2"]);
         const { skipped } = plan(facts, options({ policy: "skip" }));

@@ -41,7 +41,7 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, w
     [
         "an address that several have",
         { addressOwners: ["lb1", "lb2"] },
-        /address 10.89.0.10: lb1 and lb2 own it at once: let VRRP \(protocol 112\) through/,
+        /address 10.89.0.10: lb1 and lb2 own it at once: allow VRRP \(protocol 112\)/,
     ],
     [
         "a balancer that lacks a server of the inventory",

@@ -19,7 +19,7 @@ describe("an ingress proof that would prove no route", () => {
     };
 
     it("is told with the plan, and is no reason to refuse", () => {
-        assert.deepEqual(warnings([]), [`the ingress proof will prove no route: ${DOUBT}`]);
+        assert.deepEqual(warnings([]), [`the ingress verification will check no route: ${DOUBT}`]);
     });
 
     it("is not told where no host with ingress goes", () => {

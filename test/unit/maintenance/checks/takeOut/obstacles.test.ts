@@ -41,8 +41,8 @@ describe("the plan where pods cannot be moved", () => {
         assert.deepEqual(plan(AWKWARD, "block"), {
             kind: "refused",
             objections: [
-                `pod shop/a on w1 cannot be evicted (${denied}): ask who has set that up, or mend it`,
-                "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or look what holds that (`kubectl describe namespace`)",
+                `pod shop/a on w1 cannot be evicted (${denied}): fix the webhook or policy, or contact its owner`,
+                "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
                 "pod shop/db-0 on w2 has the volume pv-1, which no other node can reach: move it",
             ],
         });
@@ -98,7 +98,7 @@ describe("the plan where pods cannot be moved", () => {
             const planned = plan({ forbidden: 'User "ann" cannot' }, policy);
             assert.ok(planned.kind === "refused");
             assert.deepEqual(planned.objections, [
-                'this kubeconfig may not evict pods (User "ann" cannot): give one that may create pods/eviction',
+                'this kubeconfig may not evict pods (User "ann" cannot): use one with the RBAC permission to create pods/eviction',
             ]);
         }
     });

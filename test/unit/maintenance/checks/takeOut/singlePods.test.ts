@@ -34,14 +34,14 @@ function plan(surge: boolean, change: Parameters<typeof sampleTakeOutFacts>[0] =
 
 describe("the plan for pods that are the only one of their owner", () => {
     const gap = (pod: string, owner: string) =>
-        `pod shop/${pod} is the only one of ${owner}, so nobody serves while it`;
+        `pod shop/${pod} is the only one of ${owner}, so it is unavailable while it`;
     const helpless = `${gap("db-0 on w2", "StatefulSet/db")} moves: \`--surge\` cannot help, because the owner is no Deployment`;
 
     it("warns of each by name, and says where --surge would help", () => {
         const planned = plan(false);
         assert.ok(planned.kind === "plan");
         assert.deepEqual(planned.warnings, [
-            `${gap("web-1 on w1", "Deployment/web")} moves: \`--surge\` makes the new one first`,
+            `${gap("web-1 on w1", "Deployment/web")} moves: \`--surge\` starts the replacement first`,
             helpless,
         ]);
         assert.equal(planned.plan.surged, undefined);

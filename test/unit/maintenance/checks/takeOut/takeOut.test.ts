@@ -33,19 +33,19 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, g
         "a host that is down",
         { unreachable: { w2: "timed out" } },
         "w1",
-        /^w2: timed out: look at its console and power/,
+        /^w2: timed out: check its power, console and network/,
     ],
     [
         "etcd without quorum",
         { etcd: "context deadline exceeded" },
         "w1",
-        /no member tells the member list \(context deadline exceeded\)/,
+        /no member returns the member list \(context deadline exceeded\)/,
     ],
     [
         "an etcd member that is down",
         etcd(({ host }) => (host === "cp3" ? { unhealthy: "refused" } : {})),
         "w1",
-        /cp3: its etcd member does not answer a linearizable read \(refused\)/,
+        /cp3: its etcd member fails a linearizable read \(refused\)/,
     ],
     [
         "a learner",
@@ -100,7 +100,7 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, g
         "a node cordoned by another run",
         nodes("w3", { cordoned: true, cordonedByRun: "run-0" }),
         "w1",
-        /by run run-0, which has not ended: run `quorate resume`/,
+        /by run run-0, which has not finished: run `quorate resume`/,
     ],
     [
         "a balancer that does not answer",
@@ -136,19 +136,19 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, g
             })),
         },
         "w1",
-        /backend ingress-http: no server is up on lb1 and lb2: install the ingress proxy, or write endpoint.ingress: \[\]/,
+        /backend ingress-http: no server is up on lb1 and lb2: install an ingress controller, or set endpoint.ingress: \[\]/,
     ],
     [
         "a budget that blocks",
         { blocked: [{ pod: samplePod("w1", "a"), budget: "shop/shop", reason: "needs 3" }] },
         "w1",
-        /budget shop\/shop blocks pod shop\/a on w1 \(needs 3\): run more replicas/,
+        /PodDisruptionBudget shop\/shop blocks pod shop\/a on w1 \(needs 3\): run more replicas/,
     ],
     [
         "too little CPU elsewhere",
         { pods: [samplePod("w1", "a", { requests: { cpu: 9000, memory: 0 } })] },
         "w1",
-        /ask for 9\.0 CPU and the other nodes have 3\.0 CPU free: add a worker/,
+        /request 9\.0 CPU and the other nodes have 3\.0 CPU free: add a worker/,
     ],
     [
         "a pod too large for any other node",
@@ -226,7 +226,7 @@ describe("before a host is taken out", () => {
         );
         assert.match(
             reasons(GATE, { ...sampleTakeOutFacts(), runId: "r", going: ["cp1", "cp2"] }).join(),
-            /cp1 and cp2 would be out together/,
+            /cp1 and cp2 would be down at the same time/,
         );
     });
 

@@ -81,7 +81,7 @@ describe("the gate before the pods of a host that leaves", () => {
         assert.ok(seconds() >= 90 && seconds() < 100, `${seconds()} s`);
         const held = leavingWith();
         held.ports.pods.evict = () => Promise.resolve({ kind: "blocked", budget: "shop/db", reason: "needs 1" });
-        await assert.rejects(held.run(), /budget shop\/db blocks pod shop\/db-0 on w1/);
+        await assert.rejects(held.run(), /PodDisruptionBudget shop\/db blocks pod shop\/db-0 on w1/);
     });
 
     it("asks nothing of other hosts: they may be down", async () => {

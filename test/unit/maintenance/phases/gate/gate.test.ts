@@ -186,6 +186,6 @@ describe("the gate after a host's drain", () => {
     it("judges the cluster, too", async () => {
         const { world, scope } = drained("w1");
         world.hosts.get("w2")!.upAt = Infinity;
-        await assert.rejects(again.run(scope), /RefusedError: .*w2: no answer: look at its console/);
+        await assert.rejects(again.run(scope), /RefusedError: .*w2: no answer: check its power/);
     });
 });

@@ -196,7 +196,7 @@ describe("the chart of a rolling reboot", () => {
         assert.deepEqual(
             rows.map(({ kind, label }) => (kind === "state" ? `  ${label}` : label)),
             [
-                ...["address 10.89.0.10", "etcd leader"],
+                ...["VIP 10.89.0.10", "etcd leader"],
                 ...["w1", ...node, "w2", ...node, "w3", ...node],
                 ...["cp1", ...controlPlane, "cp3", ...controlPlane, "cp2", ...controlPlane],
                 ...["lb2", "  balancer", "lb1", "  balancer"],
