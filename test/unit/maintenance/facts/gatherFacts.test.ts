@@ -41,9 +41,9 @@ describe("gathering facts", () => {
         const started = Date.now();
         const facts = await gather(stuck);
         assert.ok(Date.now() - started < 5000);
-        assert.deepEqual(facts.units.cp1, unanswered("no answer within 200ms"));
+        assert.deepEqual(facts.units.cp1, unanswered("no response within 200ms"));
         assert.equal(facts.units.cp2?.answered, true);
-        assert.deepEqual(facts.kubernetes, unanswered("no answer within 200ms"));
+        assert.deepEqual(facts.kubernetes, unanswered("no response within 200ms"));
     });
 
     it("asks a control plane for the nodes when nothing answers at the endpoint", async () => {
@@ -63,6 +63,17 @@ describe("gathering facts", () => {
         assert.equal(facts.kubernetes.answered, true);
         assert.equal(servers[0], "https://10.89.0.10:6443");
         assert.equal(servers.length, 4);
+    });
+
+    it("does not wait a second time for API servers that are not ready", async () => {
+        const down = unanswered<never>("timed out");
+        const { facts } = observation(({ apiServers }) => ({
+            apiServers: { ...apiServers, direct: { cp1: down, cp2: down, cp3: down } },
+        }));
+        const ports = observationPorts(inventory, facts);
+        const servers: string[] = [];
+        await gather({ ...ports, kubernetes: { ...ports.kubernetes, facts: (at) => (servers.push(at), never()) } });
+        assert.deepEqual(servers, ["https://10.89.0.10:6443"]);
     });
 
     it("tells why the endpoint failed when no control plane answers either", async () => {
