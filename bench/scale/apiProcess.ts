@@ -30,7 +30,7 @@ function serve(): void {
         const { status, body } = answer({ method, url, accept: headers.accept ?? "" });
         traffic = { requests: traffic.requests + 1, bytes: traffic.bytes + body.length };
         request.resume();
-        const type = typeof body === "string" ? "application/json" : "application/vnd.kubernetes.protobuf";
+        const type = "application/json";
         if (body.length < GZIP_FROM_BYTES || !/gzip/.test(String(headers["accept-encoding"]))) {
             response.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });
             return response.end(body);

@@ -1,4 +1,3 @@
-import { withoutInlining } from "../../maintenance/base/withoutInlining";
 import { timeOf } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { planAll } from "./works";
@@ -6,7 +5,7 @@ import { planAll } from "./works";
 /** Plans once, as `quorate reboot` does, and tells the process that has started this one what it took. */
 async function plan(kubeconfig: string): Promise<void> {
     const [ports, inventory] = [recordedPorts(recordedCaller(kubeconfig)), recordedInventory()];
-    process.send?.(await timeOf(() => withoutInlining(() => planAll(ports, inventory))));
+    process.send?.(await timeOf(() => planAll(ports, inventory)));
 }
 
 process.once("message", (kubeconfig: string) => void plan(kubeconfig));

@@ -1,4 +1,3 @@
-import { hasProtobuf, protobufAnswer, protobufList, protobufOf } from "../../test/fakes/kubernetesProtobuf";
 import { recordedCluster } from "./recordedCluster";
 import type { RecordedObject } from "./recordedObject";
 
@@ -12,8 +11,8 @@ export interface Asked {
 
 export interface Answered {
     readonly status: number;
-    /** JSON, or protobuf where that was asked for first. */
-    readonly body: string | Buffer;
+    /** JSON. */
+    readonly body: string;
 }
 
 /** An object, written out once: a server of thousands of answers must not take the processor from those who are measured. */
@@ -21,7 +20,6 @@ interface Written {
     readonly object: RecordedObject;
     readonly whole: string;
     readonly metadata: string;
-    readonly protobuf: Readonly<Record<Form["form"], Uint8Array | undefined>>;
 }
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -66,8 +64,7 @@ export function recordedApi(): (asked: Asked) => Answered {
             const found = here.find(({ object }) => object.metadata.name === name);
             return found === undefined ? refusal(404, `no ${name}`) : { status: 200, body: found[form] };
         }
-        const isProtobuf = accept.startsWith("application/vnd.kubernetes.protobuf");
-        return listOf(here.filter(selection(searchParams)), searchParams, { form, version, resource, isProtobuf });
+        return listOf(here.filter(selection(searchParams)), searchParams, { form, version, resource });
     };
 }
 
@@ -75,25 +72,16 @@ function written(resource: string, object: RecordedObject): Written {
     const [name = "", ...version] = resource.split("/").reverse();
     const type = { kind: KINDS[name], apiVersion: version.reverse().join("/") || "v1" };
     const partial = { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata };
-    const protobuf = {
-        whole: hasProtobuf(`${type.kind}`) ? protobufOf(`${type.kind}`, object) : undefined,
-        metadata: protobufOf("PartialObjectMetadata", { metadata: object.metadata }),
-    };
-    return { object, whole: JSON.stringify({ ...type, ...object }), metadata: JSON.stringify(partial), protobuf };
+    return { object, whole: JSON.stringify({ ...type, ...object }), metadata: JSON.stringify(partial) };
 }
 
 interface Form {
     readonly form: "whole" | "metadata";
     readonly version: string;
     readonly resource: string;
-    readonly isProtobuf: boolean;
 }
 
-function listOf(
-    found: readonly Written[],
-    query: URLSearchParams,
-    { form, version, resource, isProtobuf }: Form,
-): Answered {
+function listOf(found: readonly Written[], query: URLSearchParams, { form, version, resource }: Form): Answered {
     const from = Number(query.get("continue") ?? 0);
     const limit = Number(query.get("limit") ?? 0) || found.length;
     const rest = found.length - from - limit;
@@ -104,8 +92,6 @@ function listOf(
             : { kind: `${KINDS[resource]}List`, apiVersion: version };
     const metadata = { resourceVersion: "48120400", ...next };
     const page = found.slice(from, from + limit);
-    const encoded = isProtobuf ? page.flatMap(({ protobuf }) => protobuf[form] ?? []) : [];
-    if (encoded.length > 0) return { status: 200, body: protobufAnswer(type, protobufList(metadata, encoded)) };
     const head = JSON.stringify({ ...type, metadata }).slice(0, -1);
     return { status: 200, body: `${head},"items":[${page.map((one) => one[form]).join(",")}]}` };
 }

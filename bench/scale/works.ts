@@ -27,9 +27,9 @@ const EVICTED: Readonly<Record<string, string>> = {
     ]),
 };
 
-const LOOK_TARGET = 150;
+const LOOK_TARGET = 300;
 /** Milliseconds of processor time for a plan of all hosts. */
-export const PLAN_TARGET = 1000;
+export const PLAN_TARGET = 3000;
 
 /** What `quorate reboot` asks twice a second while a host goes and comes, each once. */
 export function works(ports: ClusterPorts, inventory: ClusterInventory): readonly Work[] {

@@ -11,7 +11,6 @@ import {
 } from "@kubernetes/client-node";
 import type { ApiCaller } from "./apiCaller";
 import { stringifyExact } from "./exactJson";
-import { refusalText } from "./protobuf/refusal";
 
 /** What is read of the API. */
 export interface Question {
@@ -103,7 +102,7 @@ class BodyApi {
         const { status, packed, bytes } = await exchange(request);
         const body = packed ? await unpack(bytes, { chunkSize: unpackedSize(bytes) + 1 }) : bytes;
         if (SUCCESS.includes(status)) return body;
-        throw new ApiException(status, `no ${request.getUrl()}`, refusalText(body), {});
+        throw new ApiException(status, `no ${request.getUrl()}`, body.toString(), {});
     }
 }
 

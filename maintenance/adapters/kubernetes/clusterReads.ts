@@ -17,12 +17,9 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import type { Deployment } from "./deployment";
 import { parseLean } from "./leanJson";
-import { listPages, type Page } from "./listPages";
+import { listPages } from "./listPages";
 import type { Node } from "./node";
 import type { ObjectIdentity, Pod } from "./pod";
-import { isProtobuf, parseProtobuf, PROTOBUF } from "./protobuf/envelope";
-import { LISTS, METADATA_LIST } from "./protobuf/lists";
-import type { Message } from "./protobuf/message";
 
 /** Objects by group, version and resource, without `managedFields`. Their times are texts, as the server writes them. */
 export interface Resources {
@@ -65,9 +62,8 @@ export interface ClusterReads {
     listMetadata(resource: keyof Resources, where?: Where): Promise<readonly MetadataOnly[]>;
 }
 
-const JSON_FORM = "application/json";
 /** As in https://kubernetes.io/docs/reference/using-api/api-concepts/ ("Metadata-only fetches"). */
-const METADATA_ONLY = ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
 /** Questions under way at once: each beyond these would need a connection of its own, which costs more than its answer. */
 const PARALLEL = 4;
@@ -88,25 +84,17 @@ export async function readEach<T, Answer>(
 
 /** Asks anew for every answer. */
 export function freshReads(api: ApiCaller): ClusterReads {
-    /** @param form of the answer, for `Accept` */
-    const items = <T>(resource: keyof Resources, where: Where, list?: Message<Page<T>>, form = "") => {
+    const items = <T>(resource: keyof Resources, where: Where, accept = "application/json") => {
         const selectors = [
             ...(where.name === undefined ? [] : [`metadata.name=${where.name}`]),
             ...(where.node === undefined ? [] : [`spec.nodeName=${where.node}`]),
         ];
-        const question = {
-            path: pathOf(resource, where.namespace),
-            accept: (list === undefined ? [JSON_FORM] : [PROTOBUF, JSON_FORM]).map((type) => type + form).join(),
-            ...(selectors.length > 0 && { query: { fieldSelector: selectors.join(",") } }),
-        };
-        // Servers and what stands before them may send JSON all the same.
-        const parse = (body: Buffer) =>
-            list !== undefined && isProtobuf(body) ? parseProtobuf(body, list) : parseLean(body);
-        return listPages<T>(api, question, parse);
+        const query = selectors.length > 0 ? { fieldSelector: selectors.join(",") } : {};
+        return listPages<T>(api, { path: pathOf(resource, where.namespace), accept, query });
     };
     return {
-        list: <R extends keyof Resources>(resource: R, where = {}) => items(resource, where, LISTS[resource]),
-        listMetadata: (resource, where = {}) => items(resource, where, METADATA_LIST, METADATA_ONLY),
+        list: <R extends keyof Resources>(resource: R, where = {}) => items<Resources[R]>(resource, where),
+        listMetadata: (resource, where = {}) => items<MetadataOnly>(resource, where, METADATA_ONLY),
         async read<R extends keyof Resources>(resource: R, name: string, namespace?: string) {
             const path = `${pathOf(resource, namespace)}/${encodeURIComponent(name)}`;
             const body = await orUndefined(readBody(api, { path }));

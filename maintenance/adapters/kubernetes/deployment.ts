@@ -4,7 +4,7 @@ import type { Container, PodSpec } from "./pod";
 /** What `kubectl rollout restart` sets on the pod template. */
 export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
-/** What is read of a Deployment: a plan lists all of them, and most of each is how its containers are run. */
+/** The fields of a Deployment that quorate uses. */
 export interface Deployment {
     readonly metadata?: {
         readonly name?: string;
@@ -54,7 +54,6 @@ export interface DeploymentStatus {
     readonly conditions?: readonly DeploymentCondition[];
 }
 
-/** Of them, `ReplicaFailure` is read. */
 export interface DeploymentCondition {
     readonly type: string;
     readonly status: string;

@@ -8,7 +8,7 @@ const PAGE = 500;
 const EXPIRED = 410;
 
 /** One answer. */
-export interface Page<T> {
+interface Page<T> {
     readonly metadata?: { readonly continue?: string };
     /** None, or null, when there are none. */
     readonly items?: readonly T[] | null;

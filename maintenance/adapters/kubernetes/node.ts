@@ -1,6 +1,6 @@
 import type { V1NodeCondition, V1NodeSystemInfo, V1Taint } from "@kubernetes/client-node";
 
-/** What is read of a node: most of one is the list of its images, and a run looks at all nodes twice a second. */
+/** The fields of a node that quorate uses. */
 export interface Node {
     readonly metadata?: {
         readonly name?: string;
@@ -15,7 +15,6 @@ export type Taint = Pick<V1Taint, "key" | "value" | "effect">;
 
 export interface NodeStatus {
     readonly allocatable?: Readonly<Record<string, string>>;
-    /** Of them, `Ready` is read. */
     readonly conditions?: readonly NodeCondition[];
     readonly nodeInfo?: NodeInfo;
 }

@@ -11,8 +11,6 @@ import type {
 export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 /** On pods of a Job with `backoffLimitPerIndex`: how many of their index have failed (k8s.io/api, batch/v1/types.go). */
 export const INDEX_FAILURES = "batch.kubernetes.io/job-index-failure-count";
-/** All annotations that are read: others may have kilobytes. */
-export const ANNOTATIONS = [MIRROR_ANNOTATION, INDEX_FAILURES] as const;
 
 /** Which object it is, and whose. */
 export interface ObjectIdentity {
@@ -27,13 +25,13 @@ export interface ObjectMetadata extends ObjectIdentity {
     /** A text as the server writes it; the client's own calls make a date of it. */
     readonly deletionTimestamp?: string | Date;
     readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Partial<Record<(typeof ANNOTATIONS)[number], string>>>;
+    readonly annotations?: Readonly<Record<string, string>>;
     readonly finalizers?: readonly string[];
 }
 
 export type Owner = Pick<V1OwnerReference, "apiVersion" | "kind" | "name" | "uid" | "controller">;
 
-/** What is read of a pod: there are thousands, and nine tenths of each are nobody's business here. */
+/** The fields of a pod that quorate uses. */
 export interface Pod {
     readonly metadata?: ObjectMetadata;
     readonly spec?: PodSpec;
@@ -48,7 +46,6 @@ export interface PodSpec {
     readonly initContainers?: readonly Container[];
     readonly overhead?: Readonly<Record<string, string>>;
     readonly resources?: ResourceRequests;
-    /** Those of claims are read. */
     readonly volumes?: readonly Volume[];
     readonly tolerations?: readonly Pick<V1Toleration, "key" | "operator" | "value" | "effect">[];
     readonly nodeSelector?: Readonly<Record<string, string>>;
@@ -86,7 +83,6 @@ export interface Volume {
     readonly ephemeral?: object;
 }
 
-/** Of them, `Ready` is read. */
 export interface PodCondition {
     readonly type: string;
     readonly status: string;
@@ -95,8 +91,8 @@ export interface PodCondition {
 export interface PodStatus {
     readonly phase?: string;
     readonly reason?: string;
-    /** There when kubelet has begun with it: nobody asks when. */
-    readonly startTime?: string | object;
+    /** Set when the kubelet has started the pod. */
+    readonly startTime?: string | Date;
     readonly conditions?: readonly PodCondition[];
     readonly containerStatuses?: readonly { readonly containerID?: string }[];
 }

@@ -91,7 +91,7 @@ export function serves(pod: Pod): boolean {
 export function requestsOf({ spec = {} }: Pod): Resources {
     const { containers = [], initContainers, resources, overhead } = spec;
     let requests = NOTHING;
-    for (const container of containers) requests = sum(requests, containerRequests(container));
+    for (const container of containers) requests = sum(requests, readResources(container.resources?.requests));
     if (initContainers !== undefined) requests = withInitContainers(requests, initContainers);
     if (resources?.requests !== undefined) requests = asSaid(requests, resources.requests);
     return overhead === undefined ? requests : sum(requests, readResources(overhead));
@@ -101,7 +101,7 @@ function withInitContainers(running: Resources, initContainers: readonly Contain
     let sidecars = NOTHING;
     let starting = NOTHING;
     for (const container of initContainers) {
-        const requests = containerRequests(container);
+        const requests = readResources(container.resources?.requests);
         if (container.restartPolicy === "Always") sidecars = sum(sidecars, requests);
         starting = most(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
     }
@@ -132,17 +132,6 @@ export function readResources(list: Readonly<Record<string, string>> | undefined
 
 /** No resources at all. */
 export const NOTHING: Resources = { cpu: 0, memory: 0 };
-
-/** Replicas that were read in one list share their containers. */
-const requestsByContainer = new WeakMap<Container, Resources>();
-
-function containerRequests(container: Container): Resources {
-    const known = requestsByContainer.get(container);
-    if (known !== undefined) return known;
-    const requests = readResources(container.resources?.requests);
-    requestsByContainer.set(container, requests);
-    return requests;
-}
 
 function most(one: Resources, other: Resources): Resources {
     return { cpu: Math.max(one.cpu, other.cpu), memory: Math.max(one.memory, other.memory) };

@@ -35,6 +35,18 @@ describe("long lists over the Kubernetes API", () => {
         assert.deepEqual(seen, ["w1", "w3"]);
     });
 
+    it("may be empty, with null for their items", async () => {
+        assert.deepEqual(await names(() => ({ body: { metadata: {}, items: null } })), []);
+    });
+
+    it("are refused with the server's own message", async () => {
+        const reason = 'nodes is forbidden: User "eve" cannot list resource "nodes"';
+        await assert.rejects(
+            names(() => refusal(403, reason)),
+            { code: 403, reason },
+        );
+    });
+
     it("fail when a part of them does", async () => {
         const seen = names((next) => (next === null ? page("two", "w1") : refusal(500, "etcd is gone")));
         await assert.rejects(seen, /etcd is gone/);

@@ -22,7 +22,7 @@ export interface Asked {
 
 export interface Answer {
     readonly status?: number;
-    /** Bytes are sent as they are, as protobuf. */
+    /** Bytes are sent as they are. */
     readonly body: object | Buffer;
     /** How long it takes; no time when left out. */
     readonly milliseconds?: number;
@@ -62,8 +62,7 @@ export async function startRebootApi(
             asked.push(read);
             const { status = 200, body, milliseconds } = answer(read);
             if (milliseconds !== undefined) await setTimeout(milliseconds);
-            const type = Buffer.isBuffer(body) ? "application/vnd.kubernetes.protobuf" : "application/json";
-            response.writeHead(status, { "content-type": type });
+            response.writeHead(status, { "content-type": "application/json" });
             response.end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
         });
     });

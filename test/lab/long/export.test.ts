@@ -4,10 +4,8 @@ import path from "node:path";
 import { ensureArtifact } from "../../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../../lab/artifacts/catalogue";
 import { Progress } from "../../../lab/progress";
-import { readsDeploymentsInProtobuf } from "../../contract/maintenance/deploymentsInProtobuf";
 import { importCases } from "../../contract/maintenance/importCases";
 import { KubeApiServer } from "../../contract/maintenance/kubeApiServer";
-import { readsPodsInProtobuf } from "../../contract/maintenance/podsInProtobuf";
 import { bringsTheSame, exportsWhatPeopleDeclare, type RoundTrip } from "../../contract/maintenance/roundTrip";
 
 /** With real API servers on loopback, and no hosts. Their programs take long to build where no lab has been yet. */
@@ -31,10 +29,6 @@ describe("objects of a real cluster", function () {
 
     it("are exported without what the cluster makes by itself", () => exportsWhatPeopleDeclare(trip));
     it("are the same in an empty cluster, where a second import changes nothing", () => bringsTheSame(trip));
-    it("are read as they are where they come in protobuf", async () => {
-        await readsPodsInProtobuf(trip.to);
-        await readsDeploymentsInProtobuf(trip.to);
-    });
 
     describe("in unusual cases", () => importCases(() => ({ ...trip, kubectlPath })));
 });
