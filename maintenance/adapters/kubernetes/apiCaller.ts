@@ -1,11 +1,10 @@
 import { setTimeout } from "node:timers/promises";
-import {
-    ApiException,
-    Observable,
-    type ApiConstructor,
-    type ApiType,
-    type ConfigurationOptions,
-} from "@kubernetes/client-node";
+import type { ApiConstructor, ApiType, ConfigurationOptions } from "@kubernetes/client-node";
+// Not from the client's index, which is slow to load.
+import { ApiException } from "@kubernetes/client-node/dist/gen/apis/exception.js";
+import { createConfiguration } from "@kubernetes/client-node/dist/gen/configuration.js";
+import { Observable } from "@kubernetes/client-node/dist/gen/rxjsStub.js";
+import { ServerConfiguration } from "@kubernetes/client-node/dist/gen/servers.js";
 import { Duration } from "../../../model/duration";
 import { lookFirst } from "../../base/fence";
 import { KeptConnections, type Connection } from "./keptConnections";
@@ -55,8 +54,10 @@ export class NoAnswerError extends Error {
         failures: readonly string[],
         /** Of servers on their way down or up, or of what they have asked themselves, such as an admission webhook. */
         readonly refusals: readonly ApiError[],
+        /** The last failure. */
+        cause?: Error,
     ) {
-        super(`no API server answers: ${failures.join("; ")}`);
+        super(`no API server answers: ${failures.join("; ")}`, { cause });
         this.name = "NoAnswerError";
     }
 }
@@ -113,7 +114,12 @@ const WEBHOOK = Duration.seconds(30);
  * @param servers URLs of the same cluster's API, the endpoint first
  */
 export function openApiCaller(access: ClusterAccess, servers: readonly string[], timeout: Duration): ApiCaller {
-    const configs = servers.map((server) => access.configFor(server));
+    const configs = servers.map((server) =>
+        createConfiguration({
+            baseServer: new ServerConfiguration(server, {}),
+            authMethods: { default: access.authenticationFor(server) },
+        }),
+    );
     const connections = new KeptConnections();
     let preferred = 0;
     return {
@@ -121,6 +127,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
             const limit = isAdmitted ? timeout.plus(WEBHOOK) : timeout;
             const failures: string[] = [];
             const refusals: ApiError[] = [];
+            let last: Error | undefined;
             const first = preferred;
             let pauses = BUSY.pauses;
             let connection: Connection | undefined = connections.forRequest();
@@ -131,7 +138,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                 await lookFirst();
                 try {
                     const options = requestOptions(limit, contentType, connection);
-                    const answer = await request(config.makeApiClient(api), options);
+                    const answer = await request(new api(config), options);
                     preferred = index;
                     return answer;
                 } catch (error) {
@@ -153,12 +160,13 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                         throw new ApiError(seen.code, `Unauthorized${endedNote(access, new Date())}`, []);
                     if (seen instanceof ApiError && !UNAVAILABLE.includes(seen.code)) throw seen;
                     if (seen instanceof ApiError) refusals.push(seen);
+                    last = seen;
                     failures.push(`${servers[index]}: ${seen.message}`);
                     // Calls run side by side: only the first to fail here moves the others on.
                     if (preferred === index) preferred = (index + 1) % configs.length;
                 }
             }
-            throw new NoAnswerError(failures, refusals);
+            throw new NoAnswerError(failures, refusals, last);
         },
     };
 }

@@ -2,14 +2,11 @@ import { request as requestPlainly } from "node:http";
 import { request as requestSafely } from "node:https";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
-import {
-    ApiException,
-    HttpMethod,
-    type Configuration,
-    type ConfigurationOptions,
-    type RequestContext,
-} from "@kubernetes/client-node";
-import type { ApiCaller } from "./apiCaller";
+import type { Configuration, ConfigurationOptions, RequestContext } from "@kubernetes/client-node";
+// Not from the client's index, which is slow to load.
+import { ApiException } from "@kubernetes/client-node/dist/gen/apis/exception.js";
+import { HttpMethod } from "@kubernetes/client-node/dist/gen/http/http.js";
+import type { ApiCaller, CallOptions } from "./apiCaller";
 import { stringifyExact } from "./exactJson";
 
 /** What is read of the API. */
@@ -36,6 +33,11 @@ export interface Application {
  */
 export function readBody(api: ApiCaller, question: Question): Promise<Buffer> {
     return api.call(BodyApi, (bodies, options) => bodies.read(question, options));
+}
+
+/** The same, parsed. Timestamps stay strings. */
+export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
+    return JSON.parse((await readBody(api, { path })).toString()) as T;
 }
 
 /**
@@ -74,6 +76,19 @@ export function createBody(api: ApiCaller, application: Application): Promise<Bu
     });
 }
 
+/** Creates, replaces or deletes an object, and returns the parsed response. @throws ApiError, NoAnswerError */
+export async function writeJson<T>(
+    api: ApiCaller,
+    method: "POST" | "PUT" | "DELETE",
+    write: Write,
+    call: CallOptions = {},
+): Promise<T> {
+    const send = (bodies: BodyApi, options: ConfigurationOptions) => bodies.send(HttpMethod[method], write, options);
+    return JSON.parse((await api.call(BodyApi, send, { ...call, contentType: "application/json" })).toString()) as T;
+}
+
+type Write = Pick<Application, "path"> & Partial<Application>;
+
 class BodyApi {
     constructor(private readonly configuration: Configuration) {}
 
@@ -81,9 +96,9 @@ class BodyApi {
         return this.ask(this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET), accept, query, options);
     }
 
-    send(method: HttpMethod, { path, query, object }: Application, options: ConfigurationOptions): Promise<Buffer> {
+    send(method: HttpMethod, { path, query = {}, object }: Write, options: ConfigurationOptions): Promise<Buffer> {
         const request = this.configuration.baseServer.makeRequestContext(path, method);
-        request.setBody(stringifyExact(object));
+        if (object !== undefined) request.setBody(stringifyExact(object));
         return this.ask(request, "application/json", query, options);
     }
 

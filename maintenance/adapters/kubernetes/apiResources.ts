@@ -1,5 +1,5 @@
 import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
-import { readBody } from "./apiRead";
+import { readJson } from "./apiRead";
 import { readEach } from "./clusterReads";
 
 /** A kind of objects that an API serves, in one of its versions. */
@@ -92,8 +92,4 @@ async function resourcesOf(api: ApiCaller, apiVersion: string): Promise<readonly
     return resources
         .filter(({ name }) => !name.includes("/"))
         .map(({ name, kind, namespaced, verbs }) => ({ apiVersion, name, kind, namespaced, verbs }));
-}
-
-async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
-    return JSON.parse((await readBody(api, { path })).toString()) as T;
 }

@@ -1,4 +1,5 @@
-import { ApiException, CustomObjectsApi, type ConfigurationOptions, type KubeConfig } from "@kubernetes/client-node";
+import { orUndefined, type ApiCaller } from "./apiCaller";
+import { listPages } from "./listPages";
 
 /** A schedule of Velero with what came of it. */
 export interface BackupSchedule {
@@ -51,20 +52,9 @@ const COMPLETED = "Completed";
 const ENDED = [COMPLETED, "PartiallyFailed", "Failed", "FailedValidation"];
 
 /** Every schedule of Velero; none where there is no Velero. */
-export async function readBackupSchedules(
-    config: KubeConfig,
-    options: () => ConfigurationOptions,
-): Promise<readonly BackupSchedule[]> {
-    const api = config.makeApiClient(CustomObjectsApi);
-    const list = async <T>(plural: string): Promise<readonly T[]> => {
-        const kind = { group: "velero.io", version: "v1", plural };
-        const found: unknown = await api.listCustomObjectForAllNamespaces(kind, options());
-        return (found as { readonly items: readonly T[] }).items;
-    };
-    const schedules = await list<VeleroSchedule>("schedules").catch((error: unknown) => {
-        if (error instanceof ApiException && error.code === 404) return [];
-        throw error;
-    });
+export async function readBackupSchedules(api: ApiCaller): Promise<readonly BackupSchedule[]> {
+    const list = <T>(plural: string) => listPages<T>(api, { path: `/apis/velero.io/v1/${plural}` });
+    const schedules = (await orUndefined(list<VeleroSchedule>("schedules"))) ?? [];
     return schedules.length === 0 ? [] : withBackups(schedules, await list<VeleroBackup>("backups"));
 }
 

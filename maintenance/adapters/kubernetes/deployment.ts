@@ -50,6 +50,7 @@ export interface DeploymentStatus {
     readonly observedGeneration?: number;
     readonly replicas?: number;
     readonly updatedReplicas?: number;
+    readonly readyReplicas?: number;
     readonly availableReplicas?: number;
     readonly conditions?: readonly DeploymentCondition[];
 }

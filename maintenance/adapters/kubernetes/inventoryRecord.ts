@@ -1,6 +1,7 @@
-import { CoreV1Api } from "@kubernetes/client-node";
+import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type ClusterInventory, INVENTORY_RECORD, parseInventory } from "../../../model/inventory";
 import { orUndefined, type ApiCaller } from "./apiCaller";
+import { readJson } from "./apiRead";
 
 /**
  * The inventory that the last `pulumi up` left in the cluster; undefined when it was of a version that left none. Without the hook of
@@ -8,9 +9,7 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
  */
 export async function readInventoryRecord(api: ApiCaller): Promise<ClusterInventory | undefined> {
     const { namespace, name, key } = INVENTORY_RECORD;
-    const found = await orUndefined(
-        api.call(CoreV1Api, (core, options) => core.readNamespacedConfigMap({ namespace, name }, options)),
-    );
+    const found = await orUndefined(readJson<V1ConfigMap>(api, `/api/v1/namespaces/${namespace}/configmaps/${name}`));
     const text = found?.data?.[key];
     if (text === undefined) return undefined;
     const { balancerHook: _, ...inventory } = parseInventory(JSON.parse(text), `ConfigMap ${namespace}/${name}`);

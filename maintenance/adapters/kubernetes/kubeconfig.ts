@@ -1,5 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { KubeConfig } from "@kubernetes/client-node";
+import { Agent } from "node:https";
+import { isAbsolute, join } from "node:path";
+import type { Cluster, Context, KubeConfig, SecurityAuthentication, User } from "@kubernetes/client-node";
+import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import { ConfigError } from "../../../model/configError";
 import { readTextFile } from "../../base/textFile";
 import { KUBECONFIG_MAX_MIB, parseKubeconfig } from "./kubeconfigFile";
@@ -25,18 +28,34 @@ export interface ClusterAccess {
     /** Addresses to dial in place of all others, where only forwarded connections lead to the API servers. */
     readonly forwards?: readonly string[];
     /**
-     * The same credentials for another address of the same cluster.
+     * The same credentials for another address of the same cluster. Loads the whole Kubernetes client, which is slow.
      * @param certificateName what the server's certificate has to name, where that is not the address
      */
     configFor(server: string, certificateName?: string): KubeConfig;
+    /** Adds those credentials to a request. An embedded certificate or token does not load the whole client. */
+    authenticationFor(server: string, certificateName?: string): SecurityAuthentication;
 }
+
+/** A kubeconfig's selected context, with the entries that it names. */
+interface Selection {
+    readonly context: Context;
+    readonly cluster: Cluster | undefined;
+    readonly user: User | undefined;
+}
+
+/** Settings that are applied here. Any other, such as a credential plugin, a proxy or a file that may change, needs `KubeConfig`. */
+const EMBEDDED = ["name", "server", "caData", "tlsServerName", "certData", "keyData", "token"];
+
+/** Its index loads some 900 generated modules, and so does `KubeConfig`. */
+// eslint-disable-next-line @typescript-eslint/no-require-imports
+const loadClient = () => require("@kubernetes/client-node") as typeof import("@kubernetes/client-node");
 
 /** @throws ConfigError that names what is wrong with the selected context, and quotes no secret */
 export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const { subject } = source;
-    const config = load(source);
-    const cluster = config.getCurrentCluster();
-    if (cluster === null) throw invalid(subject, "current-context", "names no cluster; write a context that has one");
+    const { context, cluster, user } = load(source);
+    if (cluster === undefined)
+        throw invalid(subject, "current-context", "names no cluster; write a context that has one");
     const certificateAuthority = pemOf(subject, "certificate-authority", cluster.caData, cluster.caFile);
     if (certificateAuthority === undefined) {
         throw invalid(
@@ -45,15 +64,47 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
             "has no certificate-authority-data; API servers could not be told apart",
         );
     }
+    if (user === undefined && context.user) {
+        throw invalid(subject, "users", `there is no user "${context.user}"; ${SAVE_AGAIN}`);
+    }
+    const clientCertificate = clientCertificateOf(subject, user);
+    const isEmbedded = Object.entries({ ...cluster, ...user }).every(([key, set]) => !set || EMBEDDED.includes(key));
+    // Now, so that loading does not count against the timeout of a request.
+    if (!isEmbedded) loadClient();
+    const configFor = (server: string, tlsServerName = cluster.tlsServerName) => {
+        const config = new (loadClient().KubeConfig)();
+        config.loadFromOptions({
+            clusters: [{ ...cluster, server, tlsServerName }],
+            users: user === undefined ? [] : [user],
+            contexts: [context],
+            currentContext: context.name,
+        });
+        return config;
+    };
     return {
         server: cluster.server,
         certificateAuthority,
-        clientCertificate: clientCertificateOf(subject, config),
-        configFor: (server, certificateName) => withServer(config, cluster.name, server, certificateName),
+        clientCertificate,
+        configFor,
+        authenticationFor: (server, name = cluster.tlsServerName) =>
+            isEmbedded && server.startsWith("https:")
+                ? embeddedAuthentication(certificateAuthority, name, user)
+                : configFor(server, name),
     };
 }
 
-function load({ subject, text, directory, context }: KubeconfigSource): KubeConfig {
+function embeddedAuthentication(ca: string, servername: string | undefined, user?: User): SecurityAuthentication {
+    const [cert, key] = [user?.certData, user?.keyData].map((data) => (data ? Buffer.from(data, "base64") : undefined));
+    return {
+        getName: () => "kubeconfig",
+        applySecurityAuthentication(request) {
+            request.setAgent(new Agent({ ca, cert, key, ...(servername && { servername }) }));
+            if (user?.token) request.setHeaderParam("Authorization", `Bearer ${user.token}`);
+        },
+    };
+}
+
+function load({ subject, text, directory, context }: KubeconfigSource): Selection {
     const data = parseKubeconfig({ subject, text });
     if (Object.keys(data).length === 0) {
         throw invalid(
@@ -62,18 +113,24 @@ function load({ subject, text, directory, context }: KubeconfigSource): KubeConf
             "is empty, so it is no kubeconfig; `quorate kubeconfig` prints the cluster's",
         );
     }
-    const config = new KubeConfig();
+    const inDirectory = <T extends object>(entry: T): T => {
+        const files = Object.entries(entry).filter(([key, path]) => key.endsWith("File") && path && !isAbsolute(path));
+        return { ...entry, ...Object.fromEntries(files.map(([key, path]) => [key, join(directory ?? "", path)])) };
+    };
+    let clusters: Cluster[], contexts: Context[], users: User[];
     try {
-        config.loadFromString(JSON.stringify(data));
-        if (directory !== undefined) config.makePathsAbsolute(directory);
+        clusters = newClusters(data["clusters"]).map(inDirectory);
+        contexts = newContexts(data["contexts"]);
+        users = newUsers(data["users"]).map(inDirectory);
     } catch (error) {
         const { message } = error as Error;
         const cause = /^(\S+ is missing$|E[A-Z]+: )/.test(message) ? message : "a value has the wrong type";
         throw invalid(subject, "(whole)", `has a malformed entry: ${cause}; fix it`);
     }
-    const name = context ?? config.currentContext;
-    if (config.getContextObject(name) === null) {
-        const names = config.contexts.map((one) => one.name);
+    const name = context ?? (data["current-context"] as string | undefined);
+    const selected = contexts.find((one) => one.name === name);
+    if (selected === undefined) {
+        const names = contexts.map((one) => one.name);
         const next =
             names.length === 0
                 ? "it has no contexts, so it may be truncated"
@@ -84,17 +141,17 @@ function load({ subject, text, directory, context }: KubeconfigSource): KubeConf
             `${name ? `there is no context "${name}"` : "is not set"}; ${next}`,
         );
     }
-    config.setCurrentContext(name);
-    return config;
+    return {
+        context: selected,
+        cluster: clusters.find((one) => one.name === selected.cluster),
+        user: users.find((one) => one.name === selected.user),
+    };
 }
 
 const SAVE_AGAIN = "the kubeconfig may be truncated, so save it again";
 
 /** Checks the credentials here: TLS would report them later, for every API server, as an error of OpenSSL. */
-function clientCertificateOf(subject: string, config: KubeConfig): string | undefined {
-    const user = config.getCurrentUser();
-    const named = config.getContextObject(config.currentContext)?.user;
-    if (user === null && named) throw invalid(subject, "users", `there is no user "${named}"; ${SAVE_AGAIN}`);
+function clientCertificateOf(subject: string, user: User | undefined): string | undefined {
     refuseRedacted(subject, "token", user?.token);
     const certificate = pemOf(subject, "client-certificate", user?.certData, user?.certFile);
     if (certificate === undefined) return undefined;
@@ -126,20 +183,6 @@ function pemOf(subject: string, key: string, data: unknown, path: string | undef
 function refuseRedacted(subject: string, key: string, value: unknown): void {
     if (value !== "DATA+OMITTED" && value !== "REDACTED") return;
     throw invalid(subject, key, `is ${value}, as \`kubectl config view\` prints it; save the kubeconfig with --raw`);
-}
-
-function withServer(config: KubeConfig, clusterName: string, server: string, certificateName?: string): KubeConfig {
-    const copy = new KubeConfig();
-    const tls = certificateName === undefined ? {} : { tlsServerName: certificateName };
-    copy.loadFromOptions({
-        clusters: config.clusters.map((cluster) =>
-            cluster.name === clusterName ? { ...cluster, server, ...tls } : cluster,
-        ),
-        users: config.users,
-        contexts: config.contexts,
-        currentContext: config.currentContext,
-    });
-    return copy;
 }
 
 function invalid(subject: string, path: string, message: string): ConfigError {

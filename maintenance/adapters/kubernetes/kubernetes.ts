@@ -1,19 +1,11 @@
-import {
-    ApiException,
-    AppsV1Api,
-    CoordinationV1Api,
-    CoreV1Api,
-    Observable,
-    VersionApi,
-    type ConfigurationOptions,
-    type KubeConfig,
-    type V1DaemonSet,
-    type V1Deployment,
-    type V1Lease,
-} from "@kubernetes/client-node";
+import type { V1DaemonSet, V1Lease, VersionInfo } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
 import type { LeaseFacts } from "../../cluster/leaders";
+import { NoAnswerError, openApiCaller, type ApiCaller } from "./apiCaller";
+import { readJson } from "./apiRead";
 import { readBackupSchedules, type BackupSchedule } from "./backupSchedules";
+import { freshReads } from "./clusterReads";
+import type { Deployment } from "./deployment";
 import type { ClusterAccess } from "./kubeconfig";
 import type { Node } from "./node";
 
@@ -63,74 +55,44 @@ export interface Kubernetes {
 }
 
 /** In kube-system. */
-export const LEASES = ["kube-scheduler", "kube-controller-manager"] as const;
+const LEASES = ["kube-scheduler", "kube-controller-manager"] as const;
 
 /** @param timeout bound of each single request */
 export function openKubernetes(access: ClusterAccess, timeout: Duration): Kubernetes {
+    /** Reports a server's own error, without waiting for an etcd election. */
+    const at = (server: string): ApiCaller => {
+        const api = openApiCaller(access, [server], timeout);
+        const unwrap = (error: unknown) => Promise.reject(error instanceof NoAnswerError ? error.cause : error);
+        return { call: (client, request) => api.call(client, request, { failOver: false }).catch(unwrap) };
+    };
     return {
-        facts: (server) => inWords(clusterFacts(access.configFor(server), timeout), timeout),
-        async version(server) {
-            const api = access.configFor(server).makeApiClient(VersionApi);
-            return (await inWords(api.getCode({}, bounded(timeout)), timeout)).gitVersion;
-        },
+        facts: (server) => clusterFacts(at(server)),
+        version: async (server) => (await readJson<VersionInfo>(at(server), "/version")).gitVersion,
     };
 }
 
-async function clusterFacts(config: KubeConfig, timeout: Duration): Promise<KubernetesFacts> {
-    const options = () => bounded(timeout);
-    const coordination = config.makeApiClient(CoordinationV1Api);
-    const [nodes, daemonSets, deployments, backupSchedules, ...leases] = await Promise.all([
-        config.makeApiClient(CoreV1Api).listNode({}, options()),
-        config.makeApiClient(AppsV1Api).listDaemonSetForAllNamespaces({}, options()),
-        config.makeApiClient(AppsV1Api).listNamespacedDeployment({ namespace: "kube-system" }, options()),
-        readBackupSchedules(config, options),
-        ...LEASES.map((name) => coordination.readNamespacedLease({ namespace: "kube-system", name }, options())),
+async function clusterFacts(api: ApiCaller): Promise<KubernetesFacts> {
+    const reads = freshReads(api);
+    const [nodes, daemonSets, deployments, backupSchedules, leases] = await Promise.all([
+        reads.list("v1/nodes"),
+        reads.list("apps/v1/daemonsets"),
+        reads.list("apps/v1/deployments", { namespace: "kube-system" }),
+        readBackupSchedules(api),
+        readLeaderLeases(api),
     ]);
     return {
-        nodes: nodes.items.map(nodeFacts),
-        daemonSets: daemonSets.items.map(daemonSetFacts),
-        deployments: deployments.items.map(deploymentFacts),
-        leases: leases.map(leaseFacts),
+        nodes: nodes.map(nodeFacts),
+        daemonSets: daemonSets.map(daemonSetFacts),
+        deployments: deployments.map(deploymentFacts),
+        leases,
         backupSchedules,
     };
 }
 
-/** The client's own errors speak of aborts and print whole responses. */
-async function inWords<T>(request: Promise<T>, timeout: Duration): Promise<T> {
-    try {
-        return await request;
-    } catch (error) {
-        if (error instanceof ApiException)
-            throw new Error(`the API server says ${error.code}: ${bodyMessage(error.body)}`);
-        if ((error as Error).name === "AbortError") throw new Error(`no answer within ${timeout}`);
-        throw error;
-    }
-}
-
-/** Bodies come parsed, as text, or not at all. */
-function bodyMessage(body: unknown): string {
-    const text = typeof body === "string" ? body : JSON.stringify(body ?? "");
-    try {
-        return String((JSON.parse(text) as { message: unknown }).message);
-    } catch {
-        return text.slice(0, 200);
-    }
-}
-
-/** Gives up on a request after `timeout`: the client itself waits for ever. */
-function bounded(timeout: Duration): ConfigurationOptions {
-    return {
-        middlewareMergeStrategy: "append",
-        middleware: [
-            {
-                pre(context) {
-                    context.setSignal(AbortSignal.timeout(timeout.milliseconds));
-                    return new Observable(Promise.resolve(context));
-                },
-                post: (context) => new Observable(Promise.resolve(context)),
-            },
-        ],
-    };
+/** The Leases of the scheduler and the controller manager. */
+export function readLeaderLeases(api: ApiCaller): Promise<LeaseFacts[]> {
+    const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+    return Promise.all(LEASES.map(async (name) => leaseFacts(await readJson<V1Lease>(api, `${path}/${name}`))));
 }
 
 /** What `quorate` reads from a Node object. */
@@ -166,7 +128,7 @@ function daemonSetFacts(set: V1DaemonSet): DaemonSetFacts {
     };
 }
 
-function deploymentFacts({ metadata, spec, status }: V1Deployment): DeploymentFacts {
+function deploymentFacts({ metadata, spec, status }: Deployment): DeploymentFacts {
     return {
         namespace: metadata?.namespace ?? "",
         name: metadata?.name ?? "",

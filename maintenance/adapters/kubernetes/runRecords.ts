@@ -1,7 +1,9 @@
-import { CoordinationV1Api, CoreV1Api, V1MicroTime, type V1Lease } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
+import { V1MicroTime } from "@kubernetes/client-node/dist/types.js";
 import { refuseNewerFormat, STORED_FORMATS } from "../../../model/storedFormat";
 import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
+import { readJson, writeJson } from "./apiRead";
 
 /** The Lease that only one run at a time can hold. */
 export const LEASE_NAME = "quorate-maintenance";
@@ -12,36 +14,26 @@ export const MIRROR_NAME = "quorate-run";
 const LENDER = "quorate.dev/lender";
 
 const namespace = "kube-system";
+const LEASES = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
+const CONFIG_MAPS = `/api/v1/namespaces/${namespace}/configmaps`;
 const MIRROR_KEY = "run";
 /** A write whose answer was lost may have been done; only the caller knows what to make of that. */
 const ONCE = { failOver: false };
 
 /** The run's lock as a Lease. */
 export function openRunLease(api: ApiCaller): RunLease {
+    const path = `${LEASES}/${LEASE_NAME}`;
     return {
         async read() {
-            const lease = await orUndefined(
-                api.call(CoordinationV1Api, (leases, o) =>
-                    leases.readNamespacedLease({ namespace, name: LEASE_NAME }, o),
-                ),
-            );
+            const lease = await orUndefined(readJson<V1Lease>(api, path));
             return lease === undefined ? undefined : leaseRecord(lease);
         },
         create: (record) =>
-            unlessFaster([CONFLICT], async () => {
-                const body = leaseOf(record);
-                const request = { namespace, body };
-                return leaseRecord(
-                    await api.call(CoordinationV1Api, (leases, o) => leases.createNamespacedLease(request, o), ONCE),
-                );
-            }),
+            unlessFaster([CONFLICT], () => writeJson(api, "POST", { path: LEASES, object: leaseOf(record) }, ONCE)),
         replace: (record) =>
-            unlessFaster([CONFLICT, NOT_FOUND], async () => {
-                const request = { namespace, name: LEASE_NAME, body: leaseOf(record, record.resourceVersion) };
-                return leaseRecord(
-                    await api.call(CoordinationV1Api, (leases, o) => leases.replaceNamespacedLease(request, o), ONCE),
-                );
-            }),
+            unlessFaster([CONFLICT, NOT_FOUND], () =>
+                writeJson(api, "PUT", { path, object: leaseOf(record, record.resourceVersion) }, ONCE),
+            ),
     };
 }
 
@@ -49,37 +41,28 @@ export function openRunLease(api: ApiCaller): RunLease {
 export function openRunMirror(api: ApiCaller): RunMirror {
     const name = MIRROR_NAME;
     const metadata = { namespace, name, annotations: versionAnnotation("runStatus") };
-    const body = (text: string) => ({ metadata, data: { [MIRROR_KEY]: text } });
+    const path = `${CONFIG_MAPS}/${name}`;
     return {
         async read() {
-            const found = await orUndefined(
-                api.call(CoreV1Api, (core, o) => core.readNamespacedConfigMap({ namespace, name }, o)),
-            );
+            const found = await orUndefined(readJson<V1ConfigMap>(api, path));
             refuseNewerFormat("runStatus", found?.metadata?.annotations, `ConfigMap ${namespace}/${name}`);
             return found?.data?.[MIRROR_KEY];
         },
         async write(text) {
-            const replaced = await orUndefined(
-                api.call(CoreV1Api, (core, o) =>
-                    core.replaceNamespacedConfigMap({ namespace, name, body: body(text) }, o),
-                ),
-            );
-            if (replaced !== undefined) return;
-            await api.call(CoreV1Api, (core, o) => core.createNamespacedConfigMap({ namespace, body: body(text) }, o));
+            const object = { metadata, data: { [MIRROR_KEY]: text } };
+            const replaced = await orUndefined(writeJson(api, "PUT", { path, object }));
+            if (replaced === undefined) await writeJson(api, "POST", { path: CONFIG_MAPS, object });
         },
         async remove() {
-            await orUndefined(api.call(CoreV1Api, (core, o) => core.deleteNamespacedConfigMap({ namespace, name }, o)));
+            await orUndefined(writeJson(api, "DELETE", { path }));
         },
     };
 }
 
 /** Undefined when the server says that the Lease has been changed, made or taken away by another. A webhook may choose the same codes. */
-async function unlessFaster(
-    codes: readonly number[],
-    write: () => Promise<LeaseRecord>,
-): Promise<LeaseRecord | undefined> {
+async function unlessFaster(codes: readonly number[], write: () => Promise<V1Lease>): Promise<LeaseRecord | undefined> {
     try {
-        return await write();
+        return leaseRecord(await write());
     } catch (error) {
         if (error instanceof ApiError && codes.includes(error.code) && !error.isDenial) return undefined;
         throw error;

@@ -67,7 +67,6 @@ async function dialOnce(
         client.on("ready", () => {
             settled = true;
             clearTimeout(timer);
-            client.setNoDelay(true);
             client.on("error", () => client.destroy());
             resolve(client);
         });
@@ -75,6 +74,8 @@ async function dialOnce(
         client.on("close", () => unreachable("the connection was closed during the handshake"));
         try {
             client.connect(connectConfig(host, identity, pin, milliseconds, sock));
+            // Before the handshake: with Nagle's algorithm its small packets wait for delayed ACKs, 40 ms each time.
+            client.setNoDelay(true);
         } catch (error) {
             fail(new RemoteError(host.name, `cannot dial ${where}: ${(error as Error).message}`));
         }

@@ -1,5 +1,5 @@
 import { accessTo } from "../../command/clusterAccess";
-import { outputsSource, sshIdentity } from "../../command/clusterSource";
+import { sshIdentity } from "../../command/clusterSource";
 import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -18,7 +18,7 @@ import { openAllBalancers } from "../../adapters/pound/loadBalancers";
 import { openOwnBalancer } from "../../adapters/ownBalancer/ownBalancer";
 import type { Remote } from "../../adapters/ssh/remote";
 import { openSsh } from "../../adapters/ssh/ssh";
-import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
+import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { openSnapshotLooks } from "../../adapters/host/snapshotLooks";
 import { openSystemd } from "../../adapters/host/systemd";
 import { dataText } from "../../report/dataText";
@@ -32,8 +32,7 @@ import { systemClock } from "../../base/clock";
 const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
-export async function runStatus(options: ClusterOptions, io: Io): Promise<number> {
-    const outputs = await readStackOutputs(outputsSource(options));
+export async function runStatus(outputs: StackOutputs, options: ClusterOptions, io: Io): Promise<number> {
     const access = accessTo(outputs, options, io.environment);
     const remote = openSsh({
         identity: sshIdentity(options, io.environment),

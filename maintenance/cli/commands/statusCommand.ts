@@ -19,8 +19,14 @@ export function statusCommand(io: Io): Command {
     );
     return addClusterOptions(command, { meaning: "longest wait for one answer", value: "6s" }).action(
         async (options: ClusterOptions) => {
+            const { outputsSource } =
+                require("../../command/clusterSource") as typeof import("../../command/clusterSource");
+            const { readStackOutputs } =
+                require("../../adapters/pulumi/stackOutputs") as typeof import("../../adapters/pulumi/stackOutputs");
+            // With --stack, Pulumi runs while the other modules load.
+            const outputs = readStackOutputs(outputsSource(options));
             const { runStatus } = require("./runStatus") as typeof import("./runStatus");
-            io.exit(await runStatus(options, io));
+            io.exit(await runStatus(await outputs, options, io));
         },
     );
 }

@@ -2,15 +2,17 @@ import { ApiError, type ApiCaller } from "../../../maintenance/adapters/kubernet
 
 /** An API that holds these Leases and ConfigMaps, and finds each only by its namespace and name. */
 export function apiWith(...objects) {
-    const indexOf = ({ namespace, name }) =>
-        objects.findIndex(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
-    const read = async (request) => objects[indexOf(request)] ?? Promise.reject(new ApiError(404, "not found", []));
-    const replace = (request) => read(request).then(() => (objects[indexOf(request)] = request.body));
-    const create = async ({ body }) => objects[objects.push(body) - 1];
-    const client = Object.fromEntries(
-        ["Lease", "ConfigMap"].flatMap((kind) =>
-            Object.entries({ read, replace, create }).map(([verb, call]) => [`${verb}Namespaced${kind}`, call]),
-        ),
-    );
+    const indexOf = (path) => {
+        const [namespace, , name] = path.split("/").slice(-3);
+        return objects.findIndex(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+    };
+    const read = async ({ path }) =>
+        JSON.stringify(objects[indexOf(path)]) ?? Promise.reject(new ApiError(404, "not found", []));
+    const send = async (method, { path, object }) => {
+        if (method === "PUT") await read({ path });
+        objects[method === "PUT" ? indexOf(path) : objects.length] = object;
+        return JSON.stringify(object);
+    };
+    const client = { read, send };
     return { api: { call: (_, request) => request(client, {}) } as unknown as ApiCaller, objects };
 }

@@ -7,7 +7,7 @@ describe("the inventory that is kept in the cluster", () => {
     it("names no program to run here, whoever has written it", async () => {
         const { balancerHook, ...inventory } = inventoryWithHook("/tmp/anything");
         const data = { inventory: JSON.stringify({ ...inventory, balancerHook }) };
-        const api = { call: () => Promise.resolve({ data }) } as unknown as ApiCaller;
+        const api = { call: () => Promise.resolve(JSON.stringify({ data })) } as unknown as ApiCaller;
         assert.deepEqual(await readInventoryRecord(api), inventory);
     });
 });

@@ -137,7 +137,7 @@ describe("the Kubernetes port", () => {
         const server = await start({ ...ANSWERS, "/api/v1/nodes": { status: 403, body: refusal } });
         await assert.rejects(
             open().facts(server.url),
-            /^Error: the API server says 403: nodes is forbidden: User cannot list$/,
+            /^ApiError: the API server says 403: nodes is forbidden: User cannot list$/,
         );
     });
 
