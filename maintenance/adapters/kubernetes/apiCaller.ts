@@ -28,7 +28,7 @@ export class ApiError extends Error {
         /** Why exactly, for example the budgets that refuse an eviction. */
         readonly causes: readonly ApiCause[],
     ) {
-        super(`the API server says ${code}: ${reason}`);
+        super(`the API server returned ${code}: ${reason}`);
         this.name = "ApiError";
     }
 
@@ -57,7 +57,7 @@ export class NoAnswerError extends Error {
         /** The last failure. */
         cause?: Error,
     ) {
-        super(`no API server answers: ${failures.join("; ")}`, { cause });
+        super(`no API server is available: ${failures.join("; ")}`, { cause });
         this.name = "NoAnswerError";
     }
 }
@@ -195,7 +195,7 @@ function requestOptions(
 
 function inWords(error: unknown, timeout: Duration): Error {
     if (error instanceof ApiException) return apiError(error.code, error.body);
-    if ((error as Error).name === "AbortError") return new Error(`no answer within ${timeout}`);
+    if ((error as Error).name === "AbortError") return new Error(`no response within ${timeout}`);
     return error instanceof Error ? error : new Error(String(error));
 }
 

@@ -59,7 +59,7 @@ function readiness(path: ApiServerPath, ca: string, timeout: Duration): Promise<
                 });
             },
         );
-        const timer = setTimeout(() => asked.destroy(new Error(`no answer within ${timeout}`)), timeout.milliseconds);
+        const timer = setTimeout(() => asked.destroy(new Error(`no response within ${timeout}`)), timeout.milliseconds);
         asked.on("error", (error) => {
             clearTimeout(timer);
             reject(error);

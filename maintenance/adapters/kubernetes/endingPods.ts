@@ -7,7 +7,7 @@ import { isFinished } from "./podView";
 const OVERDUE_MILLISECONDS = 60_000;
 /** On every pod of a Job, taken off by the Job's controller when it has counted the pod. */
 const JOB_FINALIZER = "batch.kubernetes.io/job-tracking";
-const LET_GO = "let what has set it finish, or take it off (`kubectl edit pod`)";
+const LET_GO = "wait for its controller to finish, or remove the finalizer (`kubectl edit pod`)";
 
 /** An obstacle, without the pod that it is about. */
 export type Found = Omit<PodObstacle, "pod" | "node">;
@@ -20,8 +20,8 @@ export function isHeld(pod: Pod): boolean {
 /** What is to be said of such a pod. */
 export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
     const own = namespaces.find(({ metadata }) => metadata?.name === pod.metadata?.namespace);
-    const waiting = own?.metadata?.deletionTimestamp ? ", and so does its namespace, which is being deleted" : "";
-    const why = `has ended, and stays in the cluster behind the finalizer ${foreignFinalizers(pod)}${waiting}`;
+    const waiting = own?.metadata?.deletionTimestamp ? ", which blocks the deletion of its namespace" : "";
+    const why = `has terminated, but is held by the finalizer ${foreignFinalizers(pod)}${waiting}`;
     return { isLasting: false, why, next: LET_GO };
 }
 
@@ -29,11 +29,11 @@ export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
 export function overdue(pod: Pod, milliseconds: number): Found[] {
     if (milliseconds < OVERDUE_MILLISECONDS) return [];
     const finalizers = foreignFinalizers(pod);
-    const since = `has been ending for ${Math.floor(milliseconds / 60_000)} min longer than its grace`;
+    const since = `has been terminating for ${Math.floor(milliseconds / 60_000)} min past its grace period`;
     return [
         finalizers === ""
-            ? { isLasting: true, why: since, next: "look why (`kubectl describe pod`), and at kubelet on its node" }
-            : { isLasting: true, why: `${since}, behind the finalizer ${finalizers}`, next: LET_GO },
+            ? { isLasting: true, why: since, next: "check `kubectl describe pod` and the kubelet on its node" }
+            : { isLasting: true, why: `${since}, held by the finalizer ${finalizers}`, next: LET_GO },
     ];
 }
 
@@ -41,8 +41,8 @@ export function overdue(pod: Pod, milliseconds: number): Found[] {
 export function mayBeHeld(pod: Pod): Found[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];
-    const why = `leaves its node only when its finalizer ${finalizers} is taken off`;
-    return [{ isLasting: false, why, next: "see that what has set it still runs" }];
+    const why = `leaves its node only when its finalizer ${finalizers} is removed`;
+    return [{ isLasting: false, why, next: "check that its controller is running" }];
 }
 
 function foreignFinalizers({ metadata }: Pod): string {

@@ -55,13 +55,13 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const { subject } = source;
     const { context, cluster, user } = load(source);
     if (cluster === undefined)
-        throw invalid(subject, "current-context", "names no cluster; write a context that has one");
+        throw invalid(subject, "current-context", "names no cluster; select a context that has one");
     const certificateAuthority = pemOf(subject, "certificate-authority", cluster.caData, cluster.caFile);
     if (certificateAuthority === undefined) {
         throw invalid(
             subject,
             `clusters.${cluster.name}`,
-            "has no certificate-authority-data; API servers could not be told apart",
+            "has no certificate-authority-data, so the API server cannot be verified",
         );
     }
     if (user === undefined && context.user) {
@@ -134,7 +134,7 @@ function load({ subject, text, directory, context }: KubeconfigSource): Selectio
         const next =
             names.length === 0
                 ? "it has no contexts, so it may be truncated"
-                : `write --context with one of ${names.join(", ")}`;
+                : `pass --context with one of ${names.join(", ")}`;
         throw invalid(
             subject,
             context ? "--context" : "current-context",

@@ -58,7 +58,7 @@ export function parseKubeconfig({
         throw refuse("is base64-encoded; decode it with `base64 -d`");
     }
     const keys = isMap(data) ? Object.keys(data) : ["(no map)"];
-    if (keys.includes("inventory")) throw refuse("holds a stack's outputs; give it with --outputs");
+    if (keys.includes("inventory")) throw refuse("contains a stack's outputs; pass it with --outputs");
     if (!isMap(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
         throw refuse("is not a kubeconfig; `quorate kubeconfig` prints the cluster's");
     }

@@ -51,7 +51,8 @@ interface Answer {
 /** @throws Error for a request that nobody will sign any more */
 function certificateOf({ status }: V1CertificateSigningRequest): Answer {
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
-    if (refusal !== undefined) throw new Error(`the cluster does not sign it: ${refusal.message ?? refusal.type}`);
+    if (refusal !== undefined)
+        throw new Error(`the certificate signing request was rejected: ${refusal.message ?? refusal.type}`);
     return { certificate: status?.certificate ?? "", why: "the controller-manager has not signed it yet" };
 }
 
@@ -86,7 +87,7 @@ async function approve(api: ApiCaller, found: V1CertificateSigningRequest): Prom
         type: "Approved",
         status: "True",
         reason: "QuorateRenewal",
-        message: "quorate certs renew has asked for it on the host itself",
+        message: "Requested on the host by quorate certs renew",
     };
     const body = { ...found, status: { ...found.status, conditions: [...conditions, approved] } };
     const name = found.metadata?.name ?? "";

@@ -44,8 +44,10 @@ export async function absentWork(reads: ClusterReads, pods: readonly Pod[], befo
     const asBefore = new Set((gone.length === 0 ? [] : await daemonSets(reads)).map(version));
     const mirrors = new Set(own.filter(isMirror).map(nameOf));
     return [
-        ...gone.filter((set) => asBefore.has(version(set))).map(({ name }) => `DaemonSet ${name} has no pod there`),
-        ...before.staticPods.filter((pod) => !mirrors.has(pod)).map((pod) => `${pod} is not there`),
+        ...gone
+            .filter((set) => asBefore.has(version(set)))
+            .map(({ name }) => `DaemonSet ${name} has no pod on the node`),
+        ...before.staticPods.filter((pod) => !mirrors.has(pod)).map((pod) => `${pod} is missing`),
     ];
 }
 
@@ -67,7 +69,7 @@ function endedWithoutSuccessor(pods: readonly Pod[], own: readonly Pod[]): strin
     const replaced = new Set(own.map(sameWork));
     return pods
         .filter((pod) => belongsToNode(pod) && isFinished(pod) && !replaced.has(sameWork(pod)))
-        .map((pod) => `${nameOf(pod)} has ended`);
+        .map((pod) => `${nameOf(pod)} has terminated`);
 }
 
 async function daemonSets(reads: ClusterReads): Promise<OwnDaemonSet[]> {
@@ -99,7 +101,8 @@ function containerIds({ status }: Pod): string[] {
 function whyUnready(pod: Pod, memories: ReadonlySet<string>): string[] {
     const name = nameOf(pod);
     if (pod.metadata?.deletionTimestamp !== undefined) return [`${name} is being replaced`];
-    if (containerIds(pod).some((id) => memories.has(id))) return [`${name} shows its state of before the boot`];
+    if (containerIds(pod).some((id) => memories.has(id)))
+        return [`${name} still reports its status from before the reboot`];
     return isReady(pod) ? [] : [`${name} is not ready`];
 }
 
@@ -108,6 +111,6 @@ function unreadyEndpoints(slices: readonly V1EndpointSlice[], pods: readonly Pod
     return slices.flatMap(({ metadata, endpoints }) =>
         (endpoints ?? [])
             .filter(({ targetRef, conditions }) => conditions?.ready === false && uids.has(targetRef?.uid))
-            .map(({ targetRef }) => `${metadata?.namespace}/${targetRef?.name} is no ready endpoint yet`),
+            .map(({ targetRef }) => `${metadata?.namespace}/${targetRef?.name} is not a ready endpoint yet`),
     );
 }

@@ -17,7 +17,7 @@ export function endedNote(access: Pick<ClusterAccess, "clientCertificate">, now:
         .filter(({ notAfter }) => notAfter.getTime() <= now.getTime())
         .map(({ notAfter }) => {
             const day = notAfter.toISOString().slice(0, 10);
-            return `; the certificate in your kubeconfig ended on ${day}: run \`pulumi up\`, which brings a new one`;
+            return `; the certificate in your kubeconfig expired on ${day}: run \`pulumi up\` to issue a new one`;
         })
         .join("");
 }

@@ -45,7 +45,7 @@ export function misfit(
     if (bound !== undefined) {
         return {
             why: `has the volume ${bound.name}, which no other node can reach`,
-            next: "move its data, or let it be away while its node reboots with `--policy force`",
+            next: "move its data, or accept downtime while its node reboots with `--policy force`",
         };
     }
     const withVolumes = others.filter((node) => reached.every(({ nodes }) => nodes.includes(node)));
@@ -53,7 +53,7 @@ export function misfit(
     if (chosen.length === 0) {
         return {
             why: "may run on no other node by its node selector or affinity",
-            next: "give another node those labels, or loosen them",
+            next: "add those labels to another node, or relax the selector or affinity",
         };
     }
     const taints = new Set(

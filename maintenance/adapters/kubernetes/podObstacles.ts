@@ -83,8 +83,8 @@ function keptVolumes(pod: Pod): PodObstacle[] {
     const claims = claimsOf(pod);
     if (claims.length === 0 || isMirror(pod) || isFinished(pod)) return [];
     const { name, uid } = controllerOf(pod) ?? {};
-    const why = `is of DaemonSet ${name} and stays, so the host reboots with the volume of ${claims.join(" and ")} attached`;
-    const next = "see that it ends within `kubelet.shutdownGracePeriod`";
+    const why = `belongs to DaemonSet ${name} and is not evicted, so the host reboots with the volume of ${claims.join(" and ")} attached`;
+    const next = "make sure that it terminates within `kubelet.shutdownGracePeriod`";
     return [about(pod, { isLasting: false, why, next, kin: uid })];
 }
 
@@ -127,7 +127,7 @@ function beyondQuota({ metadata }: Pod, { exceeded }: Surroundings): Found[] {
         .map((quota) => ({
             isLasting: true,
             why: `would not be replaced: ResourceQuota ${quota.metadata?.name} is exceeded (${exceededBy(quota).join(", ")})`,
-            next: "raise the quota, or use less in its namespace",
+            next: "raise the quota, or reduce usage in its namespace",
         }));
 }
 
@@ -135,7 +135,7 @@ function isOfJob(pod: Pod): boolean {
     return controllerOf(pod)?.kind === "Job";
 }
 
-const JOB_IS_LOST = { isLasting: false, next: "wait until it is done, or start it again afterwards" };
+const JOB_IS_LOST = { isLasting: false, next: "wait for the Job to complete, or rerun it afterwards" };
 
 /**
  * An eviction counts as a failure, unless the Job says otherwise of disruptions
@@ -151,7 +151,7 @@ function lastAttempt(pod: Pod, { jobs }: Surroundings): Found[] {
     if (atDisruption === "Ignore") return [];
     if (atDisruption === "FailJob" || atDisruption === "FailIndex") {
         const what = atDisruption === "FailJob" ? name : `an index of ${name}`;
-        return [{ ...JOB_IS_LOST, why: `is of ${what}, which fails at the first disruption (podFailurePolicy)` }];
+        return [{ ...JOB_IS_LOST, why: `belongs to ${what}, which fails at the first disruption (podFailurePolicy)` }];
     }
     const { backoffLimit = 6, backoffLimitPerIndex = Infinity } = job.spec ?? {};
     const failedOfIndex = Number(pod.metadata?.annotations?.[INDEX_FAILURES] ?? 0);

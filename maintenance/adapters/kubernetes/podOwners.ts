@@ -119,6 +119,6 @@ export function shortage({ spec, status, metadata }: Replicated, label: string):
     const available = status?.availableReplicas ?? 0;
     const node = spec?.template?.spec?.nodeName;
     if (node !== undefined) return [`${label} binds its pods to ${node} by name (nodeName in its template)`];
-    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${label} is being changed`];
+    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${label} is being updated`];
     return available < wanted ? [`${label} has ${available} of ${wanted} pods available`] : [];
 }

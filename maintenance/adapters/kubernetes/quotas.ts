@@ -41,7 +41,7 @@ export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, temp
     for (const quota of await reads.list("v1/resourcequotas", { namespace: pod.namespace })) {
         const lacks = exceededBy(quota, amounts);
         if (lacks.length === 0) continue;
-        return `has no room for a second pod in ResourceQuota ${quota.metadata?.name} (${lacks.join(", ")} used)`;
+        return `cannot fit a second pod in ResourceQuota ${quota.metadata?.name} (${lacks.join(", ")} used)`;
     }
     return "";
 }

@@ -72,8 +72,8 @@ export function crowded(
     const others = nodes.filter(({ metadata }) => metadata?.name !== pod.spec?.nodeName);
     const rules = new Set(others.flatMap(reached).map(({ rule }) => rule));
     return {
-        why: `may not join others of its owner (${[...rules].join(", ")}), and they are on every other node that would take it`,
-        next: "add a worker, run fewer replicas, or loosen that rule",
+        why: `cannot be scheduled next to its other replicas (${[...rules].join(", ")}), which run on every other eligible node`,
+        next: "add a worker, run fewer replicas, or relax that rule",
     };
 }
 

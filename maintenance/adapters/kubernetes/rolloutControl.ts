@@ -43,7 +43,7 @@ async function single(reads: ClusterReads, pod: EvictablePod): Promise<SinglePod
     if (wanted !== 1) return [];
     const found = await reads.read("v1/pods", name, namespace);
     if (found?.metadata?.uid !== uid || found.metadata.deletionTimestamp !== undefined) return [];
-    const obstacle = deployment === undefined ? "is no Deployment" : await surgeObstacle(reads, deployment, pod);
+    const obstacle = deployment === undefined ? "is not a Deployment" : await surgeObstacle(reads, deployment, pod);
     return [{ namespace, name, uid, owner, node, obstacle }];
 }
 
@@ -57,12 +57,12 @@ async function deploymentOf(reads: ClusterReads, { namespace, owner }: EvictedPo
 /** What `kubectl rollout status` waits for, and what keeps the controller from making pods, such as a quota. */
 function lacking({ metadata, spec, status }: Deployment): string[] {
     const name = `Deployment ${metadata?.namespace}/${metadata?.name}`;
-    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being changed`];
+    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being updated`];
     const wanted = spec?.replicas ?? 1;
     const { updatedReplicas: made = 0, replicas = 0, availableReplicas: available = 0 } = status ?? {};
     const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
     const why = failure?.message === undefined ? "" : ` (${failure.message})`;
-    if (made < wanted) return [`${name} has made ${made} of ${wanted} new pods${why}`];
+    if (made < wanted) return [`${name} has created ${made} of ${wanted} new pods${why}`];
     if (available < wanted) return [`${name} has ${available} of ${wanted} pods available`];
     if (replicas <= made) return [];
     const isReady = available === replicas;

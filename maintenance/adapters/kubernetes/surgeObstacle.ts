@@ -16,14 +16,14 @@ const OBSTACLES: readonly Obstacle[] = [
     ["has the strategy Recreate", ({ strategy }) => strategy?.type === "Recreate"],
     ["allows no surge", ({ strategy }) => ofOne(strategy?.rollingUpdate?.maxSurge ?? "25%", Math.ceil) < 1],
     [
-        "allows the old pod to end first (maxUnavailable)",
+        "allows the old pod to terminate first (maxUnavailable)",
         ({ strategy }) => ofOne(strategy?.rollingUpdate?.maxUnavailable ?? "25%", Math.floor) > 0,
     ],
     [
-        "has pods that tolerate the cordon, so that the new one may come back",
+        "has pods that tolerate the cordon, so the new pod may be scheduled on the same node",
         (_, { tolerations = [] }) => toleratesCordon({ spec: { tolerations } }),
     ],
-    ["names the node of its pods", (_, { nodeName }) => nodeName !== undefined],
+    ["sets nodeName in its pod template", (_, { nodeName }) => nodeName !== undefined],
 ];
 
 /** Why a Deployment cannot make a new pod elsewhere before this one, its only one, ends; empty when it can. */
@@ -43,7 +43,7 @@ export async function surgeObstacle(
         claims.map(async (name) => ((await isShared(reads, pod.namespace, name)) ? [] : [name])),
     );
     const [claim] = exclusive.flat();
-    if (claim !== undefined) return `has the volume claim ${claim}, which one node at a time can use`;
+    if (claim !== undefined) return `has the PVC ${claim}, which only one node at a time can use`;
     // A rollout under way has made the new one already.
     return (status?.replicas ?? 0) > 1 ? "" : quotaObstacle(reads, pod, template);
 }

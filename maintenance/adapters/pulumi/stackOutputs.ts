@@ -93,18 +93,25 @@ async function askPulumi(source: StackSource): Promise<{ readonly text: string; 
     try {
         return { text: await stackOutput(source, []) };
     } catch (error) {
-        throw configError(`--stack ${source.stack}`, "--cwd", `pulumi in ${source.cwd} says: ${whatPulumiSays(error)}`);
+        throw configError(
+            `--stack ${source.stack}`,
+            "--cwd",
+            `pulumi in ${source.cwd} failed: ${whatPulumiSays(error)}`,
+        );
     }
 }
 
 /** What to do about what Pulumi says most often, and about Pulumi that is not there (ENOENT). */
 const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
     [/passphrase/i, "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it"],
-    [/ENOENT/, "install Pulumi 3 and put it on the PATH, or write --outputs FILE"],
-    [/must be set for login/, "run `pulumi login` with the backend that keeps the stack"],
-    [EMPTY_SIDECAR, `a pulumi was killed while it wrote; in the backend's folder, run: ${REMOVE_EMPTY_SIDECARS}`],
-    [/no stack named/, "`pulumi stack ls` prints those that there are"],
-    [/chdir|fully qualified name/, "write the folder of the Pulumi project after --cwd"],
+    [/ENOENT/, "install Pulumi 3 and put it on the PATH, or pass --outputs FILE"],
+    [/must be set for login/, "run `pulumi login` with the backend that stores the stack"],
+    [
+        EMPTY_SIDECAR,
+        `Pulumi was killed while writing its state; in the backend's directory, run: ${REMOVE_EMPTY_SIDECARS}`,
+    ],
+    [/no stack named/, "list the stacks with `pulumi stack ls`"],
+    [/chdir|fully qualified name/, "pass the directory of the Pulumi project with --cwd"],
 ];
 
 /** Its first error; warnings of newer versions may stand before, usage after it. */

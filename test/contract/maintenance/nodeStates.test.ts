@@ -32,6 +32,6 @@ describe("states of nodes over the Kubernetes API", () => {
 
     it("are refused in the server's words", async () => {
         server = await startRebootApi(() => refusal(403, "nodes is forbidden"));
-        await assert.rejects(nodeStates(server.api), /the API server says 403: nodes is forbidden/);
+        await assert.rejects(nodeStates(server.api), /the API server returned 403: nodes is forbidden/);
     });
 });

@@ -90,7 +90,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         const before = await noted(pod("c-1", "True"));
         assert.equal(
             await unready([pod("c-1", "True")], before),
-            "kube-system/flannel-1 shows its state of before the boot",
+            "kube-system/flannel-1 still reports its status from before the reboot",
         );
         assert.equal(await unready([pod("c-1", "True")]), "");
     });
@@ -99,23 +99,23 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.match(await unready([pod("c-2", "False")]), /flannel-1 is not ready/);
         assert.match(await unready([pod("c-2", "True", { deletionTimestamp: "x" })]), /is being replaced/);
         slices = [slice(false)];
-        assert.match(await unready([pod("c-2", "True")]), /no ready endpoint yet/);
+        assert.match(await unready([pod("c-2", "True")]), /not a ready endpoint yet/);
     });
 
     it("are not there when they have ended, until there are others", async () => {
         const ended = finished("flannel-1", { reason: "Terminated" });
-        assert.equal(await unready([ended]), "kube-system/flannel-1 has ended");
+        assert.equal(await unready([ended]), "kube-system/flannel-1 has terminated");
         assert.equal(await unready([ended, pod("c-2", "True", { name: "flannel-2", uid: "u-2" })]), "");
         const scheduler = pod("c-2", "True", { name: "kube-scheduler-w1", uid: "u-2", ...MIRROR });
-        assert.equal(await unready([finished("etcd-w1", {}, MIRROR), scheduler]), "kube-system/etcd-w1 has ended");
+        assert.equal(await unready([finished("etcd-w1", {}, MIRROR), scheduler]), "kube-system/etcd-w1 has terminated");
     });
 
     it("are missed when they are gone, or not bound to the node yet", async () => {
         const before = await noted(pod("c-1", "True"), pod("c-2", "True", { name: "etcd-w1", ...MIRROR }));
         pods = [];
         assert.deepEqual(await nodes.absentWork("w1", before), [
-            "DaemonSet kube-system/flannel has no pod there",
-            "kube-system/etcd-w1 is not there",
+            "DaemonSet kube-system/flannel has no pod on the node",
+            "kube-system/etcd-w1 is missing",
         ]);
     });
 

@@ -102,34 +102,36 @@ export const CASES: readonly (readonly [title: string, around: Answers, expected
         "a finalizer that has kept a pod for an hour",
         { pods: list(pod({ deletionTimestamp: ago(60), finalizers: ["example.org/guard"] })) },
         [
-            /^! has been ending for \d+ min longer than its grace, behind the finalizer example.org\/guard: let what has set it finish/,
+            /^! has been terminating for \d+ min past its grace period, held by the finalizer example.org\/guard: wait for its controller/,
         ],
     ],
     [
         "a pod that does not end",
         { pods: list(pod({ deletionTimestamp: ago(5) })) },
-        [/^! has been ending for \d+ min longer than its grace: look why/],
+        [/^! has been terminating for \d+ min past its grace period: check `kubectl describe pod`/],
     ],
     [
         "a finalizer that may keep a pod",
         { pods: list(pod({ finalizers: ["example.org/guard"] })) },
-        [/^leaves its node only when its finalizer example.org\/guard is taken off/],
+        [/^leaves its node only when its finalizer example.org\/guard is removed/],
     ],
     [
         "a pod that has ended behind a finalizer",
         { pods: list(held), namespaces: list({ metadata: { name: "shop" } }) },
-        [/^has ended, and stays in the cluster behind the finalizer a\/b: /],
+        [/^has terminated, but is held by the finalizer a\/b: /],
     ],
     [
         "a namespace that is being deleted, and waits for such a pod",
         { pods: list(held), namespaces: list({ metadata: { name: "shop", deletionTimestamp: ago(1) } }) },
-        [/behind the finalizer a\/b, and so does its namespace, which is being deleted: /],
+        [/held by the finalizer a\/b, which blocks the deletion of its namespace: /],
     ],
     ["nothing of a DaemonSet's pod without volumes", { pods: list(pod(ofDaemonSet)) }, []],
     [
         "that a DaemonSet's pod keeps its volumes",
         { pods: list(pod(ofDaemonSet, claimed)), persistentvolumes: volume("w1") },
-        [/^is of DaemonSet logs and stays, so the host reboots with the volume of shop\/data-web-1 attached: /],
+        [
+            /^belongs to DaemonSet logs and is not evicted, so the host reboots with the volume of shop\/data-web-1 attached: /,
+        ],
     ],
     [
         "a volume that only its node can reach",
@@ -190,7 +192,7 @@ export const CASES: readonly (readonly [title: string, around: Answers, expected
         "an anti-affinity where every node has a replica, or does not take the pod",
         { pods: replicas(apart(), "w2"), nodes: list(node("w1"), node("w2"), tainted) },
         [
-            /^! may not join others of its owner \(required podAntiAffinity\), and they are on every other node that would take it: add a worker/,
+            /^! cannot be scheduled next to its other replicas \(required podAntiAffinity\), which run on every other eligible node: add a worker/,
         ],
     ],
     [
@@ -251,7 +253,7 @@ export const CASES: readonly (readonly [title: string, around: Answers, expected
     [
         "a Job without retries",
         { pods: list(pod(ofJob, { nodeSelector: { gpu: "yes" } })), jobs: job({ backoffLimit: 0 }) },
-        [/^is the last attempt of Job copy \(backoffLimit 0\), which fails with it: wait until it is done/],
+        [/^is the last attempt of Job copy \(backoffLimit 0\), which fails with it: wait for the Job to complete/],
     ],
     [
         "a Job that has used its retries up",
@@ -302,7 +304,9 @@ export const CASES: readonly (readonly [title: string, around: Answers, expected
                 },
             }),
         },
-        [/^is of Job copy, which fails at the first disruption \(podFailurePolicy\): wait until it is done/],
+        [
+            /^belongs to Job copy, which fails at the first disruption \(podFailurePolicy\): wait for the Job to complete/,
+        ],
     ],
     [
         "a Job of which an index gives up at the first disruption",
@@ -313,7 +317,7 @@ export const CASES: readonly (readonly [title: string, around: Answers, expected
                 podFailurePolicy: { rules: [{ action: "FailIndex", onPodConditions: [{ type: "DisruptionTarget" }] }] },
             }),
         },
-        [/^is of an index of Job copy, which fails at the first disruption/],
+        [/^belongs to an index of Job copy, which fails at the first disruption/],
     ],
     ["nothing of a Job with retries", { pods: list(pod(ofJob)), jobs: job({}) }, []],
 ];

@@ -174,7 +174,7 @@ describe("nodes over the Kubernetes API", () => {
         const nodes = await open(new OneNode(node()), 2);
         assert.equal((await nodes.node("w1"))?.bootId, "b-1");
         await server?.close();
-        await assert.rejects(nodes.node("w1"), /no API server answers: .*ECONNREFUSED.*; .*ECONNREFUSED/);
+        await assert.rejects(nodes.node("w1"), /no API server is available: .*ECONNREFUSED.*; .*ECONNREFUSED/);
     });
 
     it("knows no node that is not there", async () => {

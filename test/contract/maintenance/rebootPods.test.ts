@@ -159,7 +159,7 @@ describe("pods over the Kubernetes API", () => {
         server = await startRebootApi(() => slow, 0, Duration.milliseconds(200));
         const pods = openPodControl(server.api);
         assert.deepEqual(await pods.evict(shop1, { dryRun: false }), { kind: "evicted" });
-        await assert.rejects(pods.evictable(["w1"]), /no answer within 200ms/);
+        await assert.rejects(pods.evictable(["w1"]), /no response within 200ms/);
     });
 
     it("tells credentials that may not evict from an admission that says no", async () => {
@@ -171,7 +171,7 @@ describe("pods over the Kubernetes API", () => {
 
     it("fails when the API server does not know who asks", async () => {
         const pods = await evictionRefused(refusal(401, "Unauthorized"));
-        await assert.rejects(pods.evict(shop1, { dryRun: false }), /^ApiError: the API server says 401/);
+        await assert.rejects(pods.evict(shop1, { dryRun: false }), /^ApiError: the API server returned 401/);
     });
 
     it("takes it for granted where a webhook cannot be asked by a dry run", async () => {
@@ -296,7 +296,10 @@ describe("the run's Lease and mirror", () => {
 
     it("is written once only, because the answer may be lost after the write", async () => {
         server = await startRebootApi(() => refusal(503, "shutting down"));
-        await assert.rejects(openRunLease(server.api).create(record), /no API server answers: .*503: shutting down/);
+        await assert.rejects(
+            openRunLease(server.api).create(record),
+            /no API server is available: .*503: shutting down/,
+        );
         assert.equal(server.asked.length, 1);
     });
 

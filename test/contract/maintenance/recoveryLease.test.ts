@@ -47,7 +47,7 @@ describe("a recovery command on a cluster whose API server is ready and broken",
         "kube-system is gone": [() => ({ code: 404, message: 'namespaces "kube-system" not found' }), /not found/],
         "the administrator is forbidden": [() => ({ code: 403, message: "forbidden" }), /403: forbidden/],
         "the administrator is unknown": [() => ({ code: 401, message: "Unauthorized" }), /401: Unauthorized/],
-        "it hangs": [() => "hang", /no answer within/],
+        "it hangs": [() => "hang", /no response within/],
     };
     for (const [what, [fault, cause]] of Object.entries(faults))
         it(`runs with one warning when ${what}`, async () => {

@@ -55,13 +55,13 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         ["with a port of its host", "", { pod: { containers: [{ name: "c", ports: [{ hostPort: 80 }] }] } }],
         ["without surge", "allows no surge", { spec: rolling({ maxSurge: 0, maxUnavailable: 1 }) }],
         ["with no share as surge", "allows no surge", { spec: rolling({ maxSurge: "0%" }) }],
-        ["that may be unavailable", "allows the old pod to end first", { spec: rolling({ maxUnavailable: 1 }) }],
+        ["that may be unavailable", "allows the old pod to terminate first", { spec: rolling({ maxUnavailable: 1 }) }],
         ["that is made anew in place", "has the strategy Recreate", { spec: { strategy: { type: "Recreate" } } }],
         ["that is paused", "is paused", { spec: { paused: true } }],
-        ["with a volume for one node", "has the volume claim data", { pod: claim }, ["ReadWriteOnce"]],
-        ["with a volume for one pod", "has the volume claim data", { pod: claim }, ["ReadWriteOncePod"]],
+        ["with a volume for one node", "has the PVC data", { pod: claim }, ["ReadWriteOnce"]],
+        ["with a volume for one pod", "has the PVC data", { pod: claim }, ["ReadWriteOncePod"]],
         ["that tolerates the cordon", "has pods that tolerate", { pod: { tolerations: [{ operator: "Exists" }] } }],
-        ["that names its node", "names the node", { pod: { nodeName: "w1" } }],
+        ["that names its node", "sets nodeName", { pod: { nodeName: "w1" } }],
     ];
     for (const [title, obstacle, change, modes] of cases) {
         it(`${obstacle === "" ? "can" : "cannot"} make the new pod first: one ${title}`, async () => {
@@ -99,7 +99,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         it(`${can} make the new pod first where a quota has ${title}`, async () => {
             const rollouts = await withDeployment({ pod: limited }, [], { spec, status: { hard, used } });
             const [found] = await rollouts.singles([web]);
-            const obstacle = `has no room for a second pod in ResourceQuota small (${lacks} used)`;
+            const obstacle = `cannot fit a second pod in ResourceQuota small (${lacks} used)`;
             assert.equal(found?.obstacle, lacks === "" ? "" : obstacle);
         });
     }
@@ -127,15 +127,15 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         );
         for (const owner of ["StatefulSet/db", "ReplicaSet/of-a-rollout"]) {
             const [found] = await rollouts.singles([pod("db-0", owner)]);
-            assert.equal(found?.obstacle, "is no Deployment");
+            assert.equal(found?.obstacle, "is not a Deployment");
         }
     });
 
     it("say what their rollout lacks, until the old pod is gone", async () => {
         const quota = { type: "ReplicaFailure", status: "True", message: "exceeded quota: small" };
         const stages: readonly (readonly [status: object, lacks: string])[] = [
-            [{ observedGeneration: 2 }, "is being changed"],
-            [{ updatedReplicas: 0, conditions: [quota] }, "has made 0 of 1 new pods (exceeded quota: small)"],
+            [{ observedGeneration: 2 }, "is being updated"],
+            [{ updatedReplicas: 0, conditions: [quota] }, "has created 0 of 1 new pods (exceeded quota: small)"],
             [{ replicas: 2 }, "waits for its new pod to be available"],
             [{ replicas: 2, availableReplicas: 2 }, "still has its old pod"],
             [{ availableReplicas: 0 }, "has 0 of 1 pods available"],

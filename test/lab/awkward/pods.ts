@@ -10,8 +10,8 @@ export const NAMED: Readonly<Record<string, RegExp>> = {
     "a webhook that denies its eviction": new RegExp(
         `guarded/locked on w1 cannot be evicted .*denied the request: ${DENIAL}`,
     ),
-    "a finalizer": /kept\/clinging on w3 leaves its node only when its finalizer quorate.test\/kept is taken off/,
-    "a namespace that is being deleted": /leaving\/last\b.* namespace, which is being deleted/,
+    "a finalizer": /kept\/clinging on w3 leaves its node only when its finalizer quorate.test\/kept is removed/,
+    "a namespace that is being deleted": /leaving\/last\b.* blocks the deletion of its namespace/,
     "a budget at its limit": /budget default\/idle blocks pod default\/counted on w1/,
     "a local volume": /default\/ledger-0 on w2 has the volume ledger, which no other node can reach/,
     "a DaemonSet with volumes": /DaemonSet scribe\b.* volume of default\/scribe\b/,

@@ -111,8 +111,8 @@ describe("a journal of the released version", () => {
     it("tells which of a node's own pods have not returned after the reboot", async () => {
         const flannel = { metadata: { name: "flannel", namespace: "kube-system", uid: "d", generation: 3 } };
         assert.deepEqual(await absentWork({ list: async () => [flannel] }, [], releasedJson("own-work-note.json")), [
-            "DaemonSet kube-system/flannel has no pod there",
-            "kube-system/etcd-cp1 is not there",
+            "DaemonSet kube-system/flannel has no pod on the node",
+            "kube-system/etcd-cp1 is missing",
         ]);
     });
 

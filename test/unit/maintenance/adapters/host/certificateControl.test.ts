@@ -112,7 +112,10 @@ describe("a kubelet's new certificate", () => {
     it("is not made when the cluster denies it, and the old one stays", async () => {
         const signer = new Signer();
         signer.refuses = true;
-        await assert.rejects(open(signer).prepare("w1"), /the cluster does not sign it: not on my watch/);
+        await assert.rejects(
+            open(signer).prepare("w1"),
+            /the certificate signing request was rejected: not on my watch/,
+        );
         assert.equal(host().read(CURRENT), "old");
     });
 

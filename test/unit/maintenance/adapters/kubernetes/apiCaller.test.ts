@@ -36,11 +36,11 @@ describe("a kubeconfig that the API refuses", () => {
     it("is said to have ended, with what brings a new one", async () => {
         assert.match(
             await refusalOf(new Date("2026-01-02T00:00:00Z")),
-            /401: Unauthorized; the certificate in your kubeconfig ended on 2026-01-02: run `pulumi up`/,
+            /401: Unauthorized; the certificate in your kubeconfig expired on 2026-01-02: run `pulumi up`/,
         );
     });
 
     it("is said to be refused, and no more, while it is good", async () => {
-        assert.equal(await refusalOf(new Date(Date.now() + 3_600_000)), "the API server says 401: Unauthorized");
+        assert.equal(await refusalOf(new Date(Date.now() + 3_600_000)), "the API server returned 401: Unauthorized");
     });
 });

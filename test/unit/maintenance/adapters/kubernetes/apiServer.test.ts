@@ -65,7 +65,7 @@ describe("asking API servers for /readyz", () => {
 
     it("gives up on a server that hangs", async () => {
         const path = await start(authority, {});
-        await assert.rejects(openApiServers(authority.pem, SHORT).readiness(path), /no answer within 400ms/);
+        await assert.rejects(openApiServers(authority.pem, SHORT).readiness(path), /no response within 400ms/);
     });
 
     it("fails at once where nobody listens", async () => {

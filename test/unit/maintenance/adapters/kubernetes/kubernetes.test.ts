@@ -128,7 +128,7 @@ describe("the Kubernetes port", () => {
     it("gives up on a server that hangs", async () => {
         const server = await start({});
         const started = Date.now();
-        await assert.rejects(open(authority.pem, SHORT).version(server.url), /^Error: no answer within 600ms$/);
+        await assert.rejects(open(authority.pem, SHORT).version(server.url), /^Error: no response within 600ms$/);
         assert.ok(Date.now() - started < TIMEOUT.milliseconds);
     });
 
@@ -137,7 +137,7 @@ describe("the Kubernetes port", () => {
         const server = await start({ ...ANSWERS, "/api/v1/nodes": { status: 403, body: refusal } });
         await assert.rejects(
             open().facts(server.url),
-            /^ApiError: the API server says 403: nodes is forbidden: User cannot list$/,
+            /^ApiError: the API server returned 403: nodes is forbidden: User cannot list$/,
         );
     });
 

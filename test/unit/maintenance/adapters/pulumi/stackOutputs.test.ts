@@ -94,7 +94,7 @@ describe("asking Pulumi for outputs", () => {
             pulumi(`echo "error: ${says}" >&2; exit 255`);
             await assert.rejects(readStackOutputs(source), (error: Error) => {
                 assert.ok(error instanceof ConfigError);
-                assert.ok(error.message.includes(`pulumi in /project says: error: ${says}; `), error.message);
+                assert.ok(error.message.includes(`pulumi in /project failed: error: ${says}; `), error.message);
                 return next.test(error.message);
             });
         });
@@ -104,7 +104,7 @@ describe("asking Pulumi for outputs", () => {
         process.env.PATH = folder;
         await assert.rejects(
             readStackOutputs(source),
-            /install Pulumi 3 and put it on the PATH, or write --outputs FILE/,
+            /install Pulumi 3 and put it on the PATH, or pass --outputs FILE/,
         );
     });
 });
