@@ -71,10 +71,12 @@ function refuseUnreadable(
 
 /** What a snapshot that opens has in it, compared with what it says of itself. */
 export function whatIsWrong(
-    { databaseSha256, caHash }: OpenedSnapshot,
+    { databaseSha256, caHash, hostsLackingKeys = [] }: OpenedSnapshot,
     snapshot: Pick<SnapshotManifest, "databaseSha256" | "caHash">,
 ): readonly string[] {
+    const missingKey = `its Secrets are encrypted with a key that is missing from /etc/kubernetes/quorate/encryption.yaml on ${hostsLackingKeys.join(", ")}; add that key there, or use a later snapshot`;
     return [
+        ...(hostsLackingKeys.length === 0 ? [] : [missingKey]),
         ...(databaseSha256 === snapshot.databaseSha256 ? [] : ["its database is not the one that was taken"]),
         ...(caHash === snapshot.caHash ? [] : ["the key inside is of another certificate authority"]),
     ];

@@ -150,6 +150,8 @@ export interface OpenedSnapshot {
     readonly objects: Readonly<Record<string, number>>;
     /** UIDs of namespaces by their names, of a hundred at most; empty unless asked for. */
     readonly uids: Readonly<Record<string, string>>;
+    /** Control planes whose encryption configuration lacks one of the snapshot's keys; none for another cluster's snapshot. */
+    readonly hostsLackingKeys?: readonly string[];
 }
 
 export interface FilePart {

@@ -80,9 +80,6 @@ list() {
 # checksum STORE FILE
 checksum() { content "$1" "$2" | digest; }
 
-# inspected ARGUMENTS...: as `inspect`, in turn.
-inspected() { turn 3600 && inspect "$@"; }
-
 # retire: forgets all but the snapshots; nobody looks for new ones any more.
 retire() { rm -rf "$metrics/quorate-snapshot.prom" "$home" "$staging"; }
 

@@ -5,9 +5,15 @@ inspect_keys() {
     if [ "${1:-}" = other ]; then
         with_keys "$theirs" "$own" >"$opened/encryption.yaml" || fail "its Secrets are encrypted in another way than with keys of secretbox, as in $own; restore it where it was taken"
     else
-        cmp -s "$theirs" "$own" || fail "its Secrets are encrypted with another key than this cluster has in $own; take a later snapshot"
+        local needed present
+        needed=$(key_fingerprints "$theirs" | sort -u) && present=$(key_fingerprints "$own" | sort -u) || { fail "$own cannot be read"; return 1; }
+        [ -z "$(comm -23 <(echo "$needed") <(echo "$present"))" ] ||
+            fail "its Secrets are encrypted with a key that is missing from $own; add that key on every control plane, or use a later snapshot"
     fi
 }
+
+# inspected ARGUMENTS...: `inspect` under this host's lock, followed by the fingerprints of the snapshot's encryption keys.
+inspected() { turn 3600 && inspect "$@" && key_fingerprints "$opened/quorate/encryption.yaml"; }
 
 # with_keys THEIRS OWN: the second configuration with the keys of both. Fails when either has none.
 with_keys() {

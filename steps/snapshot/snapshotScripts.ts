@@ -3,10 +3,12 @@ import type { SnapshotsConfig, SnapshotStore } from "../../model/cluster/snapsho
 import type { ClusterInventory } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
 import { type HostScript, LIBRARY_DIRECTORY, loadScript, renderSettings } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { AS_POD, ETCD_BINARY } from "../members/memberProcess";
 import { proxyEnvironment } from "../proxy";
+import { shellQuote } from "../shellQuote";
 import { renderStoresConfig } from "./storesConfig";
 
 /** The program on control planes that takes snapshots; `quorate snapshot` asks it, too. */
@@ -34,7 +36,7 @@ const partsOf = (hasMember: boolean) => [
         "inspect",
         "restore",
     ],
-    ...[hasMember ? "prepareOwn" : "prepareOthers", "restoreKeys", "main"],
+    ...[hasMember ? "prepareOwn" : "prepareOthers", "encryptionKeys", "restoreKeys", "main"],
 ];
 
 /** What the snapshots of a cluster need beside its configuration. */
@@ -76,6 +78,30 @@ export const PIN_ETCD_PROCESS = [
     `pgrep() { if [ "$*" = "-o -x etcd" ]; then own_etcd; else command pgrep "$@"; fi; }`,
     "export -f pgrep own_etcd own_servers",
 ].join("\n");
+
+const load = (name: string) => loadScript(__dirname, `${name}.sh`);
+
+/** The API servers' EncryptionConfiguration on a control plane. */
+export const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
+
+/** Shell that prints a fingerprint of each key in {@link ENCRYPTION_FILE}, and no secret. */
+export function keyFingerprintsScript(): string {
+    return `set -o pipefail\n${load("encryptionKeys")}\nkey_fingerprints ${ENCRYPTION_FILE}`;
+}
+
+/**
+ * Shell that calls a host's snapshot script. A host has the script of its last `pulumi up`, which cannot be run during an outage, so a
+ * call that decrypts a snapshot brings the current version of the functions that it needs.
+ */
+export function snapshotCall(words: readonly string[]): string {
+    const [verb] = words;
+    const call = [SNAPSHOT_PROGRAM, ...words].map(shellQuote).join(" ");
+    const parts = verb === "inspected" || verb === "prepare" ? ["encryptionKeys", "restoreKeys"] : [];
+    if (parts.length === 0) return call;
+    // The script's last line runs it.
+    const script = [`source <(sed '$d' "$0")`, ...parts.map(load), 'main "$@"'].join("\n");
+    return [...(verb === "inspected" ? [PIN_ETCD_PROCESS] : []), `bash --norc -c ${shellQuote(script)} ${call}`].join("\n");
+}
 
 /** The step that brings the credentials of stores and webhook, which it reads from `credentialsInput`. */
 export function renderSnapshotCredentials(): HostScript {
@@ -138,7 +164,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         proxy: proxyEnvironment(config),
     });
     const identityFiles = loadScript(`${__dirname}/../controlPlane`, "identityFiles.sh");
-    const parts = partsOf(hasMember).map((name) => loadScript(__dirname, `${name}.sh`));
+    const parts = partsOf(hasMember).map(load);
     const shared = [identityFiles, ...(hasMember ? [OWN_SERVERS, ETCD_BINARY] : [])];
     return ["#!/bin/bash", ...settings, ...shared, ...parts].join("\n");
 }

@@ -13,7 +13,7 @@ import { remoteTo } from "../contract/maintenance/remoteTo";
 const FOLDER = "/var/backups/quorate";
 /** Ends the program that called it, however deep, as a host does that needs memory. */
 const KILL_CALLER = `
-    for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do [ "$(cat /proc/$pid/comm)" != snapshot ] || caller=$pid; done
+    for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do ! grep -qzx inspected /proc/$pid/cmdline || caller=$pid; done
     kill -KILL $caller`;
 
 const TOPOLOGIES: Readonly<Record<string, (input: ClusterConfigInput) => void>> = {

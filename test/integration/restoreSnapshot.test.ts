@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import os from "node:os";
 import path from "node:path";
 import { lookInside, type Looked } from "../../maintenance/actions/restore/restoreLook";
+import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
 import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
 import { restoreId } from "../../maintenance/cluster/restoreRevision";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
@@ -13,6 +14,7 @@ import { systemClock } from "../../maintenance/base/clock";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { Duration } from "../../model/duration";
 import { DetachedHost } from "../fakes/detachedHost";
+import { fakeIo } from "../fakes/fakeIo";
 import { bashHost } from "../unit/steps/bashHost";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 import { remoteTo } from "../contract/maintenance/remoteTo";
@@ -213,10 +215,40 @@ describe("a snapshot that is to be restored", function () {
         });
     });
 
-    it("is refused when Secrets have another encryption key by now", async () => {
+    it("is verified, planned and restored exactly when the control planes have its encryption keys", async () => {
+        const KEYS = "/etc/kubernetes/quorate/encryption.yaml";
+        const original = host().read(KEYS);
+        const verify = async () => {
+            const { io, printed } = fakeIo();
+            const given = { cwd: "/", json: false, timeout: Duration.seconds(60), deep: false };
+            const code = await verifySnapshot(cluster, name, { ...given, key: path.join(folder, "right") }, io);
+            return { code, out: printed().out };
+        };
+        host().write(KEYS, `# edited\r\n${original}secret: another\n`);
+        assert.equal((await verify()).code, 0);
         const looked = await look();
-        host().write("/etc/kubernetes/quorate/encryption.yaml", "secret: another\n");
-        await assert.rejects(makeData(looked), /Secrets are encrypted with another key/);
+        await makeData(looked);
+
+        host().write(KEYS, "secret: another\n");
+        const missing = /its Secrets are encrypted with a key that is missing from \S+encryption\.yaml/;
+        const { code, out } = await verify();
+        assert.equal(code, 4);
+        assert.match(out, missing);
+        assert.doesNotMatch(out, /c2VjcmV0/);
+        await assert.rejects(look(), missing);
+        await assert.rejects(makeData(looked, "0b"), missing);
+
+        // Only a control plane that does not decrypt it lacks the key.
+        host().write(KEYS, original);
+        const withCp3: Remote = {
+            ...remote(),
+            exec: (to, command, ...rest) =>
+                to.name === "cp3"
+                    ? Promise.resolve({ code: 0, stdout: "key 0a\n", stderr: "" })
+                    : remote().exec(to, command, ...rest),
+        };
+        cluster = { ...cluster, snapshots: openSnapshots(withCp3, options(cluster.inventory)) };
+        assert.match((await verify()).out, /encryption\.yaml on cp3; add that key there/);
     });
 
     it("is refused when it says of itself what is not so", async () => {

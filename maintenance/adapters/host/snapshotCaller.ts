@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import { shellQuote } from "../../../steps/shellQuote";
-import { PIN_ETCD_PROCESS, SNAPSHOT_PROGRAM } from "../../../steps/snapshot/snapshotScripts";
+import { snapshotCall } from "../../../steps/snapshot/snapshotScripts";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
@@ -34,7 +33,7 @@ export class SnapshotCaller {
 
     /** @throws RemoteError with what the program says is wrong */
     ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
-        return execOk(this.remote, this.host(host), line(words), { timeout, what: `snapshot ${words[0]}` });
+        return execOk(this.remote, this.host(host), snapshotCall(words), { timeout, what: `snapshot ${words[0]}` });
     }
 
     /** The same for a long one, and tells how far it is. */
@@ -53,12 +52,12 @@ export class SnapshotCaller {
 
     /** Gives the program something to read. */
     async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
-        await execOk(this.remote, this.host(host), line(words), { timeout: LONG, what: `snapshot ${words[0]}`, stdin });
+        await execOk(this.remote, this.host(host), snapshotCall(words), { timeout: LONG, what: `snapshot ${words[0]}`, stdin });
     }
 
     /** What the program says of a part of a file, in bytes. */
     async bytes(host: string, words: readonly string[]): Promise<Buffer> {
-        const command = `set -o pipefail; ${line(words)} | base64 -w0`;
+        const command = `set -o pipefail; ${snapshotCall(words)} | base64 -w0`;
         const options = { timeout: LONG, what: `snapshot ${words[0]}` };
         return Buffer.from(await execOk(this.remote, this.host(host), command, options), "base64");
     }
@@ -67,7 +66,7 @@ export class SnapshotCaller {
     async answer(host: string, words: readonly string[]): Promise<ExecResult> {
         const stores = this.options.inventory.snapshotPolicy?.stores ?? [];
         const timeout = this.options.timeout.plus(STORE_ANSWER.times(stores.length));
-        const result = await this.remote.exec(this.host(host), line(words), { timeout });
+        const result = await this.remote.exec(this.host(host), snapshotCall(words), { timeout });
         if (result.code !== NOT_FOUND) return result;
         throw new RemoteError(host, "it takes no snapshots yet; run pulumi up", result.code);
     }
@@ -89,9 +88,4 @@ export class SnapshotCaller {
     private host(name: string): InventoryHost {
         return inventoryHost(this.options.inventory, name);
     }
-}
-
-function line(words: readonly string[]): string {
-    const command = [SNAPSHOT_PROGRAM, ...words.map(shellQuote)].join(" ");
-    return words[0] === "inspected" ? `${PIN_ETCD_PROCESS}\n${command}` : command;
 }

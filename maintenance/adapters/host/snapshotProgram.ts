@@ -1,4 +1,5 @@
 import { inventoryHosts } from "../../../model/inventory";
+import { keyFingerprintsScript } from "../../../steps/snapshot/snapshotScripts";
 import {
     bundleOf,
     type PlaceContents,
@@ -7,14 +8,15 @@ import {
     type Snapshots,
 } from "../../cluster/snapshots";
 import { errorLine } from "../../base/errorLine";
-import { RemoteError, tail, type Remote } from "../ssh/remote";
+import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { headerFor } from "./snapshotHeader";
 import { parseJudgements, parseOpened, parseStores } from "./snapshotOutput";
 
 /** Snapshots through the program on control planes that takes them, over SSH. */
 export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): Snapshots {
-    const { clusterName, snapshotPolicy } = options.inventory;
+    const { clusterName, foundingId = "", snapshotPolicy } = options.inventory;
+    const hosts = inventoryHosts(options.inventory, "control-plane");
     const caller = new SnapshotCaller(remote, options);
     const hasStores = (snapshotPolicy?.stores ?? []).length > 0;
 
@@ -32,11 +34,16 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         contentsBy(host, wanted).catch((error: unknown): PlaceContents[] => [
             { place: { name: host, host, store: "" }, snapshots: [], why: errorLine(error) },
         ]);
+    /** A host that does not respond is skipped: a restore needs it, and checks again there. */
+    const lacking = async (needed: readonly string[]) => {
+        const ask = (host: RemoteHost) => execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
+        const found = await Promise.all(hosts.map((host) => ask(host).catch(() => undefined)));
+        return hosts.filter((_, at) => needed.some((key) => found[at]?.includes(key) === false)).map(({ name }) => name);
+    };
 
     return {
         async contents(wanted = clusterName) {
             if (hasStores) return caller.any((host) => contentsBy(host, wanted));
-            const hosts = inventoryHosts(options.inventory, "control-plane");
             return (await Promise.all(hosts.map(({ name }) => ownDisk(name, wanted)))).flat();
         },
         async create(host, report) {
@@ -56,7 +63,10 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             const { name, database } = snapshot;
             const key = await openingKey(caller, { host, store }, snapshot, identities);
             const words = ["inspected", store, name, String(database.totalSize), ...key];
-            return parseOpened(await caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report));
+            const output = await caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
+            // A restore of another cluster's snapshot brings its keys along.
+            const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
+            return { ...parseOpened(output), hostsLackingKeys: needed.length === 0 ? [] : await lacking(needed) };
         },
         slice({ host, store }, snapshot, { offset, bytes }) {
             return caller.bytes(host, ["slice", store, bundleOf(snapshot), String(offset), String(bytes)]);
