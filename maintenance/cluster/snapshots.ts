@@ -54,6 +54,8 @@ export interface SnapshotPlace {
     readonly host: string;
     /** What its program calls it. */
     readonly store: string;
+    /** Path of the encrypted file on this machine, for a snapshot that was pulled; `host` then decrypts an upload of it. */
+    readonly file?: string;
 }
 
 /** The manifest of a snapshot that this quorate cannot use. */
@@ -116,6 +118,8 @@ export interface Snapshots {
      * @throws when no control plane can tell
      */
     contents(cluster?: string): Promise<readonly PlaceContents[]>;
+    /** The first control plane that responds; contacts no store. */
+    reachableHost(): Promise<string>;
     /** Takes one now and returns its name. @param host whose member is asked; the first that can be reached when left out */
     create(host: string | undefined, report: Report): Promise<string>;
     /** The sha256 of the encrypted file as its place gives it back. */

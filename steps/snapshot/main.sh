@@ -33,6 +33,8 @@ distribute() {
 look() {
     local store due=()
     turn 0 || return 0
+    # Left by an interrupted command; see upload.sh.
+    [ ! -d "$home/uploads" ] || find "$home/uploads" -type f -mmin +1440 -delete
     for store in "${places[@]}"; do if is_due "$store"; then due+=("$store"); fi; done
     [ ${#due[@]} = 0 ] || distribute "${due[@]}"
     conclude

@@ -1,5 +1,6 @@
 # What a restore needs of this host before anything is stopped.
 
+# quorate 0.1.0 calls the next three; later versions bring upload.sh.
 # lay FILE OFFSET: a part of a file onto this host's own disk, in base64 from standard input.
 lay() {
     mkdir -p "$own_disk" && base64 -d | dd of="$own_disk/.$1.part" oflag=seek_bytes seek="$2" conv=notrunc bs=1M status=none ||

@@ -81,6 +81,9 @@ export const PIN_ETCD_PROCESS = [
 
 const load = (name: string) => loadScript(__dirname, `${name}.sh`);
 
+/** Followed by a purpose, names a store on the host itself for a snapshot that quorate uploads. */
+export const UPLOAD_STORE = "upload:";
+
 /** The API servers' EncryptionConfiguration on a control plane. */
 export const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
 
@@ -91,12 +94,15 @@ export function keyFingerprintsScript(): string {
 
 /**
  * Shell that calls a host's snapshot script. A host has the script of its last `pulumi up`, which cannot be run during an outage, so a
- * call that decrypts a snapshot brings the current version of the functions that it needs.
+ * call that uploads or decrypts a snapshot brings the current version of the functions that it needs.
  */
 export function snapshotCall(words: readonly string[]): string {
-    const [verb] = words;
+    const [verb, store] = words;
     const call = [SNAPSHOT_PROGRAM, ...words].map(shellQuote).join(" ");
-    const parts = verb === "inspected" || verb === "prepare" ? ["encryptionKeys", "restoreKeys"] : [];
+    const parts = [
+        ...(verb === "inspected" || verb === "prepare" ? ["encryptionKeys", "restoreKeys"] : []),
+        ...(store?.startsWith(UPLOAD_STORE) ? ["upload"] : []),
+    ];
     if (parts.length === 0) return call;
     // The script's last line runs it.
     const script = [`source <(sed '$d' "$0")`, ...parts.map(load), 'main "$@"'].join("\n");

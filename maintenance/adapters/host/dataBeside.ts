@@ -10,6 +10,7 @@ import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
 import { parseTraces } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
+import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
 
 /** A database is read and written several times. */
@@ -30,14 +31,12 @@ interface Hosts {
  */
 export async function makeDataBeside(hosts: Hosts, host: string, source: RestoreSource, report: Report): Promise<void> {
     const { caller, scripts, inventory } = hosts;
-    const { id, snapshot, place, identities, token } = source;
+    const { id, snapshot, place, token } = source;
     const own = inventory.etcd.members.find((member) => member.host === host);
     if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
     const { made, kept } = parseTraces(await scripts.run(host, SHOW_RESTORES, "looking for restores"), host);
     if ([...made, ...kept].includes(id)) return;
-    const key = await openingKey(caller, place, snapshot, identities);
-    const words = ["prepare", place.store, snapshot.name, String(snapshot.database.totalSize), ...key, id];
-    const said = await caller.watch(place.host, words, report);
+    const said = await decryptOnce(caller, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(said) ?? [];
     if (sha256 !== snapshot.databaseSha256)
         throw new RemoteError(place.host, `${snapshot.name} has another database than was taken: sha256 ${sha256}`);
@@ -54,6 +53,24 @@ export async function makeDataBeside(hosts: Hosts, host: string, source: Restore
         what: "making a member's data of the snapshot",
         deadline: DATA_DEADLINE,
     });
+}
+
+/** In progress, by the restore's id. */
+const decrypting = new Map<string, Promise<string>>();
+
+/** Members that are prepared concurrently share one upload and one decryption on the control plane. */
+function decryptOnce(caller: SnapshotCaller, source: RestoreSource, report: Report): Promise<string> {
+    const { id, snapshot, place, identities } = source;
+    const { host } = place;
+    const work =
+        decrypting.get(id) ??
+        withSnapshotOn(caller, { host, place, snapshot, purpose: "restore", report }, async (store) => {
+            const key = await openingKey(caller, { host, store }, snapshot, identities);
+            const words = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key, id];
+            return caller.watch(host, words, report);
+        }).finally(() => decrypting.delete(id));
+    decrypting.set(id, work);
+    return work;
 }
 
 interface Way {

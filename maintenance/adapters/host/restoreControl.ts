@@ -16,7 +16,6 @@ import {
 import { revisionBump } from "../../cluster/restoreRevision";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../cluster/restore";
 import type { Report } from "../../cluster/report";
-import { bundleOf } from "../../cluster/snapshots";
 import { errorLine } from "../../base/errorLine";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
@@ -24,7 +23,8 @@ import { makeDataBeside } from "./dataBeside";
 import { openHostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
 import { claimText, parseAbsent, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
-import { PART_BYTES, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
+import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
+import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
 import { startEtcd } from "./startEtcd";
 
@@ -100,34 +100,14 @@ async function makeData(
     { id, snapshot, place, identities, token, fromOther }: RestoreSource,
     report: Report,
 ): Promise<void> {
-    const file = bundleOf(snapshot);
-    // Without a store each control plane has only its own.
-    const isCarried = (inventory.snapshotPolicy?.stores ?? []).length === 0 && place.host !== host;
-    if (isCarried) await carry(caller, { from: place.host, to: host }, file, snapshot.bytes);
-    try {
-        const key = await openingKey(caller, { host, store: place.store }, snapshot, identities);
-        const opened = ["prepare", place.store, snapshot.name, String(snapshot.database.totalSize), ...key];
+    const output = await withSnapshotOn(caller, { host, place, snapshot, purpose: "restore", report }, async (store) => {
+        const key = await openingKey(caller, { host, store }, snapshot, identities);
+        const opened = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key];
         const bump = String(revisionBump(id, snapshot.database.revision));
         const words = [...opened, id, token, initialCluster(inventory), bump, ...(fromOther ? ["other"] : [])];
-        const found = /^sha256 (\S+)$/m.exec(await caller.watch(host, words, report))?.[1];
-        if (found === undefined || found === snapshot.databaseSha256) return;
-        throw new RemoteError(host, `${snapshot.name} has another database than was taken: sha256 ${found}`);
-    } finally {
-        if (isCarried) await caller.ask(host, ["unlay", file]);
-    }
-}
-
-/** A file of one host's own disk onto another's. */
-async function carry(
-    caller: SnapshotCaller,
-    { from, to }: { readonly from: string; readonly to: string },
-    file: string,
-    size: number,
-): Promise<void> {
-    for (let offset = 0; offset < size; offset += PART_BYTES) {
-        const bytes = Math.min(PART_BYTES, size - offset);
-        const part = await caller.bytes(from, ["slice", "", file, String(offset), String(bytes)]);
-        await caller.tell(to, ["lay", file, String(offset)], part.toString("base64"));
-    }
-    await caller.ask(to, ["laid", file]);
+        return caller.watch(host, words, report);
+    });
+    const found = /^sha256 (\S+)$/m.exec(output)?.[1];
+    if (found === undefined || found === snapshot.databaseSha256) return;
+    throw new RemoteError(host, `${snapshot.name} has another database than was taken: sha256 ${found}`);
 }

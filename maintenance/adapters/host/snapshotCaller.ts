@@ -31,6 +31,11 @@ export class SnapshotCaller {
         private readonly options: SnapshotCallerOptions,
     ) {}
 
+    /** Without stores, each control plane has only its own snapshots. */
+    get hasStores(): boolean {
+        return (this.options.inventory.snapshotPolicy?.stores ?? []).length > 0;
+    }
+
     /** @throws RemoteError with what the program says is wrong */
     ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
         return execOk(this.remote, this.host(host), snapshotCall(words), { timeout, what: `snapshot ${words[0]}` });

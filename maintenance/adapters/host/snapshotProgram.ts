@@ -10,15 +10,16 @@ import {
 import { errorLine } from "../../base/errorLine";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
+import { withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
 import { parseJudgements, parseOpened, parseStores } from "./snapshotOutput";
 
 /** Snapshots through the program on control planes that takes them, over SSH. */
 export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): Snapshots {
-    const { clusterName, foundingId = "", snapshotPolicy } = options.inventory;
+    const { clusterName, foundingId = "" } = options.inventory;
     const hosts = inventoryHosts(options.inventory, "control-plane");
     const caller = new SnapshotCaller(remote, options);
-    const hasStores = (snapshotPolicy?.stores ?? []).length > 0;
+    const { hasStores } = caller;
 
     const contentsBy = async (host: string, wanted: string): Promise<PlaceContents[]> => {
         const { code, stdout, stderr } = await caller.answer(host, ["list", wanted]);
@@ -46,6 +47,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             if (hasStores) return caller.any((host) => contentsBy(host, wanted));
             return (await Promise.all(hosts.map(({ name }) => ownDisk(name, wanted)))).flat();
         },
+        reachableHost: () => caller.any((host) => caller.answer(host, ["progress"]).then(() => host)),
         async create(host, report) {
             const take = (name: string) => caller.watch(name, ["create"], report);
             return (await (host === undefined ? caller.any(take) : take(host))).trim();
@@ -59,11 +61,14 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         async prune({ host, store }) {
             await caller.ask(host, ["prune", store], LONG);
         },
-        async open({ host, store }, snapshot, { identities, deep }, report) {
-            const { name, database } = snapshot;
-            const key = await openingKey(caller, { host, store }, snapshot, identities);
-            const words = ["inspected", store, name, String(database.totalSize), ...key];
-            const output = await caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
+        async open(place, snapshot, { identities, deep }, report) {
+            const { host } = place;
+            const use = { host, place, snapshot, purpose: "verify", report } as const;
+            const output = await withSnapshotOn(caller, use, async (store) => {
+                const key = await openingKey(caller, { host, store }, snapshot, identities);
+                const words = ["inspected", store, snapshot.name, String(snapshot.database.totalSize), ...key];
+                return caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
+            });
             // A restore of another cluster's snapshot brings its keys along.
             const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
             return { ...parseOpened(output), hostsLackingKeys: needed.length === 0 ? [] : await lacking(needed) };

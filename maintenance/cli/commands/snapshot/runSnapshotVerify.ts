@@ -1,4 +1,5 @@
 import { ConfigError } from "../../../../model/configError";
+import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
 import type { SnapshotManifest, SnapshotPlace } from "../../../cluster/snapshots";
 import { readAgeKeyFile } from "../../../command/ageKeyFile";
 import { dataFormat } from "../../../command/commonOptions";
@@ -20,13 +21,18 @@ export function runSnapshotVerify(name: string | undefined, options: VerifySnaps
 
 /** The same on a cluster that is open. */
 export async function verifySnapshot(
-    cluster: SnapshotCluster,
+    given: SnapshotCluster,
     name: string | undefined,
     options: VerifySnapshotOptions,
     io: Io,
     identities: string | undefined = readIdentities(options),
 ): Promise<number> {
-    const { snapshot, places } = findSnapshot(await cluster.snapshots.contents(), cluster.inventory, name);
+    if (name !== undefined && options.file !== undefined)
+        throw new ConfigError("command line", [{ path: "--file", message: "cannot be combined with a snapshot name" }]);
+    const pulled = options.file === undefined ? undefined : await withSnapshotFile(given.snapshots, options.file);
+    const cluster = { ...given, snapshots: pulled ?? given.snapshots };
+    const contents = await cluster.snapshots.contents();
+    const { snapshot, places } = findSnapshot(contents, cluster.inventory, pulled?.name ?? name);
     const copies: Copy[] = [];
     for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
     const whole = places.find((_, index) => copies[index]?.problem === undefined);

@@ -12,6 +12,7 @@ export interface PruneSnapshotsOptions extends ClusterOptions {
 }
 
 export interface VerifySnapshotOptions extends ClusterOptions {
+    readonly file?: string;
     readonly key?: string;
     readonly deep: boolean;
 }
@@ -81,6 +82,7 @@ function verifyCommand(io: Io): Command {
         ["--stack prod --key snapshots.key --deep", "could the newest one bring the cluster back?"],
     ).argument("[name]", "as `quorate snapshot list` names it; the newest one when left out");
     inGroup("What is inside:", [
+        new Option("--file <file>", "verify a snapshot that `snapshot pull` downloaded: NAME.tar.zst.age or NAME.json"),
         new Option("--key <file>", "secret key of age: open it, and check its database and the cluster's keys"),
         new Option("--deep", "restore it into an etcd of its own there, and count objects").default(false),
     ]).forEach((option) => command.addOption(option));
