@@ -22,6 +22,8 @@ const manifestSchema = z.looseObject({
     sha256: z.string(),
     recipients: z.array(z.string()),
     contents: z.array(z.string()),
+    /** From `snapshot create --label`. */
+    label: z.string().optional(),
 });
 
 export type SnapshotManifest = z.output<typeof manifestSchema>;
@@ -29,6 +31,11 @@ export type SnapshotManifest = z.output<typeof manifestSchema>;
 /** Name of the encrypted file. */
 export function bundleOf({ name }: Pick<SnapshotManifest, "name">): string {
     return `${name}.tar.zst.age`;
+}
+
+/** Whether `snapshot create` took it, so that it has the retention of on-demand snapshots. */
+export function isOnDemand(name: string): boolean {
+    return name.endsWith(".on-demand");
 }
 
 /** When a snapshot was taken, by its name; null for what is no such name. */
@@ -121,7 +128,7 @@ export interface Snapshots {
     /** The first control plane that responds; contacts no store. */
     reachableHost(): Promise<string>;
     /** Takes one now and returns its name. @param host whose member is asked; the first that can be reached when left out */
-    create(host: string | undefined, report: Report): Promise<string>;
+    create(host: string | undefined, report: Report, label?: string): Promise<string>;
     /** The sha256 of the encrypted file as its place gives it back. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
     /** What the policy says of each snapshot of this cluster there. */

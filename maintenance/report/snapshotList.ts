@@ -1,4 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
+import { printable } from "../base/textWidth";
 import { unreadIn, type PlaceContents, type SnapshotManifest } from "../cluster/snapshots";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
@@ -43,18 +44,21 @@ const NUMBERS = ["revision", "keys", "MiB"];
 
 /** The list for people. Ends without a newline. */
 export function snapshotTable({ cluster, snapshots, unread }: SnapshotList, paint: Paint): string {
-    const rows = snapshots.map(({ name, takenAt, database, bytes, places, own }) => [
+    const hasLabels = snapshots.some(({ label }) => label !== undefined);
+    const rows = snapshots.map(({ name, takenAt, database, bytes, places, own, label = "" }) => [
         name,
         takenAt.slice(0, 16).replace("T", " "),
         database.revision,
         database.totalKey,
         (bytes / 2 ** 20).toFixed(1),
         `${places.join(", ")}${own ? "" : paint.warn(" (an earlier cluster)")}`,
+        ...(hasLabels ? [printable(label).replaceAll("\n", " ")] : []),
     ]);
-    const left = COLUMNS.filter((name) => !NUMBERS.includes(name));
+    const columns = hasLabels ? [...COLUMNS, "label"] : COLUMNS;
+    const left = columns.filter((name) => !NUMBERS.includes(name));
     return [
         paint.title(`Snapshots of ${cluster}, times in UTC`),
-        rows.length === 0 ? "  none" : plainTable(COLUMNS, rows, paint, left),
+        rows.length === 0 ? "  none" : plainTable(columns, rows, paint, left),
         ...unread.map(({ place, why }) => `${paint.bad("NOT READ")} ${place}: ${why}`),
     ].join("\n");
 }

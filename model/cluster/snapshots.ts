@@ -86,6 +86,7 @@ const keepSchema = z.strictObject({
     hourly: count(0, 24, "The last one of each hour, for so many hours that have one."),
     daily: count(0, 7, "The same for days, in UTC."),
     weekly: count(0, 4, "The same for weeks, from Monday on."),
+    onDemand: count(1, 10, "The newest ones that `quorate snapshot create` took. The other keys do not count those."),
 });
 
 export const snapshotsSchema = z.strictObject({

@@ -2,6 +2,9 @@
 declare -A newest=()
 # The restore before which a member had the database that is taken; empty for today's.
 former=
+# Of an on-demand snapshot: the end of its name, and its label.
+suffix=
+label=
 
 # moment SECONDS: a Unix time as names have it.
 moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
@@ -9,14 +12,15 @@ moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
 # latest: the greatest name that there can be by now. What is greater was named by a clock that was wrong.
 latest() { printf '%s-%s\n' "$series" "$(moment $((EPOCHSECONDS + 300)))"; }
 
-# is_due STORE: nobody has brought one since the last full interval began. The first control plane begins with it, each other one some
+# is_due STORE: nobody has brought a scheduled one since the last full interval began. The first control plane begins with it, each other one some
 # minutes after the one before, if there is still none.
 is_due() {
-    local whole begun now=$EPOCHSECONDS
+    local whole scheduled begun now=$EPOCHSECONDS
     begun=$((now / interval * interval))
     whole=$(whole_in "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
     newest[$1]=$(awk -v latest="$(latest)" '$1 <= latest { name = $1 } END { print name }' <<<"$whole")
-    [[ ${newest[$1]} < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ]
+    scheduled=$(awk -v latest="$(latest)" -v on_demand="$on_demand" '$1 <= latest && !index($1, on_demand) { name = $1 } END { print name }' <<<"$whole")
+    [[ $scheduled < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ]
 }
 
 # distribute STORES: takes one snapshot for all of them.
@@ -40,7 +44,9 @@ look() {
     conclude
 }
 
+# create [LABEL]: an on-demand snapshot.
 create() {
+    suffix=$on_demand label=${1:-}
     turn 3600 || { echo "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot" >&2; return 1; }
     distribute "${places[@]}"
     conclude && printf '%s\n' "$name"

@@ -6,7 +6,8 @@ being_restored() { sed -n 's/.*"snapshot":"\([^"]*\)".*/\1/p' /var/lib/quorate/r
 # judge: reads names, the newest first, and prints for each `keep` or `remove`, the name, and why. The newest is always kept. One of a time to
 # come stays and takes no other's place: nobody knows when it was taken.
 judge() {
-    awk -v latest="$(latest)" -v restored="$(being_restored)" -v start="$((${#series} + 2))" -v last="$keep_last" -v hourly="$keep_hourly" -v daily="$keep_daily" -v weekly="$keep_weekly" '
+    awk -v latest="$(latest)" -v restored="$(being_restored)" -v start="$((${#series} + 2))" -v last="$keep_last" -v hourly="$keep_hourly" -v daily="$keep_daily" -v weekly="$keep_weekly" \
+        -v suffix="$on_demand" -v on_demand="$keep_on_demand" '
         # Days since Thursday, 1 January 1970 (H. Hinnant, "chrono-Compatible Low-Level Date Algorithms", days_from_civil).
         function day_number(year, month, day) {
             if (month <= 2) { year--; month += 12 }
@@ -19,11 +20,14 @@ judge() {
             return ++count[kind] <= wanted ? " " kind : ""
         }
         $1 > latest { print "keep " $1 " its time is still to come"; next }
-        {
+        index($1, suffix) { why = ++count["on-demand"] <= on_demand ? " on-demand" : "" }
+        !index($1, suffix) {
             time = substr($1, start, 16)
             week = int((day_number(substr(time, 1, 4) + 0, substr(time, 5, 2) + 0, substr(time, 7, 2) + 0) + 3) / 7)
             why = ++number <= last ? " last" : ""
             why = why first_of("hourly", substr(time, 1, 11), hourly) first_of("daily", substr(time, 1, 8), daily) first_of("weekly", "week " week, weekly)
+        }
+        {
             if ($1 == restored) why = why " being restored"
             print (why == "" ? "remove " $1 " none of those to keep" : "keep " $1 why)
         }'

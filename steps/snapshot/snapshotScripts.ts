@@ -166,6 +166,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         keep_hourly: keep.hourly,
         keep_daily: keep.daily,
         keep_weekly: keep.weekly,
+        keep_on_demand: keep.onDemand,
         metrics: metricsDirectory,
         proxy: proxyEnvironment(config),
     });

@@ -62,7 +62,7 @@ manifests_in() {
 }
 
 # names_with ENDING: this cluster's, out of such lines.
-names_with() { sed -n "s/^[0-9]* \($series-[0-9T]*Z-[a-z0-9-]*\)${1//./\\.}\$/\1/p" | sort; }
+names_with() { sed -n "s/^[0-9]* \($series-[0-9T]*Z-[a-z0-9-]*\(\\$on_demand\)\?\)${1//./\\.}\$/\1/p" | sort; }
 
 # whole_in STORE: this cluster's snapshots, the oldest first.
 whole_in() {

@@ -65,7 +65,7 @@ take() {
     local files encrypting checked=0
     stage || return
     if [ -n "$former" ]; then copy_former; else healthy && save; fi || return
-    name=$series-$(moment "$(taken_at)")-$host
+    name=$series-$(moment "$(taken_at)")-$host$suffix
     mapfile -t files < <(contents)
     phase "checking and encrypting it" "$staging/$name$bundle" "$(stat -c %s "$staging/etcd.db")"
     # Side by side: both read the whole database.
@@ -90,6 +90,7 @@ manifest() {
         "$name" "$cluster" "$founding" "$ca_hash" "$time" "$host"
     printf '"kubernetes":"%s","etcd":"%s","database":%s,"databaseSha256":"%s","encryption":"%s",' \
         "$kubernetes_version" "$etcd_version" "$described" "$database_sha256" "$encryption"
+    [ -z "$label" ] || printf '"label":"%s",' "$(tr -d '[:cntrl:]' <<<"$label" | sed 's/["\]/\\&/g')"
     printf '"bytes":%s,"sha256":"%s","recipients":%s,"contents":%s}\n' \
         "$(stat -c %s "$staging/$name$bundle")" "$sha256" "$(strings "${recipients[@]}")" "$(strings etcd.db "$@" inventory.json)"
 }

@@ -101,6 +101,17 @@ describe("quorate snapshot", function () {
         );
     });
 
+    it("lists the label of an on-demand snapshot as it was given", async () => {
+        const cluster = open("cp1");
+        const create = (label: string) => said((io) => createSnapshot(cluster, { ...OPTIONS, label }, io));
+        for (const wrong of ["", "two\nlines", "x".repeat(64)]) await assert.rejects(create(wrong), /--label: must be/);
+        const label = `Jörg's "v2" \\ $(id) & 100%`;
+        const { out, err } = await create(label);
+        assert.match(out, /Z-cp1\.on-demand\n$/);
+        assert.doesNotMatch(err, /warning/);
+        assert.ok((await said((io) => listSnapshots(cluster, OPTIONS, io))).out.includes(`cp1  ${label}\n`));
+    });
+
     it("finds a copy that was changed in its store, and leaves none of it here", async () => {
         const cluster = withStore();
         const name = (await said((io) => createSnapshot(cluster, OPTIONS, io))).out.trim();
@@ -148,7 +159,7 @@ describe("quorate snapshot", function () {
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, / cp1\nNOT READ cp2: cp2: no SSH\nNOT READ cp3/);
         const pruned = await said((io) => pruneSnapshots(cluster, { ...OPTIONS, dryRun: true }, io));
-        assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: last hourly daily weekly\n$/);
+        assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: on-demand\n$/);
     });
 
     it("says why none was taken, in the words of the host", async () => {

@@ -91,7 +91,7 @@ describe("snapshots in stores", function () {
     });
 
     it("stay as many as the policy says, and those of other clusters all", () => {
-        install({ keep: { last: 1, hourly: 0, daily: 0, weekly: 0 } });
+        install({ keep: { last: 1, hourly: 0, daily: 0, weekly: 0, onDemand: 1 } });
         const others = ["sample-00000000-20200101T000000Z-cp1.json", "notes.txt"];
         for (const file of others) execFileSync("touch", [`${s3.bucket}/${file}`]);
         member().create();

@@ -48,8 +48,8 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             return (await Promise.all(hosts.map(({ name }) => ownDisk(name, wanted)))).flat();
         },
         reachableHost: () => caller.any((host) => caller.answer(host, ["progress"]).then(() => host)),
-        async create(host, report) {
-            const take = (name: string) => caller.watch(name, ["create"], report);
+        async create(host, report, label) {
+            const take = (name: string) => caller.watch(name, ["create", ...(label === undefined ? [] : [label])], report);
             return (await (host === undefined ? caller.any(take) : take(host))).trim();
         },
         async checksum({ host, store }, snapshot, report) {

@@ -6,6 +6,7 @@ import type { Io } from "../../../base/io";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import type { SnapshotCluster } from "../../../cluster/findSnapshot";
+import { isOnDemand } from "../../../cluster/snapshots";
 import { withSnapshots } from "../../../command/hostsOfCluster";
 import type { CreateSnapshotOptions } from "./snapshotCommand";
 
@@ -25,7 +26,13 @@ export async function createSnapshot(
         const message = `is no control plane; write one of ${names.join(", ")}`;
         throw new ConfigError("command line", [{ path: `--host ${options.host}`, message }]);
     }
-    const name = await withProgress(io, (tell) => snapshots.create(options.host, tell));
+    if (options.label !== undefined && !/^[^\p{Cc}\p{Zl}\p{Zp}]{1,63}$/u.test(options.label))
+        throw new ConfigError("command line", [{ path: "--label", message: "must be one line of 1 to 63 characters" }]);
+    const name = await withProgress(io, (tell) => snapshots.create(options.host, tell, options.label));
+    if (!isOnDemand(name))
+        io.stderr.write(
+            "quorate: warning: the control plane has an older snapshot script, so this snapshot has no label and is pruned like a scheduled one; run pulumi up\n",
+        );
     const format = dataFormat(options);
     io.stdout.write(format === undefined ? `${name}\n` : dataText({ name }, format));
     return EXIT.ok;

@@ -5,6 +5,7 @@ import type { Io } from "../../../base/io";
 
 export interface CreateSnapshotOptions extends ClusterOptions {
     readonly host?: string;
+    readonly label?: string;
 }
 
 export interface PruneSnapshotsOptions extends ClusterOptions {
@@ -51,10 +52,11 @@ function createCommand(io: Io): Command {
         "create",
         "take one now",
         "Takes a snapshot from one etcd member, checks it, brings it to every store and prints its name.",
-        ["--stack prod", "before a risky change"],
+        ["--stack prod --label before-upgrade", "before a risky change"],
     );
     inGroup("The snapshot:", [
         new Option("--host <name>", "control plane that takes it (default: the first that can be reached)"),
+        new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
         const { runSnapshotCreate } = require("./runSnapshotCreate") as typeof import("./runSnapshotCreate");

@@ -42,6 +42,8 @@ describe("the moment of a snapshot", () => {
         assert.equal(isDue("10:15:00", [at("100600")], { place: 2, stagger }), false);
     });
 
+    it("does not move for an on-demand snapshot", () => assert.ok(isDue("10:00:20", [`${at("100010")}.on-demand`])));
+
     it("is the same for all that have disks of their own", () => assert.ok(isDue("10:00:20", [], { place: 2 })));
 
     it("does not count one without its manifest, of an earlier cluster, or from a time to come", () => {

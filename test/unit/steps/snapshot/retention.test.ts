@@ -72,6 +72,16 @@ describe("the retention of snapshots", function () {
         assert.deepEqual(kept(host(), names, keep), [names[2], names[0]]);
     });
 
+    it("keeps on-demand snapshots by their own count, and lets them displace no scheduled one", () => {
+        const scheduled = [50, 2, 1].map((hours) => nameAt(NOW - hours * HOUR));
+        const onDemand = [900, 800, 0.5].map((hours) => `${nameAt(NOW - hours * HOUR)}.on-demand`);
+        for (const name of [...scheduled, ...onDemand])
+            for (const ending of ["json", "tar.zst.age"]) host().write(`/var/backups/quorate/${name}.${ending}`, "");
+        const keep = { last: 1, hourly: 2, daily: 0, weekly: 0, onDemand: 2 };
+        const pruned = '{ prune "own disk"; ls -r /var/backups/quorate/ | sed -n "s/.json$//p"; }';
+        assert.deepEqual(kept(host(), [], keep, pruned), [onDemand[2], scheduled[2], scheduled[1], onDemand[1]]);
+    });
+
     it("never deletes the newest", () => {
         const check = fc.property(histories, wishes, (times, keep) => {
             const names = times.map(nameAt);
