@@ -13,14 +13,16 @@ moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
 latest() { printf '%s-%s\n' "$series" "$(moment $((EPOCHSECONDS + 300)))"; }
 
 # is_due STORE: nobody has brought a scheduled one since the last full interval began. The first control plane begins with it, each other one some
-# minutes after the one before, if there is still none.
+# minutes after the one before, if there is still none and no other is uploading one.
 is_due() {
-    local whole scheduled begun now=$EPOCHSECONDS
+    local files whole scheduled begun now=$EPOCHSECONDS
     begun=$((now / interval * interval))
-    whole=$(whole_in "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    files=$(files_in "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    whole=$(whole_among "$files")
     newest[$1]=$(awk -v latest="$(latest)" '$1 <= latest { name = $1 } END { print name }' <<<"$whole")
     scheduled=$(awk -v latest="$(latest)" -v on_demand="$on_demand" '$1 <= latest && !index($1, on_demand) { name = $1 } END { print name }' <<<"$whole")
-    [[ $scheduled < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ]
+    [[ $scheduled < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ] &&
+        [ -z "$(markers <<<"$files" | grep '^live ' | grep -v "Z-$host\.uploading\$")" ]
 }
 
 # distribute STORES: takes one snapshot for all of them.
@@ -40,7 +42,7 @@ look() {
     # Left by an interrupted command; see upload.sh.
     [ ! -d "$home/uploads" ] || find "$home/uploads" -type f -mmin +1440 -delete
     for store in "${places[@]}"; do if is_due "$store"; then due+=("$store"); fi; done
-    [ ${#due[@]} = 0 ] || distribute "${due[@]}"
+    [ ${#due[@]} = 0 ] || with_marker distribute "${due[@]}"
     conclude
 }
 

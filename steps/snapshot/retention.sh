@@ -57,4 +57,5 @@ prune() {
         [ "$decision" = remove ] || continue
         drop "$1" "$name.json" "$name$bundle" || fail "$1 did not delete $name: $(why)"
     done <<<"$decisions"
+    for name in $(files_in "$1" | markers | sed -n 's/^expired //p'); do drop "$1" "$name" || true; done
 }

@@ -29,6 +29,7 @@ const partsOf = (hasMember: boolean) => [
         "common",
         "hostKeys",
         "stores",
+        "uploadMarker",
         "retention",
         hasMember ? "ownMember" : "otherMembers",
         "take",

@@ -67,9 +67,11 @@ names_with() { sed -n "s/^[0-9]* \($series-[0-9T]*Z-[a-z0-9-]*\(\\$on_demand\)\?
 # whole_in STORE: this cluster's snapshots, the oldest first.
 whole_in() {
     local files
-    files=$(files_in "$1") || return
-    comm -12 <(names_with .json <<<"$files") <(names_with "$bundle" <<<"$files")
+    files=$(files_in "$1") && whole_among "$files"
 }
+
+# whole_among FILES: the same for the lines of `files_in`.
+whole_among() { comm -12 <(names_with .json <<<"$1") <(names_with "$bundle" <<<"$1"); }
 
 # may_retry STATUS FAILURES: pauses before another attempt at a transfer. Fails after the third in a row, for a missing file, and after a timeout.
 may_retry() { [ "$2" -lt 3 ] && [ "$1" -lt 124 ] && ! is_missing "$1" && sleep 2; }
