@@ -1,3 +1,4 @@
+import { takesSnapshots } from "../../model/cluster/snapshots";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -9,6 +10,7 @@ import {
 import { isNode } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
 import { type HostScript, loadScript } from "../hostScript";
+import { proxyEnvironment } from "../proxy";
 import { listeningPorts, peers, servedPorts } from "./hostPorts";
 
 /** What the cluster's identity is to its hosts, and what is known of one from before. */
@@ -31,6 +33,8 @@ export interface RecordedHost {
 const EARLIEST_YEAR = 2025;
 /** Older ones have neither the exporter nor the checks as quorate writes them. */
 export const OLDEST_HAPROXY = "2.6";
+/** Older ones ignore `known_hosts_file`, and accept any host key. */
+const OLDEST_SFTP_RCLONE = "1.54";
 
 const FREE_MEBIBYTES: Readonly<Record<Role, number>> = {
     "load-balancer": 512,
@@ -62,7 +66,7 @@ const FOREIGN_PROGRAMS = [
     ...["k3s", "rke2", "k0s", "kubelite"],
 ];
 
-const PARTS = ["acceptOthers.sh", "acceptGround.sh", "acceptPeers.sh", "accept.sh"];
+const PARTS = ["acceptOthers.sh", "acceptGround.sh", "acceptPeers.sh", "acceptSnapshots.sh", "accept.sh"];
 
 /**
  * The step by which a host becomes the cluster's. It asks everything that speaks against the host and tells all of it at
@@ -72,6 +76,7 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
     const { hosts, pods } = config.network;
     const balances = balancerHosts(config).includes(host);
     const keepsEtcd = etcdHosts(config).includes(host);
+    const packages = snapshotPackages(config, host);
     return {
         step: "accept",
         alone: true,
@@ -102,9 +107,18 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             allow_cgroup_v1: config.kubelet.allowCgroupV1,
             earliest_year: EARLIEST_YEAR,
             oldest_haproxy: OLDEST_HAPROXY,
+            snapshot_packages: packages,
+            oldest_rclone: config.snapshots.stores.some(({ kind }) => kind === "sftp") ? OLDEST_SFTP_RCLONE : "0",
+            proxy: packages.length === 0 ? [] : proxyEnvironment(config),
         },
         body: PARTS.map((part) => loadScript(__dirname, part)).join("\n"),
     };
+}
+
+/** The packages that a host needs to compress, encrypt and upload snapshots; each has a binary of its name. */
+export function snapshotPackages(config: Pick<ClusterConfig, "snapshots">, host: HostConfig): readonly string[] {
+    if (host.role !== "control-plane" || !takesSnapshots(config)) return [];
+    return ["zstd", "age", ...(config.snapshots.stores.length === 0 ? [] : ["rclone"])];
 }
 
 /** The other control planes stand for all nodes: whoever is on their link is on everybody's. So a new worker changes nothing elsewhere. */

@@ -5,6 +5,8 @@
 missing_packages() {
     local package
     for package in "${packages[@]}"; do
+        # A binary that the operator installed, because the distribution's is missing or too old, must not be replaced.
+        case $package in age | rclone | zstd) ! command -v "$package" >/dev/null || continue ;; esac
         if command -v dpkg-query >/dev/null; then
             timeout 60 dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || echo "$package"
         else
@@ -35,7 +37,7 @@ ensure_packages() {
     said=$(with_proxy install "${missing[@]}" 2>&1) || true
     printf '%s\n' "$said"
     mapfile -t left < <(missing_packages)
-    [ ${#left[@]} = 0 ] || refuse "missing packages: ${left[*]}; they could not be installed. Make a repository reachable that has them. The installation said:
+    [ ${#left[@]} = 0 ] || refuse "missing packages: ${left[*]}; they could not be installed. Make a repository reachable that has them (on the RHEL family, age and rclone are in EPEL). The installation said:
 $(printf '%s\n' "$said" | tail -n 8)"
 }
 ensure_packages

@@ -1,9 +1,8 @@
-import { takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import { type HostFile, type HostScript, LIBRARY_DIRECTORY, loadScript, stepLibrary } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
-import { OLDEST_HAPROXY } from "./acceptScript";
+import { OLDEST_HAPROXY, snapshotPackages } from "./acceptScript";
 
 const SYSCTL_FILE = "/etc/sysctl.d/90-quorate.conf";
 
@@ -42,7 +41,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
         ...(hasPound ? ["pound"] : []),
         ...(hasOwnBalancer ? ["haproxy"] : []),
         ...(keepsEtcd ? ETCD_PACKAGES : []),
-        ...(host.role === "control-plane" ? snapshotPackages(config) : []),
+        ...snapshotPackages(config, host),
     ];
     const modules = node ? NODE_MODULES : [];
     return {
@@ -73,12 +72,6 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
         ],
         body: loadScript(__dirname, "prepare.sh"),
     };
-}
-
-/** What snapshots are packed, encrypted and brought to stores with. */
-function snapshotPackages(config: Pick<ClusterConfig, "snapshots">): readonly string[] {
-    if (!takesSnapshots(config)) return [];
-    return ["zstd", "age", ...(config.snapshots.stores.length === 0 ? [] : ["rclone"])];
 }
 
 function sysctls(settings: Readonly<Record<string, number | string>>): HostFile {

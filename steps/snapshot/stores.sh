@@ -17,6 +17,10 @@ client() {
     local target=${!#} status
     run_rclone "${target%%:*}" "$@" && return
     status=$?
+    if grep -q 'unknown flag: --sftp-known-hosts-file' "$aside/said"; then
+        echo "this rclone does not verify the host key of an SFTP store; install rclone 1.54 or newer from rclone.org/downloads" >"$aside/said"
+        return 126
+    fi
     grep -q 'knownhosts: key mismatch' "$aside/said" || return $status
     learn_host_keys "${target%%:*}" && run_rclone "${target%%:*}" "$@"
 }
@@ -24,8 +28,12 @@ client() {
 # run_rclone STORE SECONDS ARGUMENTS...: without rclone's own checksums. It takes an ETag for an MD5 sum, which it is not in a bucket that is
 # encrypted with KMS, and `deliver` reads every upload back anyway.
 run_rclone() {
-    local learned options=()
-    if is_sftp "$1" && learned=$(learned_host_keys "$1") && [ -e "$learned" ]; then options=(--sftp-known-hosts-file "$learned"); fi
+    local known_hosts options=()
+    if is_sftp "$1"; then
+        known_hosts=$(learned_host_keys "$1") && [ -e "$known_hosts" ] || known_hosts=$home/known_hosts
+        # An rclone that ignores this setting in its configuration rejects the flag, before it connects.
+        options=(--sftp-known-hosts-file "$known_hosts")
+    fi
     timeout --kill-after=10 "$2" rclone --config "$home/stores.conf" --contimeout 15s --timeout 60s --retries 1 --low-level-retries 2 \
         --ignore-checksum --stats 1s --stats-one-line --stats-log-level NOTICE "${options[@]}" "${@:3}" 2>"$aside/said"
 }

@@ -77,6 +77,14 @@ describe("packages of a host that is prepared", () => {
         assert.doesNotMatch(stdout, /packages/);
     });
 
+    it("do not replace an rclone that the operator installed", () => {
+        debian();
+        host().fake("rclone");
+        const script = prepare("w1");
+        const { code, stdout } = host().step({ ...script, settings: { ...script.settings, packages: ["rclone"] } });
+        assert.deepEqual([code, stdout.includes("packages")], [0, false]);
+    });
+
     it("bring a HAProxy that is new enough, or the step ends with a sentence", () => {
         debian();
         host().fake("haproxy", "echo 'HA-Proxy version 2.4.22-f8e3218 2023/02/14 - https://haproxy.org/'");
