@@ -9,7 +9,7 @@ import { neededBecause, wholeNumber } from "./fields";
 import { burstableHasRoom, resourcesSchema } from "./resources";
 import { withRules } from "./rules";
 
-const { endpoint, region, bucket, accessKeyId } = s3StoreSchema.shape;
+const { endpoint, region, bucket, accessKeyId, ca } = s3StoreSchema.shape;
 
 const storeSchema = z.strictObject(
     {
@@ -32,6 +32,8 @@ const storeSchema = z.strictObject(
         accessKeyId,
         /** The other half. It becomes a secret of the stack and of the cluster. */
         secretAccessKey: secretSchema,
+        /** PEM certificates of the private CA that signed the endpoint's certificate. */
+        ca,
     },
     { error: neededBecause("write the S3 store that backups go to") },
 );

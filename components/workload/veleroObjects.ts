@@ -1,3 +1,4 @@
+import { certificatesIn } from "../../model/cluster/snapshots";
 import { scheduleForVelero } from "../../model/cron";
 import type { types } from "@pulumi/kubernetes";
 import { metadataOf, selectorOf } from "./labels";
@@ -70,7 +71,10 @@ function agent(backups: Backups) {
 }
 
 /** The default one, by its name as well. */
-function location({ store: { endpoint, region, bucket, folder } }: Backups) {
+function location({ store: { endpoint, region, bucket, folder, ca } }: Backups) {
+    const caCert = ca === undefined ? undefined : Buffer.from(certificatesIn(ca).join("")).toString("base64");
+    // Ceph, Backblaze B2 and others reject the default CRC32 checksums; Object Lock on AWS requires them.
+    const isAws = /\.amazonaws\.com(\.cn)?(:\d+)?$/i.test(endpoint);
     return {
         apiVersion: "velero.io/v1",
         kind: "BackupStorageLocation",
@@ -78,10 +82,10 @@ function location({ store: { endpoint, region, bucket, folder } }: Backups) {
         spec: {
             provider: "velero.io/aws",
             default: true,
-            objectStorage: { bucket, prefix: folder },
+            objectStorage: { bucket, prefix: folder, ...(caCert !== undefined && { caCert }) },
             credential: CREDENTIALS,
             // Stores of one's own seldom have a name in DNS for each bucket.
-            config: { region, s3Url: endpoint, s3ForcePathStyle: "true" },
+            config: { region, s3Url: endpoint, s3ForcePathStyle: "true", ...(!isAws && { checksumAlgorithm: "" }) },
         },
     };
 }

@@ -1,5 +1,5 @@
 import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
-import type { SnapshotsConfig, SnapshotStore } from "../../model/cluster/snapshots";
+import { certificatesIn, type SnapshotsConfig, type SnapshotStore } from "../../model/cluster/snapshots";
 import type { ClusterInventory } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
@@ -60,6 +60,11 @@ export function renderSnapshots(
         files: [
             { path: `${STATE_DIRECTORY}/inventory.json`, mode: "0600", content: JSON.stringify(inventory, null, 2) },
             { path: `${STATE_DIRECTORY}/known_hosts`, mode: "0600", content: knownHosts(config.snapshots) },
+            ...privateCas(config.snapshots).map(({ name, pem }) => ({
+                path: `${STATE_DIRECTORY}/ca-${name}.crt`,
+                mode: "0600",
+                content: pem,
+            })),
             { path: SNAPSHOT_PROGRAM, mode: "0755", content: program(config, host, inventory) },
             { path: "/etc/systemd/system/quorate-snapshot.service", mode: "0644", content: SERVICE },
             { path: "/etc/systemd/system/quorate-snapshot.timer", mode: "0644", content: timer(placeOf(config, host)) },
@@ -163,6 +168,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         recipients,
         stores: stores.map(({ name }) => name),
         folders: stores.map(folderOf),
+        stores_with_ca: privateCas(config.snapshots).map(({ name }) => name),
         keep_last: keep.last,
         keep_hourly: keep.hourly,
         keep_daily: keep.daily,
@@ -180,6 +186,12 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
 /** Below the store's name in rclone's notation. */
 function folderOf(store: SnapshotStore): string {
     return store.kind === "s3" ? store.bucket : store.directory;
+}
+
+function privateCas({ stores }: SnapshotsConfig): readonly { name: string; pem: string }[] {
+    return stores.flatMap((store) =>
+        store.kind === "s3" && store.ca !== undefined ? [{ name: store.name, pem: certificatesIn(store.ca).join("") }] : [],
+    );
 }
 
 /** In the notation of sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". */

@@ -33,6 +33,8 @@ run_rclone() {
         known_hosts=$(learned_host_keys "$1") && [ -e "$known_hosts" ] || known_hosts=$home/known_hosts
         # An rclone that ignores this setting in its configuration rejects the flag, before it connects.
         options=(--sftp-known-hosts-file "$known_hosts")
+    elif [[ " ${stores_with_ca[*]} " == *" $1 "* ]]; then
+        options=(--ca-cert "$home/ca-$1.crt")
     fi
     timeout --kill-after=10 "$2" rclone --config "$home/stores.conf" --contimeout 15s --timeout 60s --retries 1 --low-level-retries 2 \
         --ignore-checksum --stats 1s --stats-one-line --stats-log-level NOTICE "${options[@]}" "${@:3}" 2>"$aside/said"
@@ -139,11 +141,16 @@ drop() {
 # is_missing STATUS: rclone's for a folder or a file that is not there.
 is_missing() { [ "$1" = 3 ] || [ "$1" = 4 ]; }
 
+# permission_hint: before 1.61, rclone sends an ACL with every upload, and cannot be told not to.
+permission_hint() {
+    ! grep -qs AccessDenied "$aside/said" || echo "; the access key needs s3:PutObject, and with rclone before 1.61 also s3:PutObjectAcl"
+}
+
 # deliver STORE: the snapshot that `take` has made, proved by reading it back.
 deliver() {
     local given
     phase "bringing it to $1"
-    bring "$1" "$staging/$name$bundle" || { fail "$1 did not take the snapshot: $(why)"; return 1; }
+    bring "$1" "$staging/$name$bundle" || { fail "$1 did not take the snapshot: $(why)$(permission_hint)"; return 1; }
     phase "reading it back from $1"
     # It may be good, so it stays. Without a manifest it counts as no snapshot, and is pruned after a day.
     given=$(content "$1" "$name$bundle" | digest) || { fail "$1 took the snapshot, but it could not be read back: $(why)"; return 1; }

@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { createServer, request, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, connect } from "node:net";
+import { createServer as createTlsServer } from "node:tls";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
+import { testAuthority } from "../fakes/testCertificates";
 import { bashHost } from "../unit/steps/bashHost";
 import { droppingProxy } from "../contract/steps/droppingProxy";
 import { ensureS3Server, S3Server } from "../contract/steps/s3Server";
@@ -68,6 +70,31 @@ describe("an S3 store", function () {
         proxy.close();
         assert.deepEqual(result, OK);
         assert.deepEqual([stored().sort(), proxy.drops], [FILES, { up: 0, down: 0 }]);
+    });
+
+    it("is reached through TLS with a private CA, and only with that CA", async () => {
+        const authority = testAuthority();
+        const front = createTlsServer(authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000)), (client) => {
+            const upstream = connect(s3Port(), "127.0.0.1");
+            client.on("error", () => upstream.destroy()).pipe(upstream);
+            upstream.on("error", () => client.destroy()).pipe(client);
+        });
+        await new Promise<void>((resolve) => front.listen(0, "127.0.0.1", resolve));
+        const endpoint = `https://127.0.0.1:${(front.address() as AddressInfo).port}`;
+        const store = { kind: "s3", name: "offsite", endpoint, bucket: "snapshots", accessKeyId: s3.accessKeyId } as const;
+        const trusting = (ca?: string) => new StoreHost(host(), { ...store, ...(ca && { ca }) }, s3.secretAccessKey);
+        try {
+            assert.deepEqual(await trusting(`# Root\n${authority.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);
+            assert.match((await trusting().run("list")).stderr, /certificate signed by unknown authority/);
+        } finally {
+            front.close();
+        }
+    });
+
+    it("names the permissions that a denied upload needs", async () => {
+        host().fake("sleep");
+        host().fake("rclone", 'echo "Failed to copyto: AccessDenied: Access Denied" >&2; exit 1');
+        assert.match((await at(s3Port()).deliver()).stderr, /with rclone before 1\.61 also s3:PutObjectAcl\n$/);
     });
 
     it("prunes a file that is already gone", async () => {

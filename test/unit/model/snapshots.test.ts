@@ -4,6 +4,7 @@ import { alarmAge } from "../../../model/cluster/snapshots";
 import { ConfigError } from "../../../model/configError";
 import { parseSnapshotSecrets } from "../../../model/snapshotSecrets";
 import { RECIPIENTS } from "../../fakes/ageKeys";
+import { testAuthority } from "../../fakes/testCertificates";
 import { problemsOf, refuses } from "./refusals";
 import { configWith, HOST_KEY, inputWith } from "./sampleConfig";
 
@@ -64,6 +65,15 @@ describe("the policy of snapshots", () => {
             ["snapshots.stores[1].name"],
             /^offsite is already snapshots\.stores\[0\]/,
         );
+    });
+
+    it("takes a store's CA only as complete certificates, and shows no private key", () => {
+        const { pem, key } = testAuthority();
+        const problems = (ca: string) => problemsOf(inputWith(snapshots({ stores: [{ ...s3, ca }] })));
+        configWith(snapshots({ stores: [{ ...s3, ca: `# Root\n${pem}${pem}`.replaceAll("\n", "\r\n  ") }] }));
+        for (const wrong of ["/etc/ssl/ca.crt", "", pem + pem.slice(0, 200), pem.replace("MII", "")])
+            assert.match(problems(wrong)[0]?.message ?? "", /is not a complete PEM certificate/);
+        assert.match(problems(pem + key)[0]?.message ?? "", /^holds a private key[^\n]*$/);
     });
 
     it("shows no password of a store's URL", () => {

@@ -2,21 +2,23 @@ import assert from "node:assert/strict";
 import { backupsArgs } from "../../../stacks/backups";
 import { s3Access } from "../../../stacks/s3Access";
 import { parseBackups } from "../../../components/workload/veleroArgs";
+import { veleroObjects } from "../../../components/workload/veleroObjects";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { RECIPIENTS } from "../../fakes/ageKeys";
+import { testAuthority } from "../../fakes/testCertificates";
 import { HOST_KEY, configWith } from "../model/sampleConfig";
 
 const SECRET = "wJalrXUtnFEMI/K7MDENG";
 const S3 = { endpoint: "https://s3.example.org", bucket: "etcd", accessKeyId: "AK1" };
 
 /** What the cluster's stack hands on. */
-function handedOn(proxy: { https?: string } = {}) {
+function handedOn(proxy: { https?: string } = {}, more = {}) {
     const config = configWith((input) => {
         input.proxy = proxy;
         input.snapshots = {
             recipients: [RECIPIENTS[0]],
             stores: [
-                { kind: "s3", name: "offsite", ...S3 },
+                { kind: "s3", name: "offsite", ...S3, ...more },
                 { kind: "sftp", name: "disk", host: "b", user: "u", hostKey: HOST_KEY, directory: "/srv" },
             ],
         };
@@ -36,6 +38,12 @@ describe("backups in the stack of workloads", () => {
         const { store, env } = parseBackups("velero", args("offsite", handedOn()));
         assert.deepEqual(store, { ...S3, region: "us-east-1", secretAccessKey: SECRET, folder: "velero/sample" });
         assert.deepEqual(env, {});
+    });
+
+    it("trust the private CA of that store", () => {
+        const { pem } = testAuthority();
+        const { location } = veleroObjects(parseBackups("velero", args("offsite", handedOn({}, { ca: pem }))));
+        assert.equal(Buffer.from(location.spec.objectStorage.caCert ?? "", "base64").toString(), pem);
     });
 
     it("may name Velero in a registry of one's own", () => {

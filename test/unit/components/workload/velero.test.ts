@@ -56,12 +56,22 @@ describe("Velero", () => {
             default: true,
             objectStorage: { bucket: "cluster-snapshots", prefix: "velero/prod" },
             credential: { name: credentials.metadata.name, key: "cloud" },
-            config: { region: "us-east-1", s3Url: "https://s3.example.org", s3ForcePathStyle: "true" },
+            config: {
+                region: "us-east-1",
+                s3Url: "https://s3.example.org",
+                s3ForcePathStyle: "true",
+                checksumAlgorithm: "",
+            },
         });
         assert.equal(
             credentials.stringData.cloud,
             "[default]\naws_access_key_id=AKIAIOSFODNN7EXAMPLE\naws_secret_access_key=wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY\n",
         );
+    });
+
+    it("keeps its checksums on AWS", () => {
+        const { location } = objects((args) => (args.store.endpoint = "https://s3.eu-central-1.amazonaws.com"));
+        assert.ok(!("checksumAlgorithm" in location.spec.config));
     });
 
     it("backs up everything every night for 30 days, by default", () => {
