@@ -169,3 +169,19 @@ export interface FilePart {
     readonly offset: number;
     readonly bytes: number;
 }
+
+/** Prefixes of etcd keys that differ from the resource's name; null for the API server's internal records. */
+const RESOURCES = new Map([
+    ["minions", "nodes"],
+    ["controllers", "replicationcontrollers"],
+    ["ingress", "ingresses"],
+    ["masterleases", null],
+    ["peerserverleases", null],
+    ["ranges", null],
+]);
+
+/** The name that kubectl has for a kind of {@link OpenedSnapshot.objects}; null if it is not a Kubernetes resource. */
+export function resourceName(kind: string): string | null {
+    const name = RESOURCES.get(kind);
+    return name === undefined ? kind : name;
+}

@@ -4,11 +4,14 @@ import type { Io } from "../base/io";
 
 /** Says how far something is: in one line that changes on a terminal, elsewhere once for each thing that is done. */
 export interface ProgressLine {
-    /** `what is done: how far`, or without the second half. */
+    /** `what is done: how far`, or without the second half; `HOST: ` may come first. */
     tell(text: string): void;
     /** Takes the line away before something else is printed. */
     end(): void;
 }
+
+/** The text before its detail. A single word before a colon is a host, unless it is a verb followed by a number. */
+const STEP = /^(\w+ing(?=: \d)|(\S+: )?.*?(?=: |$))/;
 
 export function progressLine({ stderr, environment }: Io): ProgressLine {
     if (isCapable(stderr, environment)) {
@@ -17,12 +20,13 @@ export function progressLine({ stderr, environment }: Io): ProgressLine {
         const draw = (text: string) => (stderr.draw ?? stderr.write).call(stderr, `\r\u001b[K${text}`);
         return { tell: (text) => draw(fitting(text)), end: () => draw("") };
     }
-    let last = "";
+    // Hosts that work concurrently take turns reporting the same steps.
+    const printed = new Set<string>();
     return {
         tell(text) {
-            const [what = ""] = text.split(": ", 1);
-            if (what !== last) stderr.write(`quorate: ${what}\n`);
-            last = what;
+            const step = STEP.exec(text)?.[0] ?? text;
+            if (!printed.has(step)) stderr.write(`quorate: ${printable(step)}\n`);
+            printed.add(step);
         },
         end: () => undefined,
     };

@@ -1,5 +1,5 @@
 import type { NewerObjects, OtherCluster } from "../cluster/restore";
-import type { SnapshotManifest } from "../cluster/snapshots";
+import { resourceName, type SnapshotManifest } from "../cluster/snapshots";
 
 /** What a restore would do, as `-o json` prints it. */
 export interface RestorePlan {
@@ -55,13 +55,22 @@ export function restorePlan(
 }
 
 /** The same for people. @param now by which the snapshot's age is told */
-export function restorePlanText({ snapshot, hosts, changesLost, objects, other }: RestorePlan, now: Date): string {
+export function restorePlanText(
+    { snapshot, hosts, changesLost, objects: counts, other }: RestorePlan,
+    now: Date,
+): string {
+    const objects = counts
+        .flatMap((count) => {
+            const kind = resourceName(count.kind);
+            return kind === null ? [] : [{ ...count, kind }];
+        })
+        .toSorted((left, right) => left.kind.localeCompare(right.kind));
     const { name, takenAt, database } = snapshot;
     const minutes = Math.max(Math.round((now.getTime() - Date.parse(takenAt)) / 60_000), 0);
     const age = minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
     const width = Math.max(...objects.map(({ kind }) => kind.length), 4);
-    const line = (kind: string, ...counts: readonly (string | number)[]) =>
-        `  ${kind.padEnd(width)} ${counts.map((count) => String(count).padStart(12)).join("")}`;
+    const line = (kind: string, ...cells: readonly (string | number)[]) =>
+        `  ${kind.padEnd(width)} ${cells.map((count) => String(count).padStart(12)).join("")}`;
     return [
         `Would restore ${name} on ${hosts.join(", ")}: taken at ${takenAt}, ${age} ago, at revision ${database.revision}.`,
         ...(other === undefined ? [lostText(changesLost)] : otherText(other)),

@@ -1,3 +1,5 @@
+import { resourceName } from "../cluster/snapshots";
+
 /** One copy of a snapshot. */
 export interface Copy {
     readonly place: string;
@@ -23,14 +25,14 @@ export interface SnapshotProof {
 
 /** The same for people. */
 export function snapshotProof({ name, copies, opened }: SnapshotProof): string {
-    const objects = Object.entries(opened?.objects ?? {}).toSorted(([, one], [, other]) => other - one);
+    const objects = Object.entries(opened?.objects ?? {}).filter(([kind]) => resourceName(kind) !== null).toSorted(([, one], [, other]) => other - one);
     return [
         name,
         ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "whole, as it was taken"}`),
         ...(opened === undefined
             ? []
             : [`  inside: ${opened.problem ?? "the database that was taken, and the cluster's keys"}`]),
-        ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${kind}`),
+        ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${resourceName(kind) ?? kind}`),
         "",
     ].join("\n");
 }

@@ -32,4 +32,17 @@ describe("the line that says how far something is", () => {
         for (const text of ["fetching: 1 MiB", "fetching: 2 MiB", "opening"]) line.tell(text);
         assert.deepEqual(written, ["quorate: fetching\n", "quorate: opening\n"]);
     });
+
+    it("names each host's step once, and never a host alone", () => {
+        const written: string[] = [];
+        const line = progressLine(io({}, written));
+        for (const done of [1, 2]) for (const host of ["cp1", "staging"]) line.tell(`${host}: saving it: ${done} MiB`);
+        for (const text of ["cp1: decrypting", "cp1: 3 left", "applying objects: a", "applying objects: b"])
+            line.tell(text);
+        const expected = ["cp1: saving it", "staging: saving it", "cp1: decrypting", "cp1: 3 left", "applying objects"];
+        assert.deepEqual(
+            written,
+            expected.map((text) => `quorate: ${text}\n`),
+        );
+    });
 });
