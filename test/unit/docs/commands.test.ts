@@ -30,6 +30,13 @@ describe("the manual on commands", () => {
         assert.ok(read("docs/reference/phases.md").includes(`\`\`\`\n${shown}\`\`\``));
     });
 
+    it("schedules a verification with options that quorate snapshot verify has", () => {
+        const [, line = ""] =
+            /^ExecStart=\S+ snapshot verify (.*)$/m.exec(fenced("docs/guide/snapshots.md", "verify service")) ?? [];
+        const verify = commands().find((command) => command.name() === "verify");
+        assert.deepEqual(verify?.parseOptions(line.split(" ")), { operands: [], unknown: [] });
+    });
+
     it("explains every exit code", () => {
         const [common = ""] = read("docs/operations/exit-codes.md").split("## quorate probe");
         const codes = [...common.matchAll(/^\| (\d+) +\|/gm)].map(([, code]) => Number(code));
