@@ -42,11 +42,12 @@ export function findSnapshot(
         return { snapshot, places: having.map(({ place }) => place) };
     }
     const silent = contents.flatMap(({ place, why }) => (why === undefined ? [] : [`${place.name} ${why}`]));
-    if (silent.length > 0) throw new Error(`no snapshot was found, and not everybody was heard: ${silent.join("; ")}`);
+    if (silent.length > 0)
+        throw new Error(`no snapshot was found, and some locations could not be listed: ${silent.join("; ")}`);
     const message =
         name === undefined
-            ? `${clusterName} has none of the time until now; run quorate snapshot create`
-            : `there is none of that name; quorate snapshot list prints them`;
+            ? `${clusterName} has no snapshot, or only ones dated in the future; run quorate snapshot create`
+            : `no snapshot has this name; run quorate snapshot list`;
     throw new ConfigError("command line", [{ path: name ?? "snapshot", message }]);
 }
 
@@ -78,6 +79,6 @@ export function whatIsWrong(
     return [
         ...(hostsLackingKeys.length === 0 ? [] : [missingKey]),
         ...(databaseSha256 === snapshot.databaseSha256 ? [] : ["its database is not the one that was taken"]),
-        ...(caHash === snapshot.caHash ? [] : ["the key inside is of another certificate authority"]),
+        ...(caHash === snapshot.caHash ? [] : ["its CA key does not match its manifest"]),
     ];
 }

@@ -25,13 +25,15 @@ export interface SnapshotProof {
 
 /** The same for people. */
 export function snapshotProof({ name, copies, opened }: SnapshotProof): string {
-    const objects = Object.entries(opened?.objects ?? {}).filter(([kind]) => resourceName(kind) !== null).toSorted(([, one], [, other]) => other - one);
+    const objects = Object.entries(opened?.objects ?? {})
+        .filter(([kind]) => resourceName(kind) !== null)
+        .toSorted(([, one], [, other]) => other - one);
     return [
         name,
-        ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "whole, as it was taken"}`),
+        ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "checksum matches"}`),
         ...(opened === undefined
             ? []
-            : [`  inside: ${opened.problem ?? "the database that was taken, and the cluster's keys"}`]),
+            : [`  contents: ${opened.problem ?? "the database and the cluster's keys are intact"}`]),
         ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${resourceName(kind) ?? kind}`),
         "",
     ].join("\n");

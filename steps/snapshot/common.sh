@@ -53,12 +53,12 @@ turn() {
 }
 
 # stage: the folder for what is in the clear; it goes when this program ends.
-stage() { mkdir -p "$staging" || fail "$staging cannot be made; see whether the disk is full: df $own_disk"; }
+stage() { mkdir -p "$staging" || fail "cannot create $staging; check whether the disk is full: df $own_disk"; }
 
 # room BYTES [FOLDER]: etcd and kubelet need what is left of the disk: below 15 % free, pods are evicted.
 room() {
     local free whole folder=${2:-$own_disk}
     read -r free whole < <(df --output=avail,size -B1 "$folder" | tail -n 1)
     [ $((free - $1)) -gt $((whole * 15 / 100)) ] ||
-        fail "$folder has $((free >> 20)) MiB free; a snapshot needs $(($1 >> 20)) MiB there, and 15 % of the disk must stay free: make room"
+        fail "$folder has $((free >> 20)) MiB free; a snapshot needs $(($1 >> 20)) MiB there, and 15 % of the disk must stay free; free up disk space"
 }

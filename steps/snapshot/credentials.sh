@@ -4,6 +4,6 @@ put_file 0600 /var/lib/quorate/snapshots/stores.conf
 if [ -n "$webhook" ]; then
     put_file 0600 /var/lib/quorate/snapshots/webhook <<<"$webhook"
 elif [ -e /var/lib/quorate/snapshots/webhook ]; then
-    changed "no webhook any more"
+    changed "webhook removed"
     rm -f /var/lib/quorate/snapshots/webhook
 fi

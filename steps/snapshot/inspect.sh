@@ -22,12 +22,12 @@ unpack() {
     mv "$run/$4" "$aside" 2>/dev/null
     stage && room $(($3 * 3)) || return
     mkdir "$opened"
-    phase "decrypting it"
+    phase "decrypting the snapshot"
     { base64 -d <<<"$6"; content "$1" "$2$bundle" | tail -c "+$(($5 + 1))"; } |
         age --decrypt --identity "$aside/$4" 2>"$aside/age" | zstd -dqc 2>/dev/null | timeout 3600 tar -xf - -C "$opened" 2>/dev/null ||
-        { fail "$2 cannot be opened: $(tail -n 1 "$aside/age")"; return 1; }
+        { fail "$2 cannot be decrypted: $(tail -n 1 "$aside/age")"; return 1; }
     rm -f "$aside/$4"
-    phase "checking its database"
+    phase "checking the database"
     check "$opened/etcd.db"
 }
 
@@ -49,19 +49,19 @@ alone() { env -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY setpriv --pdeaths
 # alone.
 count_objects() {
     local restored=$staging/restored member end=$((SECONDS + 300)) said binary
-    phase "restoring it aside"
-    said=$(timeout 3600 etcdutl snapshot restore "$1" --data-dir "$restored" 2>&1) || { fail "etcdutl cannot restore it: $(tail -n 1 <<<"$said")"; return 1; }
+    phase "restoring into a temporary etcd"
+    said=$(timeout 3600 etcdutl snapshot restore "$1" --data-dir "$restored" 2>&1) || { fail "etcdutl cannot restore the snapshot: $(tail -n 1 <<<"$said")"; return 1; }
     binary=$(server) || return
     setpriv --pdeathsig KILL "$binary" --data-dir "$restored" --force-new-cluster --listen-client-urls "unix://$staging/client" \
         --advertise-client-urls http://127.0.0.1:1 --listen-peer-urls http://127.0.0.1:0 >"$aside/member" 2>&1 9>&- &
     member=$!
-    phase "counting its objects"
+    phase "counting objects"
     until said=$(alone 10 get / --limit 1 --keys-only 2>&1); do
-        kill -0 "$member" 2>/dev/null && [ $SECONDS -lt $end ] || { fail "no member starts with the restored database: $(tail -n 1 "$aside/member")"; break; }
+        kill -0 "$member" 2>/dev/null && [ $SECONDS -lt $end ] || { fail "etcd does not start with the restored database: $(tail -n 1 "$aside/member")"; break; }
         sleep 0.2
     done
     [ -s "$aside/failures" ] || { alone 900 get /registry/ --prefix --keys-only >"$staging/keys" && kinds <"$staging/keys" && namespaces; } ||
-        fail "its objects cannot be counted: $(tail -n 1 "$aside/member")"
+        fail "cannot count the objects in the snapshot: $(tail -n 1 "$aside/member")"
     kill "$member" 2>/dev/null
     wait "$member" 2>/dev/null
     [ ! -s "$aside/failures" ]

@@ -1,6 +1,6 @@
 # Puts the snapshots' timer into service. Needs steps.sh.
 if [ "$has_credentials" = false ] && [ -e /var/lib/quorate/snapshots/stores.conf ]; then
-    changed "credentials that nobody asks for any more"
+    changed "unused credentials removed"
     rm -f /var/lib/quorate/snapshots/stores.conf /var/lib/quorate/snapshots/webhook
 fi
 if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi

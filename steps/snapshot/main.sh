@@ -17,7 +17,7 @@ latest() { printf '%s-%s\n' "$series" "$(moment $((EPOCHSECONDS + 300)))"; }
 is_due() {
     local files whole scheduled begun now=$EPOCHSECONDS
     begun=$((now / interval * interval))
-    files=$(files_in "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    files=$(files_in "$1") || { fail "$1 cannot be listed: $(why)"; return 1; }
     whole=$(whole_among "$files")
     newest[$1]=$(awk -v latest="$(latest)" '$1 <= latest { name = $1 } END { print name }' <<<"$whole")
     scheduled=$(awk -v latest="$(latest)" -v on_demand="$on_demand" '$1 <= latest && !index($1, on_demand) { name = $1 } END { print name }' <<<"$whole")
@@ -49,7 +49,7 @@ look() {
 # create [LABEL]: an on-demand snapshot.
 create() {
     suffix=$on_demand label=${1:-}
-    turn 3600 || { echo "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot" >&2; return 1; }
+    turn 3600 || { echo "timed out after 1h waiting for another snapshot operation; see: systemctl status quorate-snapshot" >&2; return 1; }
     distribute "${places[@]}"
     conclude && printf '%s\n' "$name"
 }
@@ -64,7 +64,7 @@ former_revision() {
 # create_former RUN: makes a snapshot of that, in the first store that takes it, and prints its name.
 create_former() {
     local store
-    turn 3600 || { fail "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot"; return 1; }
+    turn 3600 || { fail "timed out after 1h waiting for another snapshot operation; see: systemctl status quorate-snapshot"; return 1; }
     former=$1
     take || return
     for store in "${places[@]}"; do
@@ -81,9 +81,9 @@ list() {
     local store of=${1:-$cluster}
     for store in "${places[@]}"; do
         printf 'store %s\n' "$store"
-        files_in "$store" | sed 's/^/file /' || { fail "$store does not say what it has: $(why)"; continue; }
+        files_in "$store" | sed 's/^/file /' || { fail "$store cannot be listed: $(why)"; continue; }
         # What broke off may be half a line.
-        manifests_in "$store" "$of" || { echo; fail "$store does not give its manifests: $(why)"; }
+        manifests_in "$store" "$of" || { echo; fail "$store did not return its manifests: $(why)"; }
     done
 }
 

@@ -10,7 +10,7 @@ healthy() {
         for endpoint in "${members[@]}"; do
             is_source && return
         done
-        [ $SECONDS -lt $end ] || { fail "no etcd member gives an answer: $(tail -n 1 <<<"$said")"; return 1; }
+        [ $SECONDS -lt $end ] || { fail "no etcd member responds: $(tail -n 1 <<<"$said")"; return 1; }
         sleep 1
     done
 }
@@ -22,7 +22,7 @@ server() { type -P etcd || fail "etcd is not installed on this host; run pulumi 
 save() {
     local file=$staging/etcd.db size said
     said=$(timeout 10 etcdctl --endpoints "$endpoint" --command-timeout 5s endpoint status -w json 2>&1) && [[ $said =~ \"dbSize\":([0-9]+) ]] ||
-        { fail "$endpoint does not say how large its database is: $(tail -n 1 <<<"$said")"; return 1; }
+        { fail "$endpoint did not report its database size: $(tail -n 1 <<<"$said")"; return 1; }
     size=${BASH_REMATCH[1]}
     room $((size * 2)) || return
     phase "saving the database" "$file.part" "$size"

@@ -8,7 +8,7 @@ healthy() {
     local end=$((SECONDS + patience)) said
     until is_source; do
         [ $? != 2 ] || { fail "its etcd member has the alarm CORRUPT; take the snapshot on another control plane with --host, and see quorate status"; return 1; }
-        [ $SECONDS -lt $end ] || { fail "its etcd member gives no answer: $(tail -n 1 <<<"$said")"; return 1; }
+        [ $SECONDS -lt $end ] || { fail "its etcd member does not respond: $(tail -n 1 <<<"$said")"; return 1; }
         sleep 1
     done
 }

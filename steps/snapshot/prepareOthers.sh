@@ -2,11 +2,11 @@
 # own, and get it from here. Whoever comes later finds it.
 prepare() {
     local kept=/var/lib/quorate/database-$7
-    turn 3600 || { fail "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot"; return 1; }
+    turn 3600 || { fail "timed out after 1h waiting for another snapshot operation; see: systemctl status quorate-snapshot"; return 1; }
     if [ ! -e "$kept" ]; then
         unpack "$@" && inspect_keys || return
         mv "$opened/etcd.db" "$kept.part" && sync "$kept.part" && mv "$kept.part" "$kept" ||
-            { fail "/var/lib/quorate did not take the database; see whether the disk is full: df /var/lib/quorate"; return 1; }
+            { fail "cannot write the database to /var/lib/quorate; check whether the disk is full: df /var/lib/quorate"; return 1; }
     fi
     is_intact "$kept" && printf 'size %s\nsha256 %s\n' "$(stat -c %s "$kept")" "$database_sha256"
 }

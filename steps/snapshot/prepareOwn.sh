@@ -6,11 +6,11 @@ prepare() {
     local made=$data/restored-$7 part=$data/.restored-$7 said
     [ ! -d "$made" ] && [ ! -d "$data/before-$7" ] || return 0
     mkdir -p "$data" && turn 3600 && unpack "$@" && inspect_keys "${11:-}" && room $(($3 * 2)) "$data" || return
-    phase "making a member's data of it"
+    phase "preparing the etcd data directory"
     rm -rf "$part"
     said=$(timeout 3600 etcdutl snapshot restore "$opened/etcd.db" --data-dir "$part" --bump-revision "${10}" --mark-compacted \
         --name "$host" --initial-cluster "$9" --initial-cluster-token "$8" --initial-advertise-peer-urls "$(peer_of "$9")" 2>&1) ||
-        { rm -rf "$part"; fail "etcdutl cannot restore it: $(tail -n 1 <<<"$said")"; return 1; }
-    [ ! -e "$opened/encryption.yaml" ] || cp "$opened/encryption.yaml" "$part" || { rm -rf "$part"; fail "$data did not take the keys"; return 1; }
+        { rm -rf "$part"; fail "etcdutl cannot restore the snapshot: $(tail -n 1 <<<"$said")"; return 1; }
+    [ ! -e "$opened/encryption.yaml" ] || cp "$opened/encryption.yaml" "$part" || { rm -rf "$part"; fail "cannot write the encryption keys to $data"; return 1; }
     sync -f "$part" && mv "$part" "$made" && printf 'sha256 %s\n' "$database_sha256"
 }

@@ -31,9 +31,9 @@ metrics() {
     for store in "${!newest[@]}"; do
         [ -z "${newest[$store]}" ] || printf 'quorate_snapshot_newest_seconds{cluster="%s",store="%s"} %s\n' "$cluster" "$store" "$(epoch_of "${newest[$store]}")"
     done
-    printf '# HELP quorate_snapshot_looked_seconds When this host looked last whether one is due, as Unix time.\n# TYPE quorate_snapshot_looked_seconds gauge\n'
+    printf '# HELP quorate_snapshot_looked_seconds When this host last checked whether a snapshot is due, as Unix time.\n# TYPE quorate_snapshot_looked_seconds gauge\n'
     printf 'quorate_snapshot_looked_seconds{cluster="%s"} %s\n' "$cluster" "$EPOCHSECONDS"
-    printf '# HELP quorate_snapshot_failed Whether that look failed.\n# TYPE quorate_snapshot_failed gauge\n'
+    printf '# HELP quorate_snapshot_failed Whether that check failed.\n# TYPE quorate_snapshot_failed gauge\n'
     printf 'quorate_snapshot_failed{cluster="%s"} %s\n' "$cluster" "$([ -z "$1" ]; echo $?)"
 }
 
@@ -42,5 +42,5 @@ notify() {
     local text=${1//[\"\\]/\'}
     [ -e "$home/webhook" ] || return 0
     curl --silent --show-error --fail --max-time 10 --output /dev/null --config "$home/webhook" --header 'content-type: application/json' \
-        --data "{\"cluster\":\"$cluster\",\"host\":\"$host\",\"state\":\"snapshot failed\",\"text\":\"${text//[[:cntrl:]]/ }\"}" || echo "the webhook did not take the notice" >&2
+        --data "{\"cluster\":\"$cluster\",\"host\":\"$host\",\"state\":\"snapshot failed\",\"text\":\"${text//[[:cntrl:]]/ }\"}" || echo "the webhook call failed" >&2
 }

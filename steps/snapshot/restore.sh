@@ -4,7 +4,7 @@
 # lay FILE OFFSET: a part of a file onto this host's own disk, in base64 from standard input.
 lay() {
     mkdir -p "$own_disk" && base64 -d | dd of="$own_disk/.$1.part" oflag=seek_bytes seek="$2" conv=notrunc bs=1M status=none ||
-        fail "$own_disk did not take $1; see whether the disk is full: df $own_disk"
+        fail "cannot write $1 to $own_disk; check whether the disk is full: df $own_disk"
 }
 
 # laid FILE: all of it was laid.
@@ -18,7 +18,7 @@ newer() {
     local status revision
     patience=0 healthy || return
     status=$(timeout 10 etcdctl --endpoints "$endpoint" --command-timeout 5s endpoint status -w json 2>"$aside/said") && [[ $status =~ \"revision\":([0-9]+) ]] ||
-        { fail "$endpoint does not say its revision: $(tail -n 1 "$aside/said")"; return 1; }
+        { fail "$endpoint did not report its revision: $(tail -n 1 "$aside/said")"; return 1; }
     revision=${BASH_REMATCH[1]}
     printf 'revision %s\n' "$revision"
     timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only | kinds

@@ -3,7 +3,7 @@
 inspect_keys() {
     local theirs=$opened/quorate/encryption.yaml own=$kubernetes/quorate/encryption.yaml
     if [ "${1:-}" = other ]; then
-        with_keys "$theirs" "$own" >"$opened/encryption.yaml" || fail "its Secrets are encrypted in another way than with keys of secretbox, as in $own; restore it where it was taken"
+        with_keys "$theirs" "$own" >"$opened/encryption.yaml" || fail "the snapshot and $own must both use the secretbox provider; restore it on the cluster that took it"
     else
         local needed present
         needed=$(key_fingerprints "$theirs" | sort -u) && present=$(key_fingerprints "$own" | sort -u) || { fail "$own cannot be read"; return 1; }

@@ -19,7 +19,7 @@ judge() {
             seen[kind] = time
             return ++count[kind] <= wanted ? " " kind : ""
         }
-        $1 > latest { print "keep " $1 " its time is still to come"; next }
+        $1 > latest { print "keep " $1 " dated in the future"; next }
         index($1, suffix) { why = ++count["on-demand"] <= on_demand ? " on-demand" : "" }
         !index($1, suffix) {
             time = substr($1, start, 16)
@@ -29,7 +29,7 @@ judge() {
         }
         {
             if ($1 == restored) why = why " being restored"
-            print (why == "" ? "remove " $1 " none of those to keep" : "keep " $1 why)
+            print (why == "" ? "remove " $1 " outside the retention policy" : "keep " $1 why)
         }'
 }
 
@@ -38,7 +38,7 @@ broken() {
     local files
     files=$(files_in "$1") || return
     comm -3 <(names_with .json <<<"$files") <(names_with "$bundle" <<<"$files") | tr -d '\t' |
-        awk -v before="$series-$(date -u -d '-1 day' +%Y%m%dT%H%M%SZ)" '$1 < before { print "remove " $1 " not whole" }'
+        awk -v before="$series-$(date -u -d '-1 day' +%Y%m%dT%H%M%SZ)" '$1 < before { print "remove " $1 " incomplete" }'
 }
 
 # judged STORE: every decision there.
@@ -52,10 +52,10 @@ judged() {
 # prune STORE: the manifest goes first, so that half a deletion leaves no snapshot that looks whole.
 prune() {
     local decisions decision name
-    decisions=$(judged "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    decisions=$(judged "$1") || { fail "$1 cannot be listed: $(why)"; return 1; }
     while read -r decision name _; do
         [ "$decision" = remove ] || continue
-        drop "$1" "$name.json" "$name$bundle" || fail "$1 did not delete $name: $(why)"
+        drop "$1" "$name.json" "$name$bundle" || fail "$1 failed to delete $name: $(why)"
     done <<<"$decisions"
     for name in $(files_in "$1" | markers | sed -n 's/^expired //p'); do drop "$1" "$name" || true; done
 }

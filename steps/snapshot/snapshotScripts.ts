@@ -112,7 +112,9 @@ export function snapshotCall(words: readonly string[]): string {
     if (parts.length === 0) return call;
     // The script's last line runs it.
     const script = [`source <(sed '$d' "$0")`, ...parts.map(load), 'main "$@"'].join("\n");
-    return [...(verb === "inspected" ? [PIN_ETCD_PROCESS] : []), `bash --norc -c ${shellQuote(script)} ${call}`].join("\n");
+    return [...(verb === "inspected" ? [PIN_ETCD_PROCESS] : []), `bash --norc -c ${shellQuote(script)} ${call}`].join(
+        "\n",
+    );
 }
 
 /** The step that brings the credentials of stores and webhook, which it reads from `credentialsInput`. */
@@ -190,7 +192,9 @@ function folderOf(store: SnapshotStore): string {
 
 function privateCas({ stores }: SnapshotsConfig): readonly { name: string; pem: string }[] {
     return stores.flatMap((store) =>
-        store.kind === "s3" && store.ca !== undefined ? [{ name: store.name, pem: certificatesIn(store.ca).join("") }] : [],
+        store.kind === "s3" && store.ca !== undefined
+            ? [{ name: store.name, pem: certificatesIn(store.ca).join("") }]
+            : [],
     );
 }
 
@@ -203,7 +207,7 @@ function knownHosts({ stores }: SnapshotsConfig): string {
 }
 
 const SERVICE = `[Unit]
-Description=Snapshot of etcd, when one is due
+Description=Take an etcd snapshot if one is due
 
 [Service]
 Type=oneshot
@@ -214,7 +218,7 @@ TimeoutStartSec=4h
 
 /** Control planes begin one after the other, so that the next one finds what the one before has brought to the stores. */
 const timer = (place: number) => `[Unit]
-Description=Looks whether a snapshot of etcd is due
+Description=Check whether an etcd snapshot is due
 
 [Timer]
 OnActiveSec=${10 + place * 30}s

@@ -149,15 +149,15 @@ permission_hint() {
 # deliver STORE: the snapshot that `take` has made, proved by reading it back.
 deliver() {
     local given
-    phase "bringing it to $1"
-    bring "$1" "$staging/$name$bundle" || { fail "$1 did not take the snapshot: $(why)$(permission_hint)"; return 1; }
-    phase "reading it back from $1"
+    phase "uploading to $1"
+    bring "$1" "$staging/$name$bundle" || { fail "$1 did not accept the snapshot: $(why)$(permission_hint)"; return 1; }
+    phase "verifying the upload to $1"
     # It may be good, so it stays. Without a manifest it counts as no snapshot, and is pruned after a day.
-    given=$(content "$1" "$name$bundle" | digest) || { fail "$1 took the snapshot, but it could not be read back: $(why)"; return 1; }
+    given=$(content "$1" "$name$bundle" | digest) || { fail "$1 accepted the snapshot, but it could not be read back: $(why)"; return 1; }
     if [ "$given" != "$sha256" ]; then
         drop "$1" "$name$bundle"
-        fail "$1 gave back another file than it was given (sha256 $given, expected $sha256); look at its disks"
+        fail "$1 returned a file that differs from the upload (sha256 $given, expected $sha256); check its disks"
         return 1
     fi
-    bring "$1" "$staging/$name.json" || fail "$1 did not take the manifest: $(why)"
+    bring "$1" "$staging/$name.json" || fail "$1 did not accept the manifest: $(why)"
 }

@@ -14,11 +14,11 @@ is_source() {
 # copy_former: what the member had before the restore named in $former, as etcd would send it: its sha256 follows.
 copy_former() {
     local file=$data/before-$former/snap/db size
-    size=$(stat -c %s "$file" 2>/dev/null) || { fail "it has no data of before restore $former"; return 1; }
+    size=$(stat -c %s "$file" 2>/dev/null) || { fail "this host has no etcd data from before restore $former"; return 1; }
     room $((size * 2)) || return
     phase "copying the database" "$staging/etcd.db" "$size"
     { cat "$file" && printf '%b' "$(digest <"$file" | sed 's/../\\x&/g')"; } >"$staging/etcd.db" ||
-        fail "$file could not be copied; see whether the disk is full: df $own_disk"
+        fail "$file could not be copied; check whether the disk is full: df $own_disk"
 }
 
 # check DATABASE: sets $described, what etcd says of it.
@@ -32,7 +32,7 @@ check() {
     [ $intact = 0 ] || return 1
     described=$(<"$aside/described")
     [[ $described =~ \"revision\":[1-9] ]] ||
-        fail "etcdutl does not take the snapshot for one: ${described:-$(tail -n 1 "$aside/said")}"
+        fail "etcdutl cannot read the snapshot: ${described:-$(tail -n 1 "$aside/said")}"
 }
 
 # is_intact DATABASE: its last 32 bytes are the sha256 of the rest, which etcd has sent with it; sets $database_sha256.
@@ -41,7 +41,7 @@ is_intact() {
     size=$(stat -c %s "$1")
     sent=$(tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n')
     database_sha256=$(head -c -32 "$1" | digest)
-    [ $((size % 512)) = 32 ] && [ "$sent" = "$database_sha256" ] || fail "the snapshot of the database is damaged: $size bytes with sha256 $database_sha256, sent was $sent"
+    [ $((size % 512)) = 32 ] && [ "$sent" = "$database_sha256" ] || fail "the snapshot of the database is damaged: $size bytes with sha256 $database_sha256, expected $sent"
 }
 
 # contents: what a snapshot holds beside the database, as far as this host has it.
@@ -54,7 +54,7 @@ contents() {
 encrypt() {
     timeout 3600 tar -cf - -C "$staging" etcd.db -C "$kubernetes" "$@" -C "$home" inventory.json |
         zstd -q -1 | age "${recipients[@]/#/--recipient=}" | tee "$staging/$name$bundle" | digest ||
-        fail "the snapshot could not be encrypted; see whether the disk is full: df $own_disk"
+        fail "the snapshot could not be encrypted; check whether the disk is full: df $own_disk"
 }
 
 # taken_at: when the database was the member's.
@@ -67,14 +67,14 @@ take() {
     if [ -n "$former" ]; then copy_former; else healthy && save; fi || return
     name=$series-$(moment "$(taken_at)")-$host$suffix
     mapfile -t files < <(contents)
-    phase "checking and encrypting it" "$staging/$name$bundle" "$(stat -c %s "$staging/etcd.db")"
+    phase "checking and encrypting the snapshot" "$staging/$name$bundle" "$(stat -c %s "$staging/etcd.db")"
     # Side by side: both read the whole database.
     encrypt "${files[@]}" >"$aside/sha256" &
     encrypting=$!
     check "$staging/etcd.db" || checked=1
     wait $encrypting && [ $checked = 0 ] || return 1
     sha256=$(<"$aside/sha256")
-    manifest "${files[@]}" >"$staging/$name.json" || { fail "the manifest could not be written; see whether the disk is full: df $own_disk"; return 1; }
+    manifest "${files[@]}" >"$staging/$name.json" || { fail "the manifest could not be written; check whether the disk is full: df $own_disk"; return 1; }
     rm -f "$staging/etcd.db"
 }
 

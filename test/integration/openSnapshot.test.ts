@@ -67,7 +67,7 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
 
         it("leaves nothing where the disk has no room for it", async () => {
             host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
-            await assert.rejects(look, /15 % of the disk must stay free: make room/);
+            await assert.rejects(look, /15 % of the disk must stay free; free up disk space/);
             assert.deepEqual([left(), members()], [[], ""]);
         });
 

@@ -157,7 +157,7 @@ describe("a snapshot that is to be restored", function () {
             writeFileSync(file(".tar.zst.age"), change(readFileSync(file(".tar.zst.age"))));
             // A file of another size is none of this snapshot's.
             await assert.rejects(look(), /no snapshot was found|refused: cp1 has no whole copy/);
-            await assert.rejects(makeData(looked), /cannot be opened|does not begin as a file of age's/);
+            await assert.rejects(makeData(looked), /cannot be decrypted|has no age header/);
             assert.ok(!existsSync(host().at("/var/lib/etcd/restored-0a")));
         });
     }

@@ -75,9 +75,9 @@ describe("snapshots on a control plane's own disk", function () {
         const failed = [member().snapshot("create"), member().snapshot("create")];
         for (const { code, stderr } of failed) {
             assert.equal(code, 1);
-            assert.match(stderr, /its etcd member gives no answer/);
+            assert.match(stderr, /its etcd member does not respond/);
         }
-        assert.match(member().stateText(), /^failure its etcd member gives no answer/m);
+        assert.match(member().stateText(), /^failure its etcd member does not respond/m);
         assert.match(
             host().read("/var/lib/prometheus/node-exporter/quorate-snapshot.prom"),
             /^quorate_snapshot_failed\{.*\} 1$/m,
@@ -104,7 +104,7 @@ describe("snapshots on a control plane's own disk", function () {
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         const { code, stderr } = member().snapshot("create");
         assert.equal(code, 1);
-        assert.match(stderr, /15 % of the disk must stay free: make room/);
+        assert.match(stderr, /15 % of the disk must stay free; free up disk space/);
     });
 
     it("are refused when the member sends a database that is not what its hash says", () => {

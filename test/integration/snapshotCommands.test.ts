@@ -87,7 +87,7 @@ describe("quorate snapshot", function () {
         );
 
         const verified = await said((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, deep: false }, io));
-        assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: whole, as it was taken\n`]);
+        assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: checksum matches\n`]);
 
         const pulled = await said((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: folder }, io));
         assert.equal(pulled.out, `${folder}/${name}.tar.zst.age\n`);
@@ -140,7 +140,7 @@ describe("quorate snapshot", function () {
         const { code, out } = await verify(key.file);
         assert.match(
             out,
-            /inside: the database that was taken, and the cluster's keys\n +2 pods\n +1 namespaces\n +1 widgets\.example\.org\n$/,
+            /contents: the database and the cluster's keys are intact\n +2 pods\n +1 namespaces\n +1 widgets\.example\.org\n$/,
         );
         assert.equal(code, EXIT.ok);
         const given = host()
@@ -149,7 +149,7 @@ describe("quorate snapshot", function () {
         assert.deepEqual(given, []);
         const other = await verify(keys().file);
         assert.equal(other.code, EXIT.unhealthy);
-        assert.match(other.out, /inside: it cannot be opened: no identity matched any of the file's recipients/);
+        assert.match(other.out, /contents: verification failed: no identity matched any of the file's recipients/);
     });
 
     it("tells which control planes with disks of their own were not heard", async () => {
@@ -167,7 +167,7 @@ describe("quorate snapshot", function () {
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(
             said((io) => createSnapshot(cluster, OPTIONS, io)),
-            /^[^\n]*cp1: snapshot create ended with exit status 1:\n.*make room/,
+            /^[^\n]*cp1: snapshot create ended with exit status 1:\n.*free up disk space/,
         );
     });
 });

@@ -52,7 +52,7 @@ describe("an SFTP store on stock OpenSSH", function () {
         const before = logins();
         const { code, stderr } = await pinned(sshd.hostKey("stranger")).deliver();
         assert.equal(code, 1);
-        assert.match(stderr, /^backup1 did not take the snapshot: .*does not have the pinned hostKey/);
+        assert.match(stderr, /^backup1 did not accept the snapshot: .*does not have the pinned hostKey/);
         assert.deepEqual([stored(), logins()], [[], before]);
     });
 
@@ -103,14 +103,14 @@ describe("an SFTP store on stock OpenSSH", function () {
             `[[ $* != *" cat "* ]] || { echo "connection lost" >&2; exit 1; }; exec ${rclone()} "$@"`,
         );
         const { stderr } = await pinned().deliver();
-        assert.match(stderr, /^backup1 took the snapshot, but it could not be read back: connection lost\n$/);
+        assert.match(stderr, /^backup1 accepted the snapshot, but it could not be read back: connection lost\n$/);
         assert.deepEqual(stored(), [`${NAME}.tar.zst.age`]);
     });
 
     it("deletes an upload that differs after a complete read", async () => {
         const damage = `[[ $* != *" cat "* ]] || truncate -s 10 ${directory}/${NAME}.tar.zst.age`;
         host().fake("rclone", `${damage}; exec ${rclone()} "$@"`);
-        assert.match((await pinned().deliver()).stderr, /gave back another file than it was given/);
+        assert.match((await pinned().deliver()).stderr, /returned a file that differs from the upload/);
         assert.deepEqual(stored(), []);
     });
 });

@@ -53,7 +53,7 @@ describe("an S3 store", function () {
         assert.deepEqual(await at(s3Port()).run("list"), { ...OK, stdout: "store offsite\n" });
         const { code, stderr } = await at(s3Port(), "snapshost").run("list");
         assert.equal(code, 1);
-        assert.match(stderr, /^offsite does not say what it has: the bucket snapshost does not exist/);
+        assert.match(stderr, /^offsite cannot be listed: the bucket snapshost does not exist/);
     });
 
     it("receives a snapshot when its ETags are not MD5 sums", async () => {
@@ -81,7 +81,13 @@ describe("an S3 store", function () {
         });
         await new Promise<void>((resolve) => front.listen(0, "127.0.0.1", resolve));
         const endpoint = `https://127.0.0.1:${(front.address() as AddressInfo).port}`;
-        const store = { kind: "s3", name: "offsite", endpoint, bucket: "snapshots", accessKeyId: s3.accessKeyId } as const;
+        const store = {
+            kind: "s3",
+            name: "offsite",
+            endpoint,
+            bucket: "snapshots",
+            accessKeyId: s3.accessKeyId,
+        } as const;
         const trusting = (ca?: string) => new StoreHost(host(), { ...store, ...(ca && { ca }) }, s3.secretAccessKey);
         try {
             assert.deepEqual(await trusting(`# Root\n${authority.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);

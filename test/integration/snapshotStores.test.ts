@@ -80,10 +80,10 @@ describe("snapshots in stores", function () {
         await s3.halt();
         const { code, stderr } = member().snapshot("look");
         assert.equal(code, 1);
-        assert.match(stderr, /^offsite does not say what it has: .*connection refused/m);
+        assert.match(stderr, /^offsite cannot be listed: .*connection refused/m);
         const first = files.backup1();
         assert.equal(first.length, 2);
-        assert.match(member().stateText(), /^failure offsite does not say/m);
+        assert.match(member().stateText(), /^failure offsite cannot be listed/m);
         await s3.run();
         assert.equal(member().snapshot("look").code, 0);
         assert.equal(files.offsite().length, 2);
@@ -104,7 +104,7 @@ describe("snapshots in stores", function () {
         install({}, "wrong-key");
         const { code, stderr } = member().snapshot("create");
         assert.equal(code, 1);
-        assert.match(stderr, /offsite did not take the snapshot: .*status code: 403/);
+        assert.match(stderr, /offsite did not accept the snapshot: .*status code: 403/);
         assert.ok(!stderr.includes("wrong-key"));
         assert.equal(files.backup1().length, 2);
     });

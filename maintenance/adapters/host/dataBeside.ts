@@ -39,7 +39,10 @@ export async function makeDataBeside(hosts: Hosts, host: string, source: Restore
     const said = await decryptOnce(caller, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(said) ?? [];
     if (sha256 !== snapshot.databaseSha256)
-        throw new RemoteError(place.host, `${snapshot.name} has another database than was taken: sha256 ${sha256}`);
+        throw new RemoteError(
+            place.host,
+            `${snapshot.name} contains a database that does not match its manifest: sha256 ${sha256}`,
+        );
     await passOn(hosts, { from: place.host, to: host, id, size: Number(size) }, report);
     await scripts.change(host, {
         unit: "quorate-make-data",
@@ -50,7 +53,7 @@ export async function makeDataBeside(hosts: Hosts, host: string, source: Restore
             bump: revisionBump(id, snapshot.database.revision),
             sha256,
         }),
-        what: "making a member's data of the snapshot",
+        what: "preparing the etcd data directory",
         deadline: DATA_DEADLINE,
     });
 }
@@ -84,12 +87,12 @@ async function passOn({ remote, inventory }: Hosts, { from, to, id, size }: Way,
     const send = (host: string, script: string, stdin?: string) =>
         execOk(remote, inventoryHost(inventory, host), script, {
             timeout: PART_DEADLINE,
-            what: "passing the database on",
+            what: "copying the database",
             ...(stdin !== undefined && { stdin }),
         });
     for (let offset = 0; offset < size; offset += PART_BYTES) {
         const part = await send(from, passDatabaseOnScript(id, { offset, bytes: PART_BYTES }));
         await send(to, takeDatabaseScript(id, { offset, size }), part);
-        report(`getting the database: ${Math.min(100, Math.round(((offset + PART_BYTES) / size) * 100))} %`);
+        report(`copying the database: ${Math.min(100, Math.round(((offset + PART_BYTES) / size) * 100))} %`);
     }
 }

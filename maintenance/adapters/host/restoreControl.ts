@@ -100,14 +100,21 @@ async function makeData(
     { id, snapshot, place, identities, token, fromOther }: RestoreSource,
     report: Report,
 ): Promise<void> {
-    const output = await withSnapshotOn(caller, { host, place, snapshot, purpose: "restore", report }, async (store) => {
-        const key = await openingKey(caller, { host, store }, snapshot, identities);
-        const opened = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key];
-        const bump = String(revisionBump(id, snapshot.database.revision));
-        const words = [...opened, id, token, initialCluster(inventory), bump, ...(fromOther ? ["other"] : [])];
-        return caller.watch(host, words, report);
-    });
+    const output = await withSnapshotOn(
+        caller,
+        { host, place, snapshot, purpose: "restore", report },
+        async (store) => {
+            const key = await openingKey(caller, { host, store }, snapshot, identities);
+            const opened = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key];
+            const bump = String(revisionBump(id, snapshot.database.revision));
+            const words = [...opened, id, token, initialCluster(inventory), bump, ...(fromOther ? ["other"] : [])];
+            return caller.watch(host, words, report);
+        },
+    );
     const found = /^sha256 (\S+)$/m.exec(output)?.[1];
     if (found === undefined || found === snapshot.databaseSha256) return;
-    throw new RemoteError(host, `${snapshot.name} has another database than was taken: sha256 ${found}`);
+    throw new RemoteError(
+        host,
+        `${snapshot.name} contains a database that does not match its manifest: sha256 ${found}`,
+    );
 }

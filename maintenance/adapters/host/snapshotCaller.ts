@@ -57,7 +57,11 @@ export class SnapshotCaller {
 
     /** Gives the program something to read. */
     async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
-        await execOk(this.remote, this.host(host), snapshotCall(words), { timeout: LONG, what: `snapshot ${words[0]}`, stdin });
+        await execOk(this.remote, this.host(host), snapshotCall(words), {
+            timeout: LONG,
+            what: `snapshot ${words[0]}`,
+            stdin,
+        });
     }
 
     /** What the program says of a part of a file, in bytes. */
@@ -73,7 +77,7 @@ export class SnapshotCaller {
         const timeout = this.options.timeout.plus(STORE_ANSWER.times(stores.length));
         const result = await this.remote.exec(this.host(host), snapshotCall(words), { timeout });
         if (result.code !== NOT_FOUND) return result;
-        throw new RemoteError(host, "it takes no snapshots yet; run pulumi up", result.code);
+        throw new RemoteError(host, "snapshots are not set up on this host; run pulumi up", result.code);
     }
 
     /** Asks the first control plane that can be reached. */

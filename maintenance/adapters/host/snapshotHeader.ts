@@ -23,7 +23,7 @@ const X25519_PREFIX = Buffer.from("302a300506032b656e032100", "hex");
 export async function headerFor(beginning: Buffer, identities: string, recipient: string): Promise<ForeignHeader> {
     const mac = beginning.indexOf("\n--- ");
     const ownLength = beginning.indexOf("\n", mac + 1) + 1;
-    if (mac === -1 || ownLength === 0) throw new Error("it does not begin as a file of age's; it is damaged");
+    if (mac === -1 || ownLength === 0) throw new Error("the file has no age header; it is damaged");
     const decrypter = new Decrypter();
     identitiesIn(identities).forEach((identity) => decrypter.addIdentity(identity));
     const fileKey = Buffer.from(await decrypter.decryptHeader(beginning.subarray(0, ownLength)));

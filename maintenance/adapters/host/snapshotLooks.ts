@@ -17,7 +17,7 @@ export function openSnapshotLooks(remote: Remote): SnapshotLooks {
     return {
         async last(host) {
             const command = `[ ! -e ${SNAPSHOT_STATE} ] || cat ${SNAPSHOT_STATE}`;
-            const text = await execOk(remote, host, command, { timeout: TIMEOUT, what: "reading its last look" });
+            const text = await execOk(remote, host, command, { timeout: TIMEOUT, what: "reading the snapshot status" });
             const format = /^format (.*)$/m.exec(text)?.[1];
             refuseNewerFormat("snapshotStatus", { format }, `${SNAPSHOT_STATE} on ${host.name}`);
             return parseLook(text);

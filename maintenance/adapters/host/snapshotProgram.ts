@@ -24,7 +24,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
     const contentsBy = async (host: string, wanted: string): Promise<PlaceContents[]> => {
         const { code, stdout, stderr } = await caller.answer(host, ["list", wanted]);
         const stores = parseStores(stdout, stderr);
-        if (stores.length === 0) throw new RemoteError(host, "snapshot list says nothing", code, tail(stderr));
+        if (stores.length === 0) throw new RemoteError(host, "snapshot list printed nothing", code, tail(stderr));
         return stores.map(({ store, snapshots, ...rest }) => ({
             place: { name: hasStores ? store : host, host, store },
             snapshots: snapshots.filter(({ cluster }) => cluster === wanted),
@@ -39,7 +39,9 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
     const lacking = async (needed: readonly string[]) => {
         const ask = (host: RemoteHost) => execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
         const found = await Promise.all(hosts.map((host) => ask(host).catch(() => undefined)));
-        return hosts.filter((_, at) => needed.some((key) => found[at]?.includes(key) === false)).map(({ name }) => name);
+        return hosts
+            .filter((_, at) => needed.some((key) => found[at]?.includes(key) === false))
+            .map(({ name }) => name);
     };
 
     return {
@@ -49,7 +51,8 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         },
         reachableHost: () => caller.any((host) => caller.answer(host, ["progress"]).then(() => host)),
         async create(host, report, label) {
-            const take = (name: string) => caller.watch(name, ["create", ...(label === undefined ? [] : [label])], report);
+            const take = (name: string) =>
+                caller.watch(name, ["create", ...(label === undefined ? [] : [label])], report);
             return (await (host === undefined ? caller.any(take) : take(host))).trim();
         },
         async checksum({ host, store }, snapshot, report) {

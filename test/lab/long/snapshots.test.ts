@@ -49,13 +49,13 @@ describe("a cluster that takes snapshots", function () {
         assert.equal((await listed())[0]?.name, stdout.trim());
         const proof = await lab.quorate("snapshot", "verify", "--key", store.keyFile, "--deep");
         assert.equal(proof.status, 0, proof.stderr + proof.stdout);
-        assert.match(proof.stdout, /inside: the database that was taken, and the cluster's keys\n[^]* pods\n/);
+        assert.match(proof.stdout, /contents: the database and the cluster's keys are intact\n[^]* pods\n/);
     });
 
     it("is not healthy while its store is away, and healthy when that is back", async () => {
         store.stop();
         await look("cp1");
-        const failed = /PROBLEM cp1: its last snapshot failed: offsite does not say what it has/;
+        const failed = /PROBLEM cp1: its last snapshot failed: offsite cannot be listed/;
         const { status, stdout } = await lab.quorate("status");
         assert.equal(status, 4);
         assert.match(stdout, failed);

@@ -23,7 +23,7 @@ export async function createSnapshot(
 ): Promise<number> {
     const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     if (options.host !== undefined && !names.includes(options.host)) {
-        const message = `is no control plane; write one of ${names.join(", ")}`;
+        const message = `is not a control plane; use one of ${names.join(", ")}`;
         throw new ConfigError("command line", [{ path: `--host ${options.host}`, message }]);
     }
     if (options.label !== undefined && !/^[^\p{Cc}\p{Zl}\p{Zp}]{1,63}$/u.test(options.label))

@@ -38,7 +38,7 @@ export async function pruneSnapshots(
     const format = dataFormat(options);
     const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
     io.stdout.write(format === undefined ? text : dataText({ snapshots: judged, unread }, format));
-    unread.forEach((line) => io.stderr.write(`quorate: not asked: ${line}\n`));
+    unread.forEach((line) => io.stderr.write(`quorate: not pruned: ${line}\n`));
     return unread.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }
 

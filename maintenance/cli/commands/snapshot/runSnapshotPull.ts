@@ -30,7 +30,7 @@ export async function pullSnapshot(
 ): Promise<number> {
     const { snapshot, places } = findSnapshot(await snapshots.contents(), inventory, name);
     const [place] = places;
-    if (place === undefined) throw new Error(`${snapshot.name} lies nowhere`);
+    if (place === undefined) throw new Error(`${snapshot.name} is in no store`);
     const file = path.join(options.to, bundleOf(snapshot));
     const partial = `${file}.part`;
     await mkdir(options.to, { recursive: true });
@@ -70,7 +70,9 @@ async function fetch(
             await handle.writeFile(part);
             const seconds = Math.max(systemClock.monotonic() - begun, 1) / 1000;
             const [done, whole] = [(offset + bytes) / MEBI, snapshot.bytes / MEBI];
-            tell(`fetching it: ${done.toFixed(1)} of ${whole.toFixed(1)} MiB, ${(done / seconds).toFixed(1)} MiB/s`);
+            tell(
+                `downloading the snapshot: ${done.toFixed(1)} of ${whole.toFixed(1)} MiB, ${(done / seconds).toFixed(1)} MiB/s`,
+            );
         }
         await handle.sync();
     } finally {

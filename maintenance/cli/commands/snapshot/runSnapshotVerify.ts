@@ -51,7 +51,7 @@ export async function verifySnapshot(
 function readIdentities({ key, deep }: VerifySnapshotOptions): string | undefined {
     if (key !== undefined) return readAgeKeyFile(key);
     if (!deep) return undefined;
-    const message = "needs the key that opens the snapshot; write --key FILE, too";
+    const message = "needs the key that decrypts the snapshot; add --key FILE";
     throw new ConfigError("command line", [{ path: "--deep", message }]);
 }
 
@@ -64,7 +64,7 @@ async function readCopy(
     try {
         const found = await withProgress(io, (tell) => snapshots.checksum(place, snapshot, tell));
         if (found === snapshot.sha256) return { place: place.name };
-        const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new one, and look at the disks there`;
+        const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new snapshot, and check the disks there`;
         return { place: place.name, problem };
     } catch (error) {
         return { place: place.name, problem: `cannot be read: ${errorLine(error)}` };
@@ -84,6 +84,6 @@ async function open(
         const wrong = whatIsWrong(opened, snapshot);
         return { objects, ...(wrong.length > 0 && { problem: wrong.join("; ") }) };
     } catch (error) {
-        return { objects: {}, problem: `it cannot be opened: ${errorLine(error)}` };
+        return { objects: {}, problem: `verification failed: ${errorLine(error)}` };
     }
 }

@@ -25,9 +25,9 @@ export interface PullSnapshotOptions extends ClusterOptions {
 /** `quorate snapshot`: what control planes do by themselves, when somebody asks. */
 export function snapshotCommand(io: Io): Command {
     return new Command("snapshot")
-        .summary("take, list, verify and fetch snapshots of etcd")
+        .summary("create, list, verify and download etcd snapshots")
         .description(
-            "Control planes take snapshots by themselves once `snapshots.recipients` is configured. These commands ask them over SSH; no API server needs to answer.",
+            "Control planes take snapshots on a schedule once `snapshots.recipients` is configured. These commands reach them over SSH and need no API server.",
         )
         .addCommand(createCommand(io))
         .addCommand(listCommand(io))
@@ -44,18 +44,18 @@ function subcommand(
 ): Command {
     const command = new Command(name).summary(summary).description(description);
     command.addHelpText("after", examples(command, [example]));
-    return addClusterOptions(command, { meaning: "longest wait for one short answer", value: "1m" });
+    return addClusterOptions(command, { meaning: "timeout for each short query to a host", value: "1m" });
 }
 
 function createCommand(io: Io): Command {
     const command = subcommand(
         "create",
-        "take one now",
-        "Takes a snapshot from one etcd member, checks it, brings it to every store and prints its name.",
+        "take an on-demand snapshot",
+        "Takes a snapshot from one etcd member, checks it, uploads it to every store and prints its name. On-demand snapshots have their own retention, `snapshots.keep.onDemand`.",
         ["--stack prod --label before-upgrade", "before a risky change"],
     );
     inGroup("The snapshot:", [
-        new Option("--host <name>", "control plane that takes it (default: the first that can be reached)"),
+        new Option("--host <name>", "control plane that takes the snapshot (default: the first reachable one)"),
         new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
@@ -67,9 +67,9 @@ function createCommand(io: Io): Command {
 function listCommand(io: Io): Command {
     return subcommand(
         "list",
-        "every snapshot, and where it lies",
-        "Lists what all stores have of clusters with this name, the newest first.\nExits with 4 when a store does not say what it has.",
-        ["--stack prod -o json", "for programs"],
+        "list snapshots and where they are stored",
+        "Lists the snapshots of clusters with this name in all stores, newest first.\nExits with 4 when a store cannot be listed.",
+        ["--stack prod -o json", "as JSON, for scripts"],
     ).action(async (options: ClusterOptions) => {
         const { runSnapshotList } = require("./runSnapshotList") as typeof import("./runSnapshotList");
         io.exit(await runSnapshotList(options, io));
@@ -79,14 +79,14 @@ function listCommand(io: Io): Command {
 function verifyCommand(io: Io): Command {
     const command = subcommand(
         "verify",
-        "whether stores give back what they were given",
-        "Has a control plane read a snapshot from every place that has it, and compares with the checksum of when it was taken. With a key one copy is opened there as well. The key stays on this machine: the host gets one for that file alone.\nExits with 4 when a copy is damaged.",
-        ["--stack prod --key snapshots.key --deep", "could the newest one bring the cluster back?"],
-    ).argument("[name]", "as `quorate snapshot list` names it; the newest one when left out");
-    inGroup("What is inside:", [
+        "check that a snapshot is intact and can be restored",
+        "A control plane reads every stored copy of a snapshot and compares its checksum with the manifest. With --key, it also decrypts one copy. The key stays on this machine: the host gets a key for that file only.\nExits with 4 when a copy is damaged or the snapshot cannot be restored.",
+        ["--stack prod --key snapshots.key --deep", "test that the newest snapshot can be restored"],
+    ).argument("[name]", "snapshot name from `quorate snapshot list` (default: the newest)");
+    inGroup("Verification:", [
         new Option("--file <file>", "verify a snapshot that `snapshot pull` downloaded: NAME.tar.zst.age or NAME.json"),
-        new Option("--key <file>", "secret key of age: open it, and check its database and the cluster's keys"),
-        new Option("--deep", "restore it into an etcd of its own there, and count objects").default(false),
+        new Option("--key <file>", "age secret key: decrypt the snapshot, and check its database and keys"),
+        new Option("--deep", "also restore it into a temporary etcd, and count its objects").default(false),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (name: string | undefined, options: VerifySnapshotOptions) => {
         const { runSnapshotVerify } = require("./runSnapshotVerify") as typeof import("./runSnapshotVerify");
@@ -97,13 +97,13 @@ function verifyCommand(io: Io): Command {
 function pullCommand(io: Io): Command {
     const command = subcommand(
         "pull",
-        "fetch one to this machine",
-        "Fetches a snapshot, still encrypted, and checks it. What breaks off leaves no file under a final name.",
-        ["--stack prod --to /media/usb", "the newest one, to a disk"],
-    ).argument("[name]", "as `quorate snapshot list` names it; the newest one when left out");
-    inGroup("The snapshot:", [new Option("--to <dir>", "folder for it").default(".", "this folder")]).forEach(
-        (option) => command.addOption(option),
-    );
+        "download a snapshot to this machine",
+        "Downloads a snapshot, still encrypted, with its manifest, and verifies its checksum. An interrupted download leaves no file under the final name.",
+        ["--stack prod --to /media/usb", "copy the newest snapshot to a USB disk"],
+    ).argument("[name]", "snapshot name from `quorate snapshot list` (default: the newest)");
+    inGroup("The snapshot:", [
+        new Option("--to <dir>", "destination directory").default(".", "the current directory"),
+    ]).forEach((option) => command.addOption(option));
     return command.action(async (name: string | undefined, options: PullSnapshotOptions) => {
         const { runSnapshotPull } = require("./runSnapshotPull") as typeof import("./runSnapshotPull");
         io.exit(await runSnapshotPull(name, options, io));
@@ -113,12 +113,12 @@ function pullCommand(io: Io): Command {
 function pruneCommand(io: Io): Command {
     const command = subcommand(
         "prune",
-        "remove what the policy does not keep",
-        "Does what follows each snapshot anyway, for example after `snapshots.keep` was changed. The newest one always stays, and so do those of other clusters.",
-        ["--stack prod --dry-run", "what the policy would remove"],
+        "delete snapshots outside the retention policy",
+        "Applies the retention policy now, as happens after every snapshot; use it after changing `snapshots.keep`. The newest snapshot and those of other clusters are always kept.",
+        ["--stack prod --dry-run", "show what would be deleted"],
     );
     inGroup("The snapshots:", [
-        new Option("--dry-run", "print what would be removed, and why the others stay").default(false),
+        new Option("--dry-run", "print what would be deleted, and why the rest is kept").default(false),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: PruneSnapshotsOptions) => {
         const { runSnapshotPrune } = require("./runSnapshotPrune") as typeof import("./runSnapshotPrune");

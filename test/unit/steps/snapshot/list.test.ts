@@ -16,7 +16,7 @@ describe("the list of snapshots", () => {
 
     it("says which store does not give its manifests, and goes on with the next", () => {
         const { stdout, stderr } = list("printf '{\"na'; echo refused >&2; exit 1");
-        assert.match(stderr, /^near does not give its manifests: refused$/m);
+        assert.match(stderr, /^near did not return its manifests: refused$/m);
         assert.match(stdout, /^store far\nfile 5 a.json\n\{\}$/m);
     });
 
