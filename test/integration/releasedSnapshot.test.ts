@@ -5,12 +5,14 @@ import path from "node:path";
 import { lookInside } from "../../maintenance/actions/restore/restoreLook";
 import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
+import { withSnapshotFile } from "../../maintenance/adapters/host/snapshotFile";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { systemClock } from "../../maintenance/base/clock";
 import { parseClusterConfig } from "../../model/clusterConfig";
 import { Duration } from "../../model/duration";
 import { parseInventory } from "../../model/inventory";
-import { renderSnapshots } from "../../steps/snapshot/snapshotScripts";
+import { readInput } from "../../steps/remoteCommand";
+import { renderSnapshots, SNAPSHOT_PROGRAM } from "../../steps/snapshot/snapshotScripts";
 import { fakeIo } from "../fakes/fakeIo";
 import {
     lostFields,
@@ -112,6 +114,39 @@ describe("a snapshot of the released version", function () {
         const opened = await cluster.snapshots.open(place, snapshot, { identities, deep: false }, ignore);
         const inventory = JSON.parse(opened.inventory);
         assert.deepEqual(lostFields(inventory, parseInventory(inventory)), []);
+    });
+
+    /** Replaces the host's snapshot script with the released one, as it is before the next `pulumi up`. */
+    function installReleasedScript(): void {
+        const step = releasedStack("snapshots").resources.find(({ urn }) => urn.endsWith("::cp1-snapshots"));
+        const { script } = readInput(String(step?.inputs?.stdin))!;
+        const [content] = /^#!\/bin\/bash\n[^]*?^QUORATE_FILE$/m.exec(script)!;
+        assert.equal(host().run(`cat >${SNAPSHOT_PROGRAM} <<'QUORATE_FILE'\n${content}`).code, 0);
+    }
+
+    it("is restored from a file, with an edited encryption configuration, by a host with the released script", async () => {
+        const { cluster, ports } = controlPlane();
+        installReleasedScript();
+        host().run("rm /var/backups/quorate/*; echo '# edited' >>/etc/kubernetes/quorate/encryption.yaml");
+        const snapshots = await withSnapshotFile(cluster.snapshots, path.join(RELEASED, "snapshot", files[0]!));
+        const wanted = { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] };
+        const { snapshot, place, identities } = await lookInside({ ...cluster, snapshots }, ports, wanted, ignore);
+        await ports.makeData("cp1", { id: "0a", snapshot, place, identities, token: "t", fromOther: false }, ignore);
+        assert.ok(host().exists("/var/lib/etcd/restored-0a/member/snap/db"));
+    });
+
+    it("is listed and never pruned by the released script, once it has an on-demand name and a label", async () => {
+        const { cluster } = controlPlane();
+        installReleasedScript();
+        const onDemand = { ...manifest, name: `${name}.on-demand`, label: "before upgrade" };
+        host().write(`/var/backups/quorate/${onDemand.name}.json`, `${JSON.stringify(onDemand)}\n`);
+        host().run(`cp /var/backups/quorate/${name}{,.on-demand}.tar.zst.age`);
+        const [own] = await cluster.snapshots.contents();
+        assert.ok(own?.snapshots.some(({ label }) => label === onDemand.label));
+        assert.deepEqual(
+            (await cluster.snapshots.judged(own.place)).map((each) => each.name),
+            [name],
+        );
     });
 
     it("can be made of the data that a restore of that version set aside, to undo the restore", async () => {
