@@ -22,6 +22,8 @@ const manifestSchema = z.looseObject({
     sha256: z.string(),
     recipients: z.array(z.string()),
     contents: z.array(z.string()),
+    /** From `snapshot create --label`. */
+    label: z.string().optional(),
 });
 
 export type SnapshotManifest = z.output<typeof manifestSchema>;
@@ -29,6 +31,11 @@ export type SnapshotManifest = z.output<typeof manifestSchema>;
 /** Name of the encrypted file. */
 export function bundleOf({ name }: Pick<SnapshotManifest, "name">): string {
     return `${name}.tar.zst.age`;
+}
+
+/** Whether `snapshot create` took it, so that it has the retention of on-demand snapshots. */
+export function isOnDemand(name: string): boolean {
+    return name.endsWith(".on-demand");
 }
 
 /** When a snapshot was taken, by its name; null for what is no such name. */
@@ -54,6 +61,8 @@ export interface SnapshotPlace {
     readonly host: string;
     /** What its program calls it. */
     readonly store: string;
+    /** Path of the encrypted file on this machine, for a snapshot that was pulled; `host` then decrypts an upload of it. */
+    readonly file?: string;
 }
 
 /** The manifest of a snapshot that this quorate cannot use. */
@@ -116,8 +125,10 @@ export interface Snapshots {
      * @throws when no control plane can tell
      */
     contents(cluster?: string): Promise<readonly PlaceContents[]>;
+    /** The first control plane that responds; contacts no store. */
+    reachableHost(): Promise<string>;
     /** Takes one now and returns its name. @param host whose member is asked; the first that can be reached when left out */
-    create(host: string | undefined, report: Report): Promise<string>;
+    create(host: string | undefined, report: Report, label?: string): Promise<string>;
     /** The sha256 of the encrypted file as its place gives it back. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
     /** What the policy says of each snapshot of this cluster there. */
@@ -150,9 +161,27 @@ export interface OpenedSnapshot {
     readonly objects: Readonly<Record<string, number>>;
     /** UIDs of namespaces by their names, of a hundred at most; empty unless asked for. */
     readonly uids: Readonly<Record<string, string>>;
+    /** Control planes whose encryption configuration lacks one of the snapshot's keys; none for another cluster's snapshot. */
+    readonly hostsLackingKeys?: readonly string[];
 }
 
 export interface FilePart {
     readonly offset: number;
     readonly bytes: number;
+}
+
+/** Prefixes of etcd keys that differ from the resource's name; null for the API server's internal records. */
+const RESOURCES = new Map([
+    ["minions", "nodes"],
+    ["controllers", "replicationcontrollers"],
+    ["ingress", "ingresses"],
+    ["masterleases", null],
+    ["peerserverleases", null],
+    ["ranges", null],
+]);
+
+/** The name that kubectl has for a kind of {@link OpenedSnapshot.objects}; null if it is not a Kubernetes resource. */
+export function resourceName(kind: string): string | null {
+    const name = RESOURCES.get(kind);
+    return name === undefined ? kind : name;
 }

@@ -1,3 +1,5 @@
+import { resourceName } from "../cluster/snapshots";
+
 /** One copy of a snapshot. */
 export interface Copy {
     readonly place: string;
@@ -23,14 +25,16 @@ export interface SnapshotProof {
 
 /** The same for people. */
 export function snapshotProof({ name, copies, opened }: SnapshotProof): string {
-    const objects = Object.entries(opened?.objects ?? {}).toSorted(([, one], [, other]) => other - one);
+    const objects = Object.entries(opened?.objects ?? {})
+        .filter(([kind]) => resourceName(kind) !== null)
+        .toSorted(([, one], [, other]) => other - one);
     return [
         name,
-        ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "whole, as it was taken"}`),
+        ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "checksum matches"}`),
         ...(opened === undefined
             ? []
-            : [`  inside: ${opened.problem ?? "the database that was taken, and the cluster's keys"}`]),
-        ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${kind}`),
+            : [`  contents: ${opened.problem ?? "the database and the cluster's keys are intact"}`]),
+        ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${resourceName(kind) ?? kind}`),
         "",
     ].join("\n");
 }

@@ -2,6 +2,9 @@
 declare -A newest=()
 # The restore before which a member had the database that is taken; empty for today's.
 former=
+# Of an on-demand snapshot: the end of its name, and its label.
+suffix=
+label=
 
 # moment SECONDS: a Unix time as names have it.
 moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
@@ -9,14 +12,17 @@ moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
 # latest: the greatest name that there can be by now. What is greater was named by a clock that was wrong.
 latest() { printf '%s-%s\n' "$series" "$(moment $((EPOCHSECONDS + 300)))"; }
 
-# is_due STORE: nobody has brought one since the last full interval began. The first control plane begins with it, each other one some
-# minutes after the one before, if there is still none.
+# is_due STORE: nobody has brought a scheduled one since the last full interval began. The first control plane begins with it, each other one some
+# minutes after the one before, if there is still none and no other is uploading one.
 is_due() {
-    local whole begun now=$EPOCHSECONDS
+    local files whole scheduled begun now=$EPOCHSECONDS
     begun=$((now / interval * interval))
-    whole=$(whole_in "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    files=$(files_in "$1") || { fail "$1 cannot be listed: $(why)"; return 1; }
+    whole=$(whole_among "$files")
     newest[$1]=$(awk -v latest="$(latest)" '$1 <= latest { name = $1 } END { print name }' <<<"$whole")
-    [[ ${newest[$1]} < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ]
+    scheduled=$(awk -v latest="$(latest)" -v on_demand="$on_demand" '$1 <= latest && !index($1, on_demand) { name = $1 } END { print name }' <<<"$whole")
+    [[ $scheduled < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ] &&
+        [ -z "$(markers <<<"$files" | grep '^live ' | grep -v "Z-$host\.uploading\$")" ]
 }
 
 # distribute STORES: takes one snapshot for all of them.
@@ -33,13 +39,17 @@ distribute() {
 look() {
     local store due=()
     turn 0 || return 0
+    # Left by an interrupted command; see upload.sh.
+    [ ! -d "$home/uploads" ] || find "$home/uploads" -type f -mmin +1440 -delete
     for store in "${places[@]}"; do if is_due "$store"; then due+=("$store"); fi; done
-    [ ${#due[@]} = 0 ] || distribute "${due[@]}"
+    [ ${#due[@]} = 0 ] || with_marker distribute "${due[@]}"
     conclude
 }
 
+# create [LABEL]: an on-demand snapshot.
 create() {
-    turn 3600 || { echo "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot" >&2; return 1; }
+    suffix=$on_demand label=${1:-}
+    turn 3600 || { echo "timed out after 1h waiting for another snapshot operation; see: systemctl status quorate-snapshot" >&2; return 1; }
     distribute "${places[@]}"
     conclude && printf '%s\n' "$name"
 }
@@ -54,7 +64,7 @@ former_revision() {
 # create_former RUN: makes a snapshot of that, in the first store that takes it, and prints its name.
 create_former() {
     local store
-    turn 3600 || { fail "another snapshot has been under way for an hour; see: systemctl status quorate-snapshot"; return 1; }
+    turn 3600 || { fail "timed out after 1h waiting for another snapshot operation; see: systemctl status quorate-snapshot"; return 1; }
     former=$1
     take || return
     for store in "${places[@]}"; do
@@ -71,17 +81,14 @@ list() {
     local store of=${1:-$cluster}
     for store in "${places[@]}"; do
         printf 'store %s\n' "$store"
-        files_in "$store" | sed 's/^/file /' || { fail "$store does not say what it has: $(why)"; continue; }
+        files_in "$store" | sed 's/^/file /' || { fail "$store cannot be listed: $(why)"; continue; }
         # What broke off may be half a line.
-        manifests_in "$store" "$of" || { echo; fail "$store does not give its manifests: $(why)"; }
+        manifests_in "$store" "$of" || { echo; fail "$store did not return its manifests: $(why)"; }
     done
 }
 
 # checksum STORE FILE
 checksum() { content "$1" "$2" | digest; }
-
-# inspected ARGUMENTS...: as `inspect`, in turn.
-inspected() { turn 3600 && inspect "$@"; }
 
 # retire: forgets all but the snapshots; nobody looks for new ones any more.
 retire() { rm -rf "$metrics/quorate-snapshot.prom" "$home" "$staging"; }

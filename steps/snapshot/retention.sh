@@ -6,7 +6,8 @@ being_restored() { sed -n 's/.*"snapshot":"\([^"]*\)".*/\1/p' /var/lib/quorate/r
 # judge: reads names, the newest first, and prints for each `keep` or `remove`, the name, and why. The newest is always kept. One of a time to
 # come stays and takes no other's place: nobody knows when it was taken.
 judge() {
-    awk -v latest="$(latest)" -v restored="$(being_restored)" -v start="$((${#series} + 2))" -v last="$keep_last" -v hourly="$keep_hourly" -v daily="$keep_daily" -v weekly="$keep_weekly" '
+    awk -v latest="$(latest)" -v restored="$(being_restored)" -v start="$((${#series} + 2))" -v last="$keep_last" -v hourly="$keep_hourly" -v daily="$keep_daily" -v weekly="$keep_weekly" \
+        -v suffix="$on_demand" -v on_demand="$keep_on_demand" '
         # Days since Thursday, 1 January 1970 (H. Hinnant, "chrono-Compatible Low-Level Date Algorithms", days_from_civil).
         function day_number(year, month, day) {
             if (month <= 2) { year--; month += 12 }
@@ -18,14 +19,17 @@ judge() {
             seen[kind] = time
             return ++count[kind] <= wanted ? " " kind : ""
         }
-        $1 > latest { print "keep " $1 " its time is still to come"; next }
-        {
+        $1 > latest { print "keep " $1 " dated in the future"; next }
+        index($1, suffix) { why = ++count["on-demand"] <= on_demand ? " on-demand" : "" }
+        !index($1, suffix) {
             time = substr($1, start, 16)
             week = int((day_number(substr(time, 1, 4) + 0, substr(time, 5, 2) + 0, substr(time, 7, 2) + 0) + 3) / 7)
             why = ++number <= last ? " last" : ""
             why = why first_of("hourly", substr(time, 1, 11), hourly) first_of("daily", substr(time, 1, 8), daily) first_of("weekly", "week " week, weekly)
+        }
+        {
             if ($1 == restored) why = why " being restored"
-            print (why == "" ? "remove " $1 " none of those to keep" : "keep " $1 why)
+            print (why == "" ? "remove " $1 " outside the retention policy" : "keep " $1 why)
         }'
 }
 
@@ -34,7 +38,7 @@ broken() {
     local files
     files=$(files_in "$1") || return
     comm -3 <(names_with .json <<<"$files") <(names_with "$bundle" <<<"$files") | tr -d '\t' |
-        awk -v before="$series-$(date -u -d '-1 day' +%Y%m%dT%H%M%SZ)" '$1 < before { print "remove " $1 " not whole" }'
+        awk -v before="$series-$(date -u -d '-1 day' +%Y%m%dT%H%M%SZ)" '$1 < before { print "remove " $1 " incomplete" }'
 }
 
 # judged STORE: every decision there.
@@ -48,9 +52,10 @@ judged() {
 # prune STORE: the manifest goes first, so that half a deletion leaves no snapshot that looks whole.
 prune() {
     local decisions decision name
-    decisions=$(judged "$1") || { fail "$1 does not say what it has: $(why)"; return 1; }
+    decisions=$(judged "$1") || { fail "$1 cannot be listed: $(why)"; return 1; }
     while read -r decision name _; do
         [ "$decision" = remove ] || continue
-        drop "$1" "$name.json" "$name$bundle" || fail "$1 did not delete $name: $(why)"
+        drop "$1" "$name.json" "$name$bundle" || fail "$1 failed to delete $name: $(why)"
     done <<<"$decisions"
+    for name in $(files_in "$1" | markers | sed -n 's/^expired //p'); do drop "$1" "$name" || true; done
 }

@@ -1,12 +1,14 @@
 import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
-import type { SnapshotsConfig, SnapshotStore } from "../../model/cluster/snapshots";
+import { certificatesIn, type SnapshotsConfig, type SnapshotStore } from "../../model/cluster/snapshots";
 import type { ClusterInventory } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
 import { type HostScript, LIBRARY_DIRECTORY, loadScript, renderSettings } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { AS_POD, ETCD_BINARY } from "../members/memberProcess";
 import { proxyEnvironment } from "../proxy";
+import { shellQuote } from "../shellQuote";
 import { renderStoresConfig } from "./storesConfig";
 
 /** The program on control planes that takes snapshots; `quorate snapshot` asks it, too. */
@@ -27,6 +29,7 @@ const partsOf = (hasMember: boolean) => [
         "common",
         "hostKeys",
         "stores",
+        "uploadMarker",
         "retention",
         hasMember ? "ownMember" : "otherMembers",
         "take",
@@ -34,7 +37,7 @@ const partsOf = (hasMember: boolean) => [
         "inspect",
         "restore",
     ],
-    ...[hasMember ? "prepareOwn" : "prepareOthers", "restoreKeys", "main"],
+    ...[hasMember ? "prepareOwn" : "prepareOthers", "encryptionKeys", "restoreKeys", "main"],
 ];
 
 /** What the snapshots of a cluster need beside its configuration. */
@@ -57,6 +60,11 @@ export function renderSnapshots(
         files: [
             { path: `${STATE_DIRECTORY}/inventory.json`, mode: "0600", content: JSON.stringify(inventory, null, 2) },
             { path: `${STATE_DIRECTORY}/known_hosts`, mode: "0600", content: knownHosts(config.snapshots) },
+            ...privateCas(config.snapshots).map(({ name, pem }) => ({
+                path: `${STATE_DIRECTORY}/ca-${name}.crt`,
+                mode: "0600",
+                content: pem,
+            })),
             { path: SNAPSHOT_PROGRAM, mode: "0755", content: program(config, host, inventory) },
             { path: "/etc/systemd/system/quorate-snapshot.service", mode: "0644", content: SERVICE },
             { path: "/etc/systemd/system/quorate-snapshot.timer", mode: "0644", content: timer(placeOf(config, host)) },
@@ -76,6 +84,38 @@ export const PIN_ETCD_PROCESS = [
     `pgrep() { if [ "$*" = "-o -x etcd" ]; then own_etcd; else command pgrep "$@"; fi; }`,
     "export -f pgrep own_etcd own_servers",
 ].join("\n");
+
+const load = (name: string) => loadScript(__dirname, `${name}.sh`);
+
+/** Followed by a purpose, names a store on the host itself for a snapshot that quorate uploads. */
+export const UPLOAD_STORE = "upload:";
+
+/** The API servers' EncryptionConfiguration on a control plane. */
+export const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
+
+/** Shell that prints a fingerprint of each key in {@link ENCRYPTION_FILE}, and no secret. */
+export function keyFingerprintsScript(): string {
+    return `set -o pipefail\n${load("encryptionKeys")}\nkey_fingerprints ${ENCRYPTION_FILE}`;
+}
+
+/**
+ * Shell that calls a host's snapshot script. A host has the script of its last `pulumi up`, which cannot be run during an outage, so a
+ * call that uploads or decrypts a snapshot brings the current version of the functions that it needs.
+ */
+export function snapshotCall(words: readonly string[]): string {
+    const [verb, store] = words;
+    const call = [SNAPSHOT_PROGRAM, ...words].map(shellQuote).join(" ");
+    const parts = [
+        ...(verb === "inspected" || verb === "prepare" ? ["encryptionKeys", "restoreKeys"] : []),
+        ...(store?.startsWith(UPLOAD_STORE) ? ["upload"] : []),
+    ];
+    if (parts.length === 0) return call;
+    // The script's last line runs it.
+    const script = [`source <(sed '$d' "$0")`, ...parts.map(load), 'main "$@"'].join("\n");
+    return [...(verb === "inspected" ? [PIN_ETCD_PROCESS] : []), `bash --norc -c ${shellQuote(script)} ${call}`].join(
+        "\n",
+    );
+}
 
 /** The step that brings the credentials of stores and webhook, which it reads from `credentialsInput`. */
 export function renderSnapshotCredentials(): HostScript {
@@ -130,15 +170,17 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         recipients,
         stores: stores.map(({ name }) => name),
         folders: stores.map(folderOf),
+        stores_with_ca: privateCas(config.snapshots).map(({ name }) => name),
         keep_last: keep.last,
         keep_hourly: keep.hourly,
         keep_daily: keep.daily,
         keep_weekly: keep.weekly,
+        keep_on_demand: keep.onDemand,
         metrics: metricsDirectory,
         proxy: proxyEnvironment(config),
     });
     const identityFiles = loadScript(`${__dirname}/../controlPlane`, "identityFiles.sh");
-    const parts = partsOf(hasMember).map((name) => loadScript(__dirname, `${name}.sh`));
+    const parts = partsOf(hasMember).map(load);
     const shared = [identityFiles, ...(hasMember ? [OWN_SERVERS, ETCD_BINARY] : [])];
     return ["#!/bin/bash", ...settings, ...shared, ...parts].join("\n");
 }
@@ -146,6 +188,14 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
 /** Below the store's name in rclone's notation. */
 function folderOf(store: SnapshotStore): string {
     return store.kind === "s3" ? store.bucket : store.directory;
+}
+
+function privateCas({ stores }: SnapshotsConfig): readonly { name: string; pem: string }[] {
+    return stores.flatMap((store) =>
+        store.kind === "s3" && store.ca !== undefined
+            ? [{ name: store.name, pem: certificatesIn(store.ca).join("") }]
+            : [],
+    );
 }
 
 /** In the notation of sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". */
@@ -157,7 +207,7 @@ function knownHosts({ stores }: SnapshotsConfig): string {
 }
 
 const SERVICE = `[Unit]
-Description=Snapshot of etcd, when one is due
+Description=Take an etcd snapshot if one is due
 
 [Service]
 Type=oneshot
@@ -168,7 +218,7 @@ TimeoutStartSec=4h
 
 /** Control planes begin one after the other, so that the next one finds what the one before has brought to the stores. */
 const timer = (place: number) => `[Unit]
-Description=Looks whether a snapshot of etcd is due
+Description=Check whether an etcd snapshot is due
 
 [Timer]
 OnActiveSec=${10 + place * 30}s

@@ -17,6 +17,10 @@ client() {
     local target=${!#} status
     run_rclone "${target%%:*}" "$@" && return
     status=$?
+    if grep -q 'unknown flag: --sftp-known-hosts-file' "$aside/said"; then
+        echo "this rclone does not verify the host key of an SFTP store; install rclone 1.54 or newer from rclone.org/downloads" >"$aside/said"
+        return 126
+    fi
     grep -q 'knownhosts: key mismatch' "$aside/said" || return $status
     learn_host_keys "${target%%:*}" && run_rclone "${target%%:*}" "$@"
 }
@@ -24,8 +28,14 @@ client() {
 # run_rclone STORE SECONDS ARGUMENTS...: without rclone's own checksums. It takes an ETag for an MD5 sum, which it is not in a bucket that is
 # encrypted with KMS, and `deliver` reads every upload back anyway.
 run_rclone() {
-    local learned options=()
-    if is_sftp "$1" && learned=$(learned_host_keys "$1") && [ -e "$learned" ]; then options=(--sftp-known-hosts-file "$learned"); fi
+    local known_hosts options=()
+    if is_sftp "$1"; then
+        known_hosts=$(learned_host_keys "$1") && [ -e "$known_hosts" ] || known_hosts=$home/known_hosts
+        # An rclone that ignores this setting in its configuration rejects the flag, before it connects.
+        options=(--sftp-known-hosts-file "$known_hosts")
+    elif [[ " ${stores_with_ca[*]} " == *" $1 "* ]]; then
+        options=(--ca-cert "$home/ca-$1.crt")
+    fi
     timeout --kill-after=10 "$2" rclone --config "$home/stores.conf" --contimeout 15s --timeout 60s --retries 1 --low-level-retries 2 \
         --ignore-checksum --stats 1s --stats-one-line --stats-log-level NOTICE "${options[@]}" "${@:3}" 2>"$aside/said"
 }
@@ -62,14 +72,16 @@ manifests_in() {
 }
 
 # names_with ENDING: this cluster's, out of such lines.
-names_with() { sed -n "s/^[0-9]* \($series-[0-9T]*Z-[a-z0-9-]*\)${1//./\\.}\$/\1/p" | sort; }
+names_with() { sed -n "s/^[0-9]* \($series-[0-9T]*Z-[a-z0-9-]*\(\\$on_demand\)\?\)${1//./\\.}\$/\1/p" | sort; }
 
 # whole_in STORE: this cluster's snapshots, the oldest first.
 whole_in() {
     local files
-    files=$(files_in "$1") || return
-    comm -12 <(names_with .json <<<"$files") <(names_with "$bundle" <<<"$files")
+    files=$(files_in "$1") && whole_among "$files"
 }
+
+# whole_among FILES: the same for the lines of `files_in`.
+whole_among() { comm -12 <(names_with .json <<<"$1") <(names_with "$bundle" <<<"$1"); }
 
 # may_retry STATUS FAILURES: pauses before another attempt at a transfer. Fails after the third in a row, for a missing file, and after a timeout.
 may_retry() { [ "$2" -lt 3 ] && [ "$1" -lt 124 ] && ! is_missing "$1" && sleep 2; }
@@ -129,18 +141,23 @@ drop() {
 # is_missing STATUS: rclone's for a folder or a file that is not there.
 is_missing() { [ "$1" = 3 ] || [ "$1" = 4 ]; }
 
+# permission_hint: before 1.61, rclone sends an ACL with every upload, and cannot be told not to.
+permission_hint() {
+    ! grep -qs AccessDenied "$aside/said" || echo "; the access key needs s3:PutObject, and with rclone before 1.61 also s3:PutObjectAcl"
+}
+
 # deliver STORE: the snapshot that `take` has made, proved by reading it back.
 deliver() {
     local given
-    phase "bringing it to $1"
-    bring "$1" "$staging/$name$bundle" || { fail "$1 did not take the snapshot: $(why)"; return 1; }
-    phase "reading it back from $1"
+    phase "uploading to $1"
+    bring "$1" "$staging/$name$bundle" || { fail "$1 did not accept the snapshot: $(why)$(permission_hint)"; return 1; }
+    phase "verifying the upload to $1"
     # It may be good, so it stays. Without a manifest it counts as no snapshot, and is pruned after a day.
-    given=$(content "$1" "$name$bundle" | digest) || { fail "$1 took the snapshot, but it could not be read back: $(why)"; return 1; }
+    given=$(content "$1" "$name$bundle" | digest) || { fail "$1 accepted the snapshot, but it could not be read back: $(why)"; return 1; }
     if [ "$given" != "$sha256" ]; then
         drop "$1" "$name$bundle"
-        fail "$1 gave back another file than it was given (sha256 $given, expected $sha256); look at its disks"
+        fail "$1 returned a file that differs from the upload (sha256 $given, expected $sha256); check its disks"
         return 1
     fi
-    bring "$1" "$staging/$name.json" || fail "$1 did not take the manifest: $(why)"
+    bring "$1" "$staging/$name.json" || fail "$1 did not accept the manifest: $(why)"
 }

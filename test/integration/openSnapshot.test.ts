@@ -13,7 +13,7 @@ import { remoteTo } from "../contract/maintenance/remoteTo";
 const FOLDER = "/var/backups/quorate";
 /** Ends the program that called it, however deep, as a host does that needs memory. */
 const KILL_CALLER = `
-    for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do [ "$(cat /proc/$pid/comm)" != snapshot ] || caller=$pid; done
+    for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do ! grep -qzx inspected /proc/$pid/cmdline || caller=$pid; done
     kill -KILL $caller`;
 
 const TOPOLOGIES: Readonly<Record<string, (input: ClusterConfigInput) => void>> = {
@@ -67,7 +67,7 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
 
         it("leaves nothing where the disk has no room for it", async () => {
             host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
-            await assert.rejects(look, /15 % of the disk must stay free: make room/);
+            await assert.rejects(look, /15 % of the disk must stay free; free up disk space/);
             assert.deepEqual([left(), members()], [[], ""]);
         });
 

@@ -4,6 +4,9 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import os from "node:os";
 import path from "node:path";
 import { inspectSnapshot, type SnapshotInspection } from "../../maintenance/actions/restore/inspectSnapshot";
+import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
+import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
+import { restoreId } from "../../maintenance/cluster/restoreRevision";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
@@ -15,6 +18,7 @@ import { Duration } from "../../model/duration";
 import { remoteTo } from "../contract/maintenance/remoteTo";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 import { DetachedHost } from "../fakes/detachedHost";
+import { fakeIo } from "../fakes/fakeIo";
 import { bashHost } from "../unit/steps/bashHost";
 
 const FOLDER = "/var/backups/quorate";
@@ -155,7 +159,7 @@ describe("a snapshot that is to be restored", function () {
             writeFileSync(file(".tar.zst.age"), change(readFileSync(file(".tar.zst.age"))));
             // A file of another size is none of this snapshot's.
             await assert.rejects(look(), /no snapshot was found|refused: cp1 has no intact copy/);
-            await assert.rejects(makeData(looked), /cannot be opened|does not begin as a file of age's/);
+            await assert.rejects(makeData(looked), /cannot be decrypted|has no age header/);
             assert.ok(!existsSync(host().at("/var/lib/etcd/restored-0a")));
         });
     }
@@ -213,10 +217,40 @@ describe("a snapshot that is to be restored", function () {
         });
     });
 
-    it("is refused when Secrets have another encryption key by now", async () => {
+    it("is verified, planned and restored exactly when the control planes have its encryption keys", async () => {
+        const KEYS = "/etc/kubernetes/quorate/encryption.yaml";
+        const original = host().read(KEYS);
+        const verify = async () => {
+            const { io, printed } = fakeIo();
+            const given = { cwd: "/", json: false, timeout: Duration.seconds(60), deep: false };
+            const code = await verifySnapshot(cluster, name, { ...given, key: path.join(folder, "right") }, io);
+            return { code, out: printed().out };
+        };
+        host().write(KEYS, `# edited\r\n${original}secret: another\n`);
+        assert.equal((await verify()).code, 0);
         const looked = await look();
-        host().write("/etc/kubernetes/quorate/encryption.yaml", "secret: another\n");
-        await assert.rejects(makeData(looked), /Secrets are encrypted with another key/);
+        await makeData(looked);
+
+        host().write(KEYS, "secret: another\n");
+        const missing = /its Secrets are encrypted with a key that is missing from \S+encryption\.yaml/;
+        const { code, out } = await verify();
+        assert.equal(code, 4);
+        assert.match(out, missing);
+        assert.doesNotMatch(out, /c2VjcmV0/);
+        await assert.rejects(look(), missing);
+        await assert.rejects(makeData(looked, "0b"), missing);
+
+        // Only a control plane that does not decrypt it lacks the key.
+        host().write(KEYS, original);
+        const withCp3: Remote = {
+            ...remote(),
+            exec: (to, command, ...rest) =>
+                to.name === "cp3"
+                    ? Promise.resolve({ code: 0, stdout: "key 0a\n", stderr: "" })
+                    : remote().exec(to, command, ...rest),
+        };
+        cluster = { ...cluster, snapshots: openSnapshots(withCp3, options(cluster.inventory)) };
+        assert.match((await verify()).out, /encryption\.yaml on cp3; add that key there/);
     });
 
     it("is refused when it says of itself what is not so", async () => {

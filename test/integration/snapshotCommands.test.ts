@@ -87,7 +87,7 @@ describe("quorate snapshot", function () {
         );
 
         const verified = await said((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, deep: false }, io));
-        assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: whole, as it was taken\n`]);
+        assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: checksum matches\n`]);
 
         const pulled = await said((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: folder }, io));
         assert.equal(pulled.out, `${folder}/${name}.tar.zst.age\n`);
@@ -99,6 +99,17 @@ describe("quorate snapshot", function () {
             JSON.parse(readFileSync(path.join(folder, `${name}.json`), "utf8")),
             JSON.parse(readFileSync(path.join(s3.bucket, `${name}.json`), "utf8")),
         );
+    });
+
+    it("lists the label of an on-demand snapshot as it was given", async () => {
+        const cluster = open("cp1");
+        const create = (label: string) => said((io) => createSnapshot(cluster, { ...OPTIONS, label }, io));
+        for (const wrong of ["", "two\nlines", "x".repeat(64)]) await assert.rejects(create(wrong), /--label: must be/);
+        const label = `Jörg's "v2" \\ $(id) & 100%`;
+        const { out, err } = await create(label);
+        assert.match(out, /Z-cp1\.on-demand\n$/);
+        assert.doesNotMatch(err, /warning/);
+        assert.ok((await said((io) => listSnapshots(cluster, OPTIONS, io))).out.includes(`cp1  ${label}\n`));
     });
 
     it("finds a copy that was changed in its store, and leaves none of it here", async () => {
@@ -129,7 +140,7 @@ describe("quorate snapshot", function () {
         const { code, out } = await verify(key.file);
         assert.match(
             out,
-            /inside: the database that was taken, and the cluster's keys\n +2 pods\n +1 namespaces\n +1 widgets\.example\.org\n$/,
+            /contents: the database and the cluster's keys are intact\n +2 pods\n +1 namespaces\n +1 widgets\.example\.org\n$/,
         );
         assert.equal(code, EXIT.ok);
         const given = host()
@@ -138,7 +149,7 @@ describe("quorate snapshot", function () {
         assert.deepEqual(given, []);
         const other = await verify(keys().file);
         assert.equal(other.code, EXIT.unhealthy);
-        assert.match(other.out, /inside: it cannot be opened: no identity matched any of the file's recipients/);
+        assert.match(other.out, /contents: verification failed: no identity matched any of the file's recipients/);
     });
 
     it("tells which control planes with disks of their own were not heard", async () => {
@@ -148,7 +159,7 @@ describe("quorate snapshot", function () {
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, / cp1\nNOT READ cp2: cp2: no SSH\nNOT READ cp3/);
         const pruned = await said((io) => pruneSnapshots(cluster, { ...OPTIONS, dryRun: true }, io));
-        assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: last hourly daily weekly\n$/);
+        assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: on-demand\n$/);
     });
 
     it("says why none was taken, in the words of the host", async () => {
@@ -156,7 +167,7 @@ describe("quorate snapshot", function () {
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(
             said((io) => createSnapshot(cluster, OPTIONS, io)),
-            /^[^\n]*cp1: snapshot create ended with exit status 1:\n.*make room/,
+            /^[^\n]*cp1: snapshot create ended with exit status 1:\n.*free up disk space/,
         );
     });
 });

@@ -10,6 +10,7 @@ import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
 import { parseTraces } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
+import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
 
 /** A database is read and written several times. */
@@ -30,17 +31,18 @@ interface Hosts {
  */
 export async function makeDataBeside(hosts: Hosts, host: string, source: RestoreSource, report: Report): Promise<void> {
     const { caller, scripts, inventory } = hosts;
-    const { id, snapshot, place, identities, token } = source;
+    const { id, snapshot, place, token } = source;
     const own = inventory.etcd.members.find((member) => member.host === host);
     if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
     const { made, kept } = parseTraces(await scripts.run(host, SHOW_RESTORES, "looking for restores"), host);
     if ([...made, ...kept].includes(id)) return;
-    const key = await openingKey(caller, place, snapshot, identities);
-    const words = ["prepare", place.store, snapshot.name, String(snapshot.database.totalSize), ...key, id];
-    const said = await caller.watch(place.host, words, report);
+    const said = await decryptOnce(caller, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(said) ?? [];
     if (sha256 !== snapshot.databaseSha256)
-        throw new RemoteError(place.host, `${snapshot.name} has another database than was taken: sha256 ${sha256}`);
+        throw new RemoteError(
+            place.host,
+            `${snapshot.name} contains a database that does not match its manifest: sha256 ${sha256}`,
+        );
     await passOn(hosts, { from: place.host, to: host, id, size: Number(size) }, report);
     await scripts.change(host, {
         unit: "quorate-make-data",
@@ -51,9 +53,27 @@ export async function makeDataBeside(hosts: Hosts, host: string, source: Restore
             bump: revisionBump(id, snapshot.database.revision),
             sha256,
         }),
-        what: "making a member's data of the snapshot",
+        what: "preparing the etcd data directory",
         deadline: DATA_DEADLINE,
     });
+}
+
+/** In progress, by the restore's id. */
+const decrypting = new Map<string, Promise<string>>();
+
+/** Members that are prepared concurrently share one upload and one decryption on the control plane. */
+function decryptOnce(caller: SnapshotCaller, source: RestoreSource, report: Report): Promise<string> {
+    const { id, snapshot, place, identities } = source;
+    const { host } = place;
+    const work =
+        decrypting.get(id) ??
+        withSnapshotOn(caller, { host, place, snapshot, purpose: "restore", report }, async (store) => {
+            const key = await openingKey(caller, { host, store }, snapshot, identities);
+            const words = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key, id];
+            return caller.watch(host, words, report);
+        }).finally(() => decrypting.delete(id));
+    decrypting.set(id, work);
+    return work;
 }
 
 interface Way {
@@ -67,12 +87,12 @@ async function passOn({ remote, inventory }: Hosts, { from, to, id, size }: Way,
     const send = (host: string, script: string, stdin?: string) =>
         execOk(remote, inventoryHost(inventory, host), script, {
             timeout: PART_DEADLINE,
-            what: "passing the database on",
+            what: "copying the database",
             ...(stdin !== undefined && { stdin }),
         });
     for (let offset = 0; offset < size; offset += PART_BYTES) {
         const part = await send(from, passDatabaseOnScript(id, { offset, bytes: PART_BYTES }));
         await send(to, takeDatabaseScript(id, { offset, size }), part);
-        report(`getting the database: ${Math.min(100, Math.round(((offset + PART_BYTES) / size) * 100))} %`);
+        report(`copying the database: ${Math.min(100, Math.round(((offset + PART_BYTES) / size) * 100))} %`);
     }
 }

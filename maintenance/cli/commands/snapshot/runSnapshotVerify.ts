@@ -1,4 +1,5 @@
 import { ConfigError } from "../../../../model/configError";
+import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
 import type { SnapshotManifest, SnapshotPlace } from "../../../cluster/snapshots";
 import { readAgeKeyFile } from "../../../command/ageKeyFile";
 import { dataFormat } from "../../../command/commonOptions";
@@ -20,13 +21,18 @@ export function runSnapshotVerify(name: string | undefined, options: VerifySnaps
 
 /** The same on a cluster that is open. */
 export async function verifySnapshot(
-    cluster: SnapshotCluster,
+    given: SnapshotCluster,
     name: string | undefined,
     options: VerifySnapshotOptions,
     io: Io,
     identities: string | undefined = readIdentities(options),
 ): Promise<number> {
-    const { snapshot, places } = findSnapshot(await cluster.snapshots.contents(), cluster.inventory, name);
+    if (name !== undefined && options.file !== undefined)
+        throw new ConfigError("command line", [{ path: "--file", message: "cannot be combined with a snapshot name" }]);
+    const pulled = options.file === undefined ? undefined : await withSnapshotFile(given.snapshots, options.file);
+    const cluster = { ...given, snapshots: pulled ?? given.snapshots };
+    const contents = await cluster.snapshots.contents();
+    const { snapshot, places } = findSnapshot(contents, cluster.inventory, pulled?.name ?? name);
     const copies: Copy[] = [];
     for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
     const whole = places.find((_, index) => copies[index]?.problem === undefined);
@@ -45,7 +51,7 @@ export async function verifySnapshot(
 function readIdentities({ key, deep }: VerifySnapshotOptions): string | undefined {
     if (key !== undefined) return readAgeKeyFile(key);
     if (!deep) return undefined;
-    const message = "needs the key that opens the snapshot; write --key FILE, too";
+    const message = "needs the key that decrypts the snapshot; add --key FILE";
     throw new ConfigError("command line", [{ path: "--deep", message }]);
 }
 
@@ -58,7 +64,7 @@ async function readCopy(
     try {
         const found = await withProgress(io, (tell) => snapshots.checksum(place, snapshot, tell));
         if (found === snapshot.sha256) return { place: place.name };
-        const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new one, and look at the disks there`;
+        const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new snapshot, and check the disks there`;
         return { place: place.name, problem };
     } catch (error) {
         return { place: place.name, problem: `cannot be read: ${errorLine(error)}` };
@@ -78,6 +84,6 @@ async function open(
         const wrong = whatIsWrong(opened, snapshot);
         return { objects, ...(wrong.length > 0 && { problem: wrong.join("; ") }) };
     } catch (error) {
-        return { objects: {}, problem: `it cannot be opened: ${errorLine(error)}` };
+        return { objects: {}, problem: `verification failed: ${errorLine(error)}` };
     }
 }
