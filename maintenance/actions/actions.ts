@@ -24,7 +24,7 @@ import { REPAIR, repairJob } from "./etcd/repair";
 import { REBOOT } from "./reboot/reboot";
 import { RECOVER, recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
-import { restoreJob, undoRestoreJob } from "./restore/restore";
+import { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
 
 export { certsJob } from "./certs/certs";
 export { expiredCertificatesJob, needsExpiredRenewal } from "./certs/renewExpired";
@@ -33,7 +33,7 @@ export { moveLeaderJob, promoteJob, removeJob, replaceJob } from "./etcd/members
 export { repairJob } from "./etcd/repair";
 export { rebootJob } from "./reboot/reboot";
 export { recoverJob } from "./recover/recover";
-export { restoreJob, undoRestoreJob } from "./restore/restore";
+export { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
 
 /** The actions that are resumed from a journal, which names them. */
 export const ROLLING_ACTIONS: readonly RollingAction[] = [REBOOT, CERTS, CERTS_IN_PLACE];

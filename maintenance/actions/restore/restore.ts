@@ -1,5 +1,6 @@
 import { ConfigError } from "../../../model/configError";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
+import { withSnapshotFile } from "../../adapters/host/snapshotFile";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
@@ -44,6 +45,12 @@ export function restoreJob(cluster: SshCluster, name: string, request: RestoreRe
         );
     const operation = { command: `${RESTORE.command} ${name}`, takesOver: /^quorate etcd replace/ };
     return hostJob(cluster, operation, restorePlanner(cluster, name, request));
+}
+
+/** The same for the files that `snapshot pull` wrote. @throws ConfigError when they are damaged */
+export async function restoreFileJob(cluster: SshCluster, file: string, request: RestoreRequest): Promise<RestoreJob> {
+    const snapshots = await withSnapshotFile(cluster.recovery.snapshots, file);
+    return restoreJob({ ...cluster, recovery: { ...cluster.recovery, snapshots } }, snapshots.name, request);
 }
 
 /** Rolls back an interrupted restore. After one that has finished, restores the data that it has set aside. */

@@ -7,6 +7,7 @@ import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
 
 interface RestoreOptions extends ChangeOptions {
     readonly key?: string;
+    readonly file?: string;
     readonly fromCluster?: string;
     readonly undo: boolean;
 }
@@ -22,6 +23,7 @@ export function restoreCommand(io: Io): Command {
     addClusterOptions(command, { meaning: "timeout for each short request", value: "1m" });
     addChangeOptions(command, [
         new Option("--key <file>", "secret key of age that decrypts the snapshot; it stays on this machine"),
+        new Option("--file <file>", "restore a file from `quorate snapshot pull`, without a store"),
         new Option("--from-cluster <name>", "the snapshot is of another, lost cluster with this name"),
         new Option("--undo", "return to the data that etcd had before the last restore").default(false),
     ]);
@@ -30,6 +32,7 @@ export function restoreCommand(io: Io): Command {
         examples(command, [
             ["NAME --stack prod --key snapshots.key --dry-run", "show what would be lost"],
             ["NAME --stack prod --key snapshots.key --from-cluster prod", "restore into a newly created cluster"],
+            ["--file NAME.tar.zst.age --stack prod --key snapshots.key", "restore a downloaded snapshot"],
             ["--stack prod --undo --key snapshots.key", "roll back the last restore"],
         ]),
     );
@@ -39,18 +42,24 @@ export function restoreCommand(io: Io): Command {
         const { requireSnapshotPolicy } =
             require("../../cluster/findSnapshot") as typeof import("../../cluster/findSnapshot");
         const { runOnHosts } = require("../session") as typeof import("../session");
-        const { key, undo, fromCluster } = options;
-        if ((name === undefined) !== undo) {
-            const message = undo
-                ? "takes no snapshot; leave the name out"
-                : "is missing; `quorate snapshot list` prints all names";
-            throw new ConfigError("command line", [{ path: undo ? "--undo" : "snapshot", message }]);
-        }
+        const { key, file, undo, fromCluster } = options;
+        requireOneSource(name, options);
         if (key === undefined && !undo) throw missingKeyError();
         const request = { identities: key === undefined ? undefined : readAgeKeyFile(key), fromCluster };
         return runOnHosts(options, io, (cluster, jobs) => {
             requireSnapshotPolicy(cluster.inventory);
+            if (file !== undefined) return jobs.restoreFileJob(cluster, file, request);
             return name === undefined ? jobs.undoRestoreJob(cluster, request) : jobs.restoreJob(cluster, name, request);
         });
     });
+}
+
+/** @throws ConfigError unless exactly one of a name, `--file` and `--undo` is given */
+function requireOneSource(name: string | undefined, { file, undo }: RestoreOptions): void {
+    const refuse = (path: string, message: string) => new ConfigError("command line", [{ path, message }]);
+    if (undo && (name ?? file) !== undefined)
+        throw refuse("--undo", `takes no snapshot; leave ${name === undefined ? "--file" : "the name"} out`);
+    if (name !== undefined && file !== undefined) throw refuse("--file", "cannot be combined with a snapshot name");
+    if (!undo && (name ?? file) === undefined)
+        throw refuse("snapshot", "is missing; `quorate snapshot list` prints all names");
 }

@@ -27,9 +27,9 @@ describe("a restore that is killed", function () {
     after(async () => lab.stop());
 
     /** Leaves this machine without any state of the run. */
-    async function killIn(phase: string): Promise<void> {
+    async function killIn(phase: string, words = restoring()): Promise<void> {
         if ((await later()) === "") await kubectl("create configmap later");
-        const child = lab.startQuorate(...restoring());
+        const child = lab.startQuorate(...words);
         let said = "";
         child.stderr?.on("data", (data: Buffer) => {
             said += data.toString();
@@ -68,6 +68,15 @@ describe("a restore that is killed", function () {
                 assert.equal(await later(), "");
                 assert.equal(await lab.on("cp2", "cat /var/lib/quorate/restore 2>/dev/null; true"), "");
             });
+
+    it("needs no store with --file, also to be finished", async () => {
+        await succeeds("snapshot", "pull", snapshot, "--to", lab.state);
+        for (const host of NODES) await lab.on(host, "rm -rf /var/backups/quorate/*");
+        const file = ["restore", "--file", `${lab.state}/${snapshot}.tar.zst.age`, "--key", snapshotKey(lab), "--yes"];
+        await killIn("swap-data", file);
+        await succeeds(...file);
+        assert.equal(await later(), "");
+    });
 
     it("has left the cluster healthy after all that", () => works(lab, NODES));
 });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { parseDisk } from "../../../../../maintenance/adapters/etcd/memberDisks";
+import { SHOW_DISK } from "../../../../../steps/etcd/etcdScripts";
+import { BashHost } from "../../../steps/bashHost";
 
 const metrics = (buckets: readonly number[], sum: number) =>
     [
@@ -31,4 +33,26 @@ describe("the disk of an etcd member", () => {
     it("is named when df has no answer", () => {
         assert.throws(() => parseDisk("room \nlook\nlook\n"), /df reports nothing for etcd's data/);
     });
+
+    for (const [disk, each, reads, nowSeconds] of [
+        ["fast", "n / 1000", 2, 0.001],
+        ["slow", "n / 2", 6, 0.5],
+        ["idle", "n = 0", 16, undefined],
+    ] as const)
+        it(`is read ${reads} times when it is ${disk}`, () => {
+            const host = new BashHost();
+            try {
+                host.write("/var/lib/etcd/db", "");
+                host.fake("sleep");
+                const lines = `"etcd_disk_wal_fsync_duration_seconds_sum %s\\netcd_disk_wal_fsync_duration_seconds_count %s\\n"`;
+                host.fake(
+                    "curl",
+                    `awk '/^curl/ { n++ } END { sum = ${each}; printf ${lines}, sum, n }' ${host.at("/calls")}`,
+                );
+                assert.equal(parseDisk(host.run(SHOW_DISK).stdout).nowSeconds, nowSeconds);
+                assert.equal(host.calls().filter((call) => call.startsWith("curl")).length, reads);
+            } finally {
+                host.remove();
+            }
+        });
 });
