@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { parse } from "yaml";
+import { parseWorkload } from "../../../components/workload/workloadArgs";
+import { refuseMissingHook } from "../../../maintenance/adapters/ownBalancer/refuseMissingHook";
+import { messageOf } from "../../../maintenance/base/exitCodes";
+import { parseClusterConfig } from "../../../model/clusterConfig";
+import { refuseNewerFormat } from "../../../model/storedFormat";
+import { budgetPresent } from "../../../policies/rules/budgetPresent";
+import { findingsOf } from "../../../policies/rules/rule";
+import { workloadArgs } from "../components/workload/sampleArgs";
+import { deployment } from "../policies/sample";
+import { fenced, read } from "./manualText";
+
+function errorOf(work: () => unknown): Error {
+    try {
+        work();
+    } catch (error) {
+        return error as Error;
+    }
+    return assert.fail("nothing was refused");
+}
+
+const shown = (guide: string, marker: string) => fenced(`docs/guide/${guide}.md`, marker).trimEnd();
+
+describe("the guides show the real output", () => {
+    it("of a policy violation", () => {
+        const { level, severity, name, wants } = budgetPresent;
+        const [finding] = findingsOf(budgetPresent, [deployment("shop")]);
+        assert.deepEqual(shown("policies", "violation").split("\n  "), [
+            `- [${level}] [severity: ${severity}]  ${name}  (kubernetes:apps/v1:Deployment: shop)`,
+            wants,
+            finding?.message.replace("shop/shop", "default/shop"),
+        ]);
+    });
+
+    it("of a workload with one replica", () => {
+        const { message } = errorOf(() => parseWorkload("shop", { ...workloadArgs(), replicas: 1 }));
+        assert.equal(shown("workloads", "refused"), message);
+    });
+
+    it("of Pound on the control planes", () => {
+        const example = read("examples/Pulumi.compact.yaml").replace(/^( +)placement:/m, "$1kind: pound\n$&");
+        const { config } = parse(example) as { config: Record<string, unknown> };
+        const { message } = errorOf(() => parseClusterConfig(config["quorate:cluster"]));
+        assert.ok(message.split("\n  ").includes(shown("pound", "refused")), message);
+    });
+
+    it("of a missing load balancer hook", () => {
+        const program = "/nonexistent/own-balancer";
+        const error = errorOf(() => refuseMissingHook("quorate reboot", { balancerHook: { program, backends: [] } }));
+        assert.equal(shown("own-balancer", "missing"), messageOf(error)?.replace("/nonexistent", "/usr/local/bin"));
+    });
+
+    it("of an inventory in a newer format", () => {
+        const error = errorOf(() => refuseNewerFormat("inventory", { schemaVersion: 2 }, "--outputs outputs.json"));
+        assert.equal(shown("updating-quorate", "newer"), messageOf(error));
+    });
+});
