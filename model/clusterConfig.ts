@@ -14,42 +14,48 @@ import { poolSchema } from "./pool";
 
 const fields = z.strictObject({
     name: nameSchema.meta({
-        description: "Lower-case letters, digits and `-`, at most 63, like every name here.",
+        description: "Name of the cluster. Like all names in this file: lowercase letters, digits and `-`, at most 63 " +
+"characters.",
         later: "refused",
     }),
     versions: versionsSchema.meta({
         description:
-            "With `artifacts.source` `release` or `mirror` a version must be in the catalogue of checksums, `steps/artifacts/releases.json`.",
+            "If `artifacts.source` is `release` or `mirror`, each version must be in the checksum catalogue, " +
+"`steps/artifacts/releases.json`.",
     }),
     hosts: z
         .array(hostSchema)
         .min(1, { error: "no hosts; list at least three control planes" })
         .meta({ description: "The list of hosts.", later: "yes" }),
     pools: z.array(poolSchema).default([]).meta({
-        description: "Pools with labels or taints; `default` need not be listed.",
+        description: "Worker pools with labels or taints; `default` need not be listed.",
         later: "yes",
     }),
-    ssh: sshSchema.prefault({}).meta({ description: "How hosts are reached." }),
-    endpoint: endpointSchema.meta({ description: "What clients dial, and what passes their connections on." }),
-    network: networkSchema.meta({ description: "Networks in CIDR notation, apart from each other." }),
-    artifacts: artifactsSchema.meta({ description: "Where programs and images come from." }),
+    ssh: sshSchema.prefault({}).meta({ description: "SSH access to the hosts." }),
+    endpoint: endpointSchema.meta({ description: "The address that clients connect to, and the load balancers that forward their connections." }),
+    network: networkSchema.meta({ description: "Networks in CIDR notation. They must not overlap." }),
+    artifacts: artifactsSchema.meta({ description: "Source of binaries and images." }),
     proxy: proxySchema.prefault({}).meta({
         description:
-            "Used for artifacts, packages and images, and by the control plane for what lies outside (identity providers, webhooks). A change restarts the API servers one after the other, and containerd, whose containers go on. Proxies in the hosts' own environment are never used.",
+            "HTTP proxy for artifacts, packages and images, and for the control plane's requests to external " +
+"services (identity providers, webhooks). A change restarts the API servers one at a time, and " +
+"restarts containerd; containers keep running. Proxy variables in the hosts' own environment are " +
+"ignored.",
     }),
-    etcd: etcdSchema.prefault({}).meta({ description: "The store of the cluster's state." }),
+    etcd: etcdSchema.prefault({}).meta({ description: "etcd, which stores the cluster's state." }),
     snapshots: snapshotsSchema.prefault({}).meta({
-        description: "Encrypted snapshots of etcd, with the keys that a restore needs.",
+        description: "Encrypted etcd snapshots, including the keys that a restore needs.",
     }),
     apiServer: apiServerSchema.prefault({}).meta({ description: "kube-apiserver on every control plane." }),
     kubelet: kubeletSchema.prefault({}).meta({ description: "kubelet on every node." }),
     failureDetection: failureDetectionSchema.prefault({}).meta({
         description:
-            "How soon silent nodes and leaders count as failed. Kubernetes' own times hold without this section.",
+            "How quickly unreachable nodes and leaders are considered failed. Without this section, the " +
+"Kubernetes defaults apply.",
     }),
-    leaderElection: leaderElectionSchema.prefault({}).meta({ description: "Of scheduler and controller-manager." }),
+    leaderElection: leaderElectionSchema.prefault({}).meta({ description: "Leader election of kube-scheduler and kube-controller-manager." }),
     protect: z.boolean().default(true).meta({
-        description: "`pulumi destroy` refuses until this is `false` and `pulumi up` has run.",
+        description: "Deletion protection: `pulumi destroy` refuses until you set this to `false` and run `pulumi up`.",
         later: "yes",
     }),
     /** Off because an eviction storm must not reach them (TRAPS 24). */

@@ -28,10 +28,10 @@ const notAmong = (keys: readonly string[]) =>
 
 const taintSchema = z.strictObject({
     key: notAmong(SET_BY_KUBERNETES).meta({
-        description: "Not those that Kubernetes sets itself, such as `node.kubernetes.io/unschedulable`.",
+        description: "Taint key. Must not be a key that Kubernetes sets, such as `node.kubernetes.io/unschedulable`.",
         later: "yes",
     }),
-    value: labelValueSchema.default("").meta({ description: "Tolerations may ask for it.", later: "yes" }),
+    value: labelValueSchema.default("").meta({ description: "Taint value, which tolerations can match.", later: "yes" }),
     effect: z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]).meta({
         description: "`NoSchedule`, `PreferNoSchedule` or `NoExecute`.",
         later: "yes",
@@ -40,10 +40,11 @@ const taintSchema = z.strictObject({
 
 /** Workers that share labels and taints. */
 export const poolSchema = z.strictObject({
-    name: nameSchema.meta({ description: "A node's label `quorate.dev/pool` says its pool.", later: "yes" }),
+    name: nameSchema.meta({ description: "Name of the pool. Its nodes have it in the label `quorate.dev/pool`.", later: "yes" }),
     labels: z.record(notAmong(SAID_OF_EACH_NODE), labelValueSchema).default({}).meta({
         description:
-            "Labels of the pool's nodes; `quorate.dev/...` are quorate's own, and `kubernetes.io/hostname` and the like the cluster's.",
+            "Labels of the pool's nodes. `quorate.dev/...` is reserved for quorate, and labels such as " +
+"`kubernetes.io/hostname` for Kubernetes.",
         later: "yes",
     }),
     taints: z.array(taintSchema).default([]).meta({ description: "Taints of the pool's nodes.", later: "yes" }),

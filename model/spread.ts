@@ -10,9 +10,9 @@ const ZONE = "topology.kubernetes.io/zone";
 export const spreadSchema = (nodes: "required" | "preferred") =>
     z
         .strictObject({
-            /** `required`: a replica waits rather than give a node two more than another. `preferred`: a wish. */
+            /** `required`: a replica stays pending rather than exceed a skew of 1 between nodes. `preferred`: best effort. */
             nodes: z.enum(["required", "preferred"]).default(nodes),
-            /** Whether nodes have the label `topology.kubernetes.io/zone`; then zones are evened out too, as a wish. */
+            /** Whether nodes have the label `topology.kubernetes.io/zone`; if so, zones are also balanced, best effort. */
             zones: z.boolean().default(false),
         })
         .prefault({});

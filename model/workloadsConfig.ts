@@ -10,40 +10,42 @@ const skipperSchema = z.strictObject({
     image: imageSchema.meta({ description: "Skipper's image, with its version." }),
     port: portSchema.default(80).meta({
         description:
-            "Where it listens on the ingress hosts: `endpoint.ingress[].targetPort` of the cluster, or its `port`.",
+            "Port that Skipper listens on, on the ingress hosts. Must match the cluster's " +
+"`endpoint.ingress[].targetPort`, or else its `port`.",
     }),
     drain: positiveDurationWithDefault("10s").meta({
         description:
-            "How long a proxy told to end serves on while its check fails; longer than the balancers take to notice.",
+            "How long a terminating Skipper pod keeps serving while its health check fails. Must be longer " +
+"than the load balancers take to detect the failure.",
     }),
 });
 
 const amountsSchema = z.strictObject({
-    cpu: cpuSchema.meta({ description: "CPU kept for each pod." }),
-    memory: memorySchema.meta({ description: "Memory kept for each pod." }),
+    cpu: cpuSchema.meta({ description: "CPU request of each pod." }),
+    memory: memorySchema.meta({ description: "Memory request of each pod." }),
 });
 
 const resourcesSchema = z.strictObject({
-    qos: z.literal("burstable").default("burstable").meta({ description: "There is no other here." }),
+    qos: z.literal("burstable").default("burstable").meta({ description: "QoS class. No other class is supported here." }),
     requests: amountsSchema,
-    limits: z.strictObject({ memory: memorySchema.meta({ description: "More ends the pod." }) }),
+    limits: z.strictObject({ memory: memorySchema.meta({ description: "Memory limit. A container that exceeds it is killed." }) }),
 });
 
 /** A web application in few words; what it says is checked as the arguments of HaWorkload. */
 const applicationSchema = z.strictObject({
-    name: nameSchema.meta({ description: "Name of its Deployment, Service and the others." }),
-    namespace: nameSchema.default("default").meta({ description: "Must exist." }),
-    image: imageSchema.meta({ description: "With a tag other than `latest`, or a digest." }),
-    args: z.array(argumentSchema).default([]).meta({ description: "Arguments of the image's program." }),
-    port: portSchema.meta({ description: "That it serves HTTP on." }),
-    readinessPath: httpPathSchema.meta({ description: "Answers 2xx while a pod can serve." }),
-    replicas: z.number().int().min(2).default(3).meta({ description: "2 or more." }),
+    name: nameSchema.meta({ description: "Name of the Deployment, the Service and the other objects." }),
+    namespace: nameSchema.default("default").meta({ description: "An existing namespace." }),
+    image: imageSchema.meta({ description: "Container image, with a digest or a tag other than `latest`." }),
+    args: z.array(argumentSchema).default([]).meta({ description: "Arguments to the image's entrypoint." }),
+    port: portSchema.meta({ description: "Port that the application serves HTTP on." }),
+    readinessPath: httpPathSchema.meta({ description: "HTTP path that returns 2xx while a pod can serve." }),
+    replicas: z.number().int().min(2).default(3).meta({ description: "Number of replicas; 2 or more." }),
     resources: resourcesSchema,
     user: z.number().int().optional().meta({
         description:
-            "Number of the user it runs as; the image's own when left out, which must then be a number other than 0.",
+            "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",
     }),
-    host: servedNameSchema.meta({ description: "The name that clients ask for." }),
+    host: servedNameSchema.meta({ description: "Host name of the Ingress." }),
 });
 
 /** Two of one name are one object, and requests for a host that two have reach either. */
@@ -69,34 +71,35 @@ const stackSchema = z.string().regex(/^([\w.-]{1,100}\/[\w.-]{1,100}\/)?[\w.-]{1
 const ingressSchema = z.discriminatedUnion("controller", [
     skipperSchema,
     z.strictObject({
-        controller: z.literal("none").meta({ description: "`none`: you install an ingress proxy yourself." }),
+        controller: z.literal("none").meta({ description: "`none`: you install an ingress controller yourself." }),
     }),
 ]);
 
 /** Backups in few words; what it says is checked as the arguments of VeleroBackups. */
 const backupsSchema = z.strictObject({
     store: nameSchema.meta({
-        description: "Name of an `s3` store of the cluster's snapshots, `snapshots.stores[].name` there.",
+        description: "Name of an `s3` store in the cluster's `snapshots.stores`.",
     }),
     secrets: z.enum(["inClear", "leftOut"]).meta({
         description:
-            "Velero encrypts nothing: `inClear` shows every Secret to whoever may read the store, with `leftOut` a restore needs them from elsewhere.",
+            "Velero does not encrypt backups. With `inClear`, anyone who can read the store can read every " +
+"Secret. With `leftOut`, you must restore Secrets from another source.",
     }),
-    schedule: z.string().default("0 1 * * *").meta({ description: "As in cron, by UTC." }),
-    keepDays: z.number().int().min(1).default(30).meta({ description: "Until a backup is deleted." }),
+    schedule: z.string().default("0 1 * * *").meta({ description: "Cron schedule, in UTC." }),
+    keepDays: z.number().int().min(1).default(30).meta({ description: "Days until a backup is deleted." }),
     volumes: z.boolean().default(false).meta({
-        description: "Also the files in pods' volumes, read by an agent on each node that runs as root.",
+        description: "Also backs up the files in pod volumes, using an agent that runs as root on each node.",
     }),
     image: imageSchema.optional().meta({
-        description: "Velero's image, 1.18 or newer, in a registry of your own; the project's when left out.",
+        description: "Velero image, 1.18 or newer, in your own registry. Defaults to the upstream image.",
     }),
-    pluginImage: imageSchema.optional().meta({ description: "The same of its plugin for S3." }),
+    pluginImage: imageSchema.optional().meta({ description: "Image of Velero's S3 plugin, in your own registry. Defaults to the upstream image." }),
 });
 
 /** The shape of `quorate:workloads`. */
 export const workloadsSchema = z.strictObject({
     cluster: stackSchema.meta({
-        description: "The stack that made the cluster; of another project, `ORGANIZATION/PROJECT/STACK`.",
+        description: "The stack that created the cluster; `ORGANIZATION/PROJECT/STACK` if it is in another project.",
     }),
     ingress: ingressSchema,
     ingressClass: nameSchema.default("skipper").meta({
@@ -108,7 +111,7 @@ export const workloadsSchema = z.strictObject({
         .default([])
         .meta({ description: "Each becomes an HaWorkload." }),
     backups: backupsSchema.optional().meta({
-        description: "Backups of all namespaces by Velero; none when left out.",
+        description: "Velero backups of all namespaces; disabled if omitted.",
     }),
 });
 

@@ -1,6 +1,6 @@
 import type { Rule } from "./rules/rule";
 
-const HEADER = ["Rule", "Level", "What it wants", "Why", "Settings"];
+const HEADER = ["Rule", "Level", "Requirement", "Why", "Settings"];
 
 /** The rules as a Markdown table for the reference; one line each, columns unpadded, ending without a newline. */
 export function rulesTable(rules: readonly Rule[]): string {

@@ -57,9 +57,12 @@ export interface HaClusterArgs {
  * always after those that join.
  */
 export class HaCluster extends pulumi.ComponentResource {
-    /** Describes the cluster, without secrets. The program must export it by this name: the next `up` and `quorate` read it. */
+    /**
+     * Description of the cluster, without secrets. The program must export it under this name: the next `pulumi up` and
+     * `quorate` read it.
+     */
     readonly inventory: pulumi.Output<ClusterInventory>;
-    /** The administrator's; secret. */
+    /** The admin kubeconfig; a secret. */
     readonly kubeconfig: pulumi.Output<string>;
     /**
      * The same as long as the cluster lives. A kubernetes provider that gets it as its `clusterIdentifier` keeps all objects, whatever

@@ -8,13 +8,13 @@ import { type Rule, problemIf } from "./rules";
 /** How a pod ends: it serves on while the others forget it, then the application is told to stop, then it is killed. */
 export const drainSchema = z
     .strictObject({
-        /** From the decision to end a pod until its application is told. */
+        /** Delay between the start of a pod's termination and SIGTERM. */
         preStop: secondsWithDefault(POD_END.preStop.toString()),
-        /** What the application itself needs after SIGTERM to finish what it has accepted. */
+        /** Time that the application needs after SIGTERM to finish requests in flight. */
         app: secondsWithDefault(POD_END.app.toString()),
         /**
-         * Until the kill, all of it; preStop, app and 5 s when left out. A host that is shut down without a drain leaves pods no more than
-         * `kubelet.shutdownGracePeriod`.
+         * Total time until SIGKILL; defaults to `preStop` plus `app` plus 5 s. If a host shuts down without a drain,
+         * pods get at most `kubelet.shutdownGracePeriod`.
          */
         grace: secondsSchema.optional(),
     })

@@ -11,11 +11,11 @@ export type { HaIngressArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaIngress extends pulumi.ComponentResource {
-    /** The DaemonSet of the proxies, in kube-system. */
+    /** Name of the ingress controller's DaemonSet, in kube-system. */
     readonly daemonSetName: pulumi.Output<string>;
-    /** What Ingresses name to be served by it. */
+    /** Name of the IngressClass that Ingresses use to select this controller. */
     readonly ingressClassName: pulumi.Output<string>;
-    /** Done when the proxy is ready on every ingress node. */
+    /** Resolves when the ingress controller is ready on every ingress node. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaIngressArgs, options?: pulumi.ComponentResourceOptions) {

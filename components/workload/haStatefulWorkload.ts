@@ -12,13 +12,13 @@ export type { HaStatefulWorkloadArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaStatefulWorkload extends pulumi.ComponentResource {
-    /** The StatefulSet of the replicas; their pods have this name and a number. */
+    /** Name of the StatefulSet. Its pods have this name and an ordinal. */
     readonly statefulSetName: pulumi.Output<string>;
-    /** The Service for clients. */
+    /** Name of the Service for clients. */
     readonly serviceName: pulumi.Output<string>;
-    /** The Service that gives each pod a DNS name. */
+    /** Name of the headless Service that gives each pod a DNS name. */
     readonly peerServiceName: pulumi.Output<string>;
-    /** Done when all replicas are ready. */
+    /** Resolves when all replicas are ready. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaStatefulWorkloadArgs, options?: pulumi.ComponentResourceOptions) {

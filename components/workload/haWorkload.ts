@@ -11,11 +11,11 @@ export type { HaWorkloadArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class HaWorkload extends pulumi.ComponentResource {
-    /** The Deployment of the replicas. */
+    /** Name of the Deployment. */
     readonly deploymentName: pulumi.Output<string>;
-    /** The Service for clients. */
+    /** Name of the Service for clients. */
     readonly serviceName: pulumi.Output<string>;
-    /** Done when all replicas are available. */
+    /** Resolves when all replicas are available. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaWorkloadArgs, options?: pulumi.ComponentResourceOptions) {

@@ -26,15 +26,15 @@ const NO_PORTS = "write at least one port that the load balancers send requests 
 const fields = z.strictObject({
     name: objectName(),
     ...podFields,
-    /** Where the proxy listens, in its pod and on its nodes. */
+    /** Ports that the ingress controller listens on, in its pod and on its nodes. */
     ports: z
         .array(
             z.strictObject({
                 /** Name of the port, for example `http`; at most 15 characters. */
                 name: portName,
-                /** Where the proxy listens in its pod. */
+                /** Port in the controller's pod. */
                 containerPort: portNumber,
-                /** The port of each ingress node that leads there. */
+                /** Port on each ingress node that forwards to `containerPort`. */
                 hostPort: portNumber,
             }),
             {
@@ -42,27 +42,30 @@ const fields = z.strictObject({
             },
         )
         .min(1, { error: `is empty; ${NO_PORTS}` }),
-    /** Answers 2xx while the proxy can serve, and no more from SIGTERM on. */
+    /** Health endpoint. It must return 2xx while the controller can serve, and fail after SIGTERM. */
     health: z.strictObject(
         {
-            /** The port in the pod that the kubelet asks; need not be one of `ports`. */
+            /** Port in the pod that the kubelet probes; need not be one of `ports`. */
             port: portNumber,
-            /** The HTTP path that the readiness probe asks for. */
+            /** HTTP path of the readiness probe. */
             path: httpPathSchema,
         },
         { error: neededBecause("write { port, path } of the proxy's own health check") },
     ),
-    /** Where the proxy serves metrics in its pod: declared as the port `metrics` unless another has that number. */
+    /**
+     * Port in the pod that serves metrics. It is declared as the port `metrics`, unless another port has the same
+     * number.
+     */
     metricsPort: portNumber.optional(),
-    /** What the proxy may do with the Kubernetes API, in all namespaces. */
+    /** The controller's RBAC permissions, in all namespaces. */
     rules: z
         .array(
             z.strictObject({
-                /** Groups of the API, for example `networking.k8s.io`; `""` is the core group. */
+                /** API groups, for example `networking.k8s.io`; `""` is the core group. */
                 apiGroups: z.array(z.string()).min(1),
-                /** Resources of those groups, for example `ingresses`. */
+                /** Resources in those groups, for example `ingresses`. */
                 resources: z.array(z.string().min(1)).min(1),
-                /** What it may do with them, for example `get`, `list` and `watch`. */
+                /** Allowed verbs, for example `get`, `list` and `watch`. */
                 verbs: z.array(z.string().min(1)).min(1),
             }),
             {
@@ -72,54 +75,64 @@ const fields = z.strictObject({
             },
         )
         .min(1, { error: "is empty; the proxy could read no Ingress" }),
-    /** The IngressClass that is made for the proxy. */
+    /** The IngressClass to create for the controller. */
     ingressClass: z.strictObject(
         {
-            /** What Ingresses write as their `ingressClassName`. */
+            /** Name that Ingresses use as their `ingressClassName`. */
             name: objectName(),
-            /** What the proxy calls itself, for example `zalando.org/skipper`. */
+            /** The controller's identifier, for example `zalando.org/skipper`. */
             controller: z.string().regex(/^[a-z0-9.-]+\/[A-Za-z0-9._/-]+$/, {
                 error: ({ input }) => `"${String(input)}" names no controller; write DOMAIN/NAME`,
             }),
-            /** Whether it serves Ingresses that name no class. */
+            /** Whether the controller serves Ingresses that specify no class. */
             default: z.boolean().default(false),
         },
         { error: neededBecause("write { name, controller } of the IngressClass that it serves") },
     ),
     /**
-     * What Ingresses that it serves must keep to, as CEL over `object` and `variables.annotations`; the API refuses others
-     * with the message. For proxies whose annotations can do more than their authors may (TRAPS 76).
+     * Admission rules for the Ingresses that the controller serves, as CEL over `object` and `variables.annotations`.
+     * The API server rejects other Ingresses with the message. Use them if the controller's annotations would give
+     * Ingress authors more access than they should have.
      */
     admission: z
         .array(
             z.strictObject({
-                /** CEL that must be true of an Ingress; an error in it refuses too. */
+                /** CEL expression that must be true for an Ingress. An evaluation error also rejects the Ingress. */
                 expression: z.string().min(1),
-                /** What the author of a refused Ingress is told. */
+                /** Error message for a rejected Ingress. */
                 message: z.string().min(1),
             }),
         )
         .default([]),
-    /** Must succeed on each node before the proxy starts there, after every boot: for example reach a pod of another node. */
+    /**
+     * Init container that must succeed on each node, after every boot, before the controller starts. For example, it
+     * can check connectivity to a pod on another node.
+     */
     gate: z
         .strictObject({
             /** The image of this init container, with a digest or a tag other than `latest`. */
             image: imageSchema,
             /** Replaces the image's entrypoint. */
             command: z.array(z.string()).default([]),
-            /** Arguments of the entrypoint; the image's own when both this and `command` are left out. */
+            /** Arguments to the entrypoint. If both `args` and `command` are omitted, the image's arguments apply. */
             args: z.array(z.string()).default([]),
         })
         .optional(),
-    /** How long the proxy, told to end, goes on serving while its health check fails. Set the same in the proxy itself. */
+    /**
+     * How long a terminating controller keeps serving while its health check fails. Configure the same value in the
+     * controller itself.
+     */
     drain: secondsSchema,
-    /** How long the load balancers' checks may take to notice: interval x fall. */
+    /** How long the load balancers' health checks can take to detect a failure: interval x fall. */
     balancerNotices: secondsSchema.optional(),
-    /** From SIGTERM to the kill; the drain and 15 s when left out. */
+    /** Time from SIGTERM to SIGKILL; defaults to `drain` plus 15 s. */
     grace: secondsSchema.optional(),
-    /** How long a new proxy must have been ready before the next node's is replaced: until balancers use it again. */
+    /**
+     * How long a new pod must be ready before the pod on the next node is replaced. Must cover the time until the load
+     * balancers return it to rotation.
+     */
     minReady: secondsWithDefault("10s"),
-    /** The PriorityClass of the pods; `system-node-critical`, the higher one, when left out. */
+    /** PriorityClass of the pods; defaults to `system-node-critical`, the higher one. */
     priorityClassName: z.enum(["system-node-critical", "system-cluster-critical"]).default("system-node-critical"),
 });
 
@@ -137,7 +150,7 @@ export type IngressProxy = z.output<typeof fields>;
 
 /** The arguments of {@link HaIngress}. Plain values, so that all of them are checked before anything is created. */
 export interface HaIngressArgs extends WithoutName<z.input<typeof fields>> {
-    /** Name of the objects; the component's own when left out. */
+    /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
 

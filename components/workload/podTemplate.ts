@@ -11,7 +11,7 @@ import { containerSecurity, podSecurity, securitySchema } from "./security";
 
 /** What every workload's pods are made from. */
 export const podFields = {
-    /** Labels of the workload's objects and pods, beside those that the component sets. */
+    /** Labels of the workload's objects and pods, in addition to the labels that the component sets. */
     labels: labelsSchema,
     /** Annotations of the workload's objects and pods. */
     annotations: annotationsSchema,
@@ -19,13 +19,13 @@ export const podFields = {
     image: z.string({ error: neededBecause("write the image with a tag or a digest") }).pipe(imageSchema),
     /** Replaces the image's entrypoint. */
     command: z.array(argumentSchema).default([]),
-    /** Arguments of the entrypoint; the image's own when both this and `command` are left out. */
+    /** Arguments to the entrypoint. If both `args` and `command` are omitted, the image's arguments apply. */
     args: z.array(argumentSchema).default([]),
-    /** Environment variables by name: text, a key of a Secret or a ConfigMap, or a field of the pod. */
+    /** Environment variables by name: a string, a key of a Secret or ConfigMap, or a field of the pod. */
     env: environmentSchema,
-    /** CPU and memory kept for the container, and its limits, by class of service; amounts as `100m` and `128Mi`. */
+    /** The container's CPU and memory requests and limits, by QoS class; quantities such as `100m` and `128Mi`. */
     resources: resourcesSchema,
-    /** As whom the container runs and what it may do; not as root and without capabilities when left out. */
+    /** The container's security context; by default non-root and without capabilities. */
     security: securitySchema,
 };
 

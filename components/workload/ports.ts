@@ -7,11 +7,11 @@ import type { Rule } from "./rules";
 
 const portSchema = z
     .strictObject({
-        /** What probes and Ingresses call the port, for example `http`; at most 15 characters. */
+        /** Name that probes and Ingresses use for the port, for example `http`; at most 15 characters. */
         name: portName,
-        /** Where the application listens in its pod. */
+        /** Port that the application listens on in its pod. */
         containerPort: portNumber,
-        /** Where the Service listens; the container's port when left out. */
+        /** Port of the Service; defaults to `containerPort`. */
         servicePort: portNumber.optional(),
     })
     .transform(({ servicePort, ...port }) => ({ ...port, servicePort: servicePort ?? port.containerPort }));

@@ -9,18 +9,21 @@ const HIGHEST_PRIORITY = 1_000_000_000;
 
 /** Who is scheduled first and evicted last; nothing here means the cluster's default. */
 export const priorityFields = {
-    /** A PriorityClass that exists. */
+    /** Name of an existing PriorityClass. */
     priorityClassName: otherObject.optional(),
-    /** A PriorityClass of this workload's own. */
+    /** A PriorityClass to create for this workload. */
     priorityClass: z
         .strictObject({
-            /** Pods of more value are scheduled first; at most 1000000000, and may be negative. */
+            /** Pods with a higher value are scheduled first. At most 1000000000; can be negative. */
             value: wholeNumber(-HIGHEST_PRIORITY, HIGHEST_PRIORITY),
-            /** Whether pods of less value are evicted to make room. */
+            /** Whether pods with a lower priority are preempted to free capacity. */
             preempts: z.boolean().default(true),
         })
         .optional(),
-    /** Says that the cluster does not work without this: the `system-*` classes are for such add-ons in kube-system. */
+    /**
+     * Declares that the cluster does not work without this workload. The `system-*` classes are reserved for such
+     * add-ons in kube-system.
+     */
     criticalAddon: z.boolean().default(false),
 };
 export type Priority = z.output<z.ZodObject<typeof priorityFields>>;

@@ -9,15 +9,15 @@ const NO_READINESS = "without a readiness path requests go to pods that cannot s
 
 const readinessSchema = z.strictObject(
     {
-        /** Answers 2xx while the pod can serve; may look at what the pod depends on. */
+        /** HTTP path that returns 2xx while the pod can serve. It may check the pod's dependencies. */
         path: z.string({ error: neededBecause(NO_READINESS) }).pipe(httpPathSchema),
-        /** Name of the port; the first of `ports` when left out. */
+        /** Name of the port; defaults to the first of `ports`. */
         port: portName.optional(),
-        /** Time between checks; 2 s when left out. */
+        /** Interval between probes; defaults to 2 s. */
         period: secondsWithDefault("2s"),
-        /** How long an answer may take; 1 s when left out. */
+        /** Timeout of a probe; defaults to 1 s. */
         timeout: secondsWithDefault("1s"),
-        /** Failed checks in a row that take the pod out of the Service; 2 when left out. */
+        /** Consecutive failures before the pod is removed from the Service; defaults to 2. */
         failures: wholeNumber(1).default(2),
     },
     { error: neededBecause(NO_READINESS) },
@@ -30,13 +30,16 @@ const livenessSchema = z
          * connection: the readiness path would restart every pod whenever a database is away.
          */
         path: httpPathSchema.optional(),
-        /** Name of the port; the first of `ports` when left out. */
+        /** Name of the port; defaults to the first of `ports`. */
         port: portName.optional(),
-        /** Time between checks, longer than that of readiness; 10 s when left out. */
+        /** Interval between probes, longer than that of the readiness probe; defaults to 10 s. */
         period: secondsWithDefault("10s"),
-        /** How long an answer may take, also at startup; 5 s when left out. */
+        /** Timeout of a probe, also at startup; defaults to 5 s. */
         timeout: secondsWithDefault("5s"),
-        /** Failed checks in a row until a restart, which must take longer than those of readiness; 6 when left out. */
+        /**
+         * Consecutive failures before a restart; defaults to 6. They must take longer than the readiness probe's
+         * failures.
+         */
         failures: wholeNumber(1).default(6),
     })
     .prefault({});
@@ -45,7 +48,7 @@ const startupSchema = z
     .strictObject({
         /** How long a container may take to pass its liveness check for the first time. */
         limit: secondsWithDefault("60s"),
-        /** Time between checks; 1 s when left out. */
+        /** Interval between probes; defaults to 1 s. */
         period: secondsWithDefault("1s"),
     })
     .prefault({});
@@ -53,11 +56,14 @@ const startupSchema = z
 /** How a container is asked whether it can serve (readiness), must be restarted (liveness), and has begun (startup). */
 export const probesSchema = z.strictObject(
     {
-        /** Whether a pod can serve: the Service sends requests only to those that pass. */
+        /** Readiness probe. The Service sends requests only to pods that pass it. */
         readiness: readinessSchema,
-        /** Whether a container must be restarted; the first port must accept connections when left out. */
+        /**
+         * Liveness probe, which decides whether a container is restarted. By default, the first port must accept
+         * connections.
+         */
         liveness: livenessSchema,
-        /** Whether a container has begun: asks what liveness asks, and holds the other two back until it passes. */
+        /** Startup probe. It runs the liveness check, and delays the other two probes until it passes. */
         startup: startupSchema,
     },
     { error: neededBecause(NO_READINESS) },

@@ -15,26 +15,29 @@ import { rootIsMeant } from "./security";
 
 /** The arguments of workloads whose replicas serve behind a Service. */
 export const replicatedFields = {
-    /** Where the objects live. It must exist: the component does not make it. */
+    /** Namespace of the objects. It must exist: the component does not create it. */
     namespace: namespaceSchema,
     ...podFields,
     ...priorityFields,
-    /** What the application serves over TCP, at least one port; the Service has all of them. */
+    /** TCP ports that the application serves, at least one. The Service exposes all of them. */
     ports: portsSchema,
-    /** How the kubelet checks the container. Times are whole seconds, written as `10s`. */
+    /** The container's probes. Durations are whole seconds, such as `10s`. */
     probes: probesSchema,
-    /** How a pod ends: it serves on while others forget it, then it is told to stop, then it is killed. */
+    /**
+     * Graceful termination: a pod keeps serving while it is removed from endpoints, then receives SIGTERM, then is
+     * killed.
+     */
     drain: drainSchema,
-    /** At least 2; 3 when left out. */
+    /** Number of replicas, at least 2; defaults to 3. */
     replicas: wholeNumber(1).optional(),
-    /** How many replicas drains may take at the same time. */
+    /** How many replicas drains can evict at the same time. */
     maxUnavailable: maxUnavailableSchema,
     /**
-     * How long a new pod must have been ready before a rollout counts it and goes on: longer than the 2 to 4 s that others
-     * need to learn of it (TRAPS 65), and pods that die right after their start stop the rollout.
+     * How long a new pod must be ready before a rollout counts it as available and continues. This covers the 2 to 4 s
+     * that its endpoint takes to propagate, and lets pods that crash right after starting stop the rollout.
      */
     minReady: secondsWithDefault("5s"),
-    /** Mounts the token of the workload's service account: only for what talks to the Kubernetes API. */
+    /** Mounts the workload's service account token. Enable it only for workloads that use the Kubernetes API. */
     apiToken: z.boolean().default(false),
 };
 

@@ -6,15 +6,15 @@ import { type Rule, problemIf } from "./rules";
 /** As whom a container runs. The defaults are Kubernetes' "restricted" pod security standard. */
 export const securitySchema = z
     .strictObject({
-        /** Says that running as root is meant. */
+        /** Allows the container to run as root. */
         root: z.boolean().default(false),
-        /** Number of the user; the image's own when left out, which must then be a number other than 0. */
+        /** User ID. Defaults to the image's user, which must then be numeric and not 0. */
         user: wholeNumber(0).optional(),
-        /** Group that owns the volumes; the number of the user when left out. */
+        /** ID of the group that owns the volumes; defaults to the user ID. */
         group: wholeNumber(0).optional(),
-        /** Refuses writes outside volumes. */
+        /** Mounts the root filesystem read-only, so that only volumes are writable. */
         readOnlyRoot: z.boolean().default(false),
-        /** Linux capabilities beside none, for example NET_BIND_SERVICE. */
+        /** Linux capabilities to add after all are dropped, for example NET_BIND_SERVICE. */
         capabilities: z.array(z.string().regex(/^[A-Z_]+$/, { error: "write it as NET_BIND_SERVICE" })).default([]),
     })
     .prefault({});

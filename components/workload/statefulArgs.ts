@@ -9,15 +9,15 @@ import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, withRules } from "./rules";
 
 const volumeSchema = z.strictObject({
-    /** Name of the volume, with which the names of its claims begin. */
+    /** Name of the volume, and the prefix of its PVC names. */
     name: objectName(),
-    /** The folder in which the container finds it. */
+    /** Directory where the volume is mounted in the container. */
     mountPath: folderSchema,
-    /** What each replica claims, for example `10Gi`. */
+    /** Storage that each replica requests, for example `10Gi`. */
     size: memorySchema,
-    /** The cluster's default when left out. */
+    /** StorageClass; defaults to the cluster's default class. */
     storageClass: otherObject.optional(),
-    /** One node at a time, or even one pod at a time. */
+    /** Whether one node or only one pod can use the volume at a time. */
     accessMode: z.enum(["ReadWriteOnce", "ReadWriteOncePod"]).default("ReadWriteOnce"),
 });
 
@@ -27,11 +27,17 @@ const fields = z.strictObject({
     /** Kubernetes labels each pod with it and a hash of 11 characters, in 63. */
     name: objectName(52),
     ...replicatedFields,
-    /** A wish by default: a pod can only stand where its volume is, and must not wait for another node. */
+    /**
+     * How replicas are spread. Only preferred by default: a pod can run only where its volume is, and must not wait for
+     * another node.
+     */
     spread: spreadSchema("preferred"),
-    /** One volume of each for every replica. They stay when replicas or the whole workload go. */
+    /** Volumes that each replica gets. They are retained when replicas or the whole workload are deleted. */
     volumes: z.array(volumeSchema, { error: neededBecause(NO_VOLUMES) }).min(1, { error: `is empty; ${NO_VOLUMES}` }),
-    /** `OrderedReady` starts replicas one after the other, `Parallel` at the same time: for what needs a quorum to start. */
+    /**
+     * `OrderedReady` starts replicas one at a time. `Parallel` starts them concurrently, for applications that need a
+     * quorum to start.
+     */
     podManagement: z.enum(["OrderedReady", "Parallel"]).default("OrderedReady"),
 });
 
@@ -43,7 +49,7 @@ export type StatefulWorkload = z.output<typeof fields>;
 
 /** The arguments of {@link HaStatefulWorkload}. Plain values, so that all of them are checked before anything is created. */
 export interface HaStatefulWorkloadArgs extends WithoutName<z.input<typeof fields>> {
-    /** Name of the objects; the component's own when left out. */
+    /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
 

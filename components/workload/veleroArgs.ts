@@ -15,11 +15,14 @@ const storeSchema = z.strictObject(
     {
         /** URL of the store, without the bucket. */
         endpoint,
-        /** As the store calls it; many take any. */
+        /** The region; many stores accept any value. */
         region,
-        /** Must be there. */
+        /** An existing bucket. */
         bucket,
-        /** Folder in the bucket for this cluster alone: whoever shares it deletes the others' backups when they are old. */
+        /**
+         * Prefix in the bucket, used only by this cluster. Clusters that share a prefix delete each other's expired
+         * backups.
+         */
         folder: z
             .string({
                 error: neededBecause("write a folder of the bucket for this cluster alone, for example velero/prod"),
@@ -28,25 +31,25 @@ const storeSchema = z.strictObject(
                 error: ({ input }) =>
                     `${JSON.stringify(input)} is no folder in a bucket; write for example velero/prod`,
             }),
-        /** The public half of the credentials. */
+        /** The access key ID. */
         accessKeyId,
-        /** The other half. It becomes a secret of the stack and of the cluster. */
+        /** The secret access key. It is stored as a stack secret and as a Secret in the cluster. */
         secretAccessKey: secretSchema,
     },
     { error: neededBecause("write the S3 store that backups go to") },
 );
 
 const fields = z.strictObject({
-    /** The S3 store that backups go to. */
+    /** The S3 store for backups. */
     store: storeSchema,
     /**
-     * What becomes of Secrets. Velero encrypts nothing, so `inClear` shows them to whoever may read the store; with `leftOut` a
-     * restore needs them from elsewhere.
+     * Whether backups contain Secrets. Velero does not encrypt backups: with `inClear`, anyone who can read the store
+     * can read them. With `leftOut`, you must restore them from another source.
      */
     secrets: z.enum(["inClear", "leftOut"], {
         error: 'must be said, because Velero encrypts nothing; write "leftOut", or "inClear" if whoever reads the store may read every Secret',
     }),
-    /** When backups are taken, as in cron, by UTC. */
+    /** Cron schedule of the backups, in UTC. */
     schedule: z
         .string()
         .default("0 1 * * *")
@@ -59,15 +62,15 @@ const fields = z.strictObject({
         }),
     /** Days until a backup is deleted. */
     keepDays: wholeNumber(1).default(30),
-    /** Also backs up the files in pods' volumes, with an agent on each node that runs as root and reads them there. */
+    /** Also backs up the files in pod volumes, using an agent that runs as root on each node. */
     volumes: z.boolean().default(false),
-    /** Velero, 1.18 or newer. */
+    /** Velero image, 1.18 or newer. */
     image: imageSchema.default("docker.io/velero/velero:v1.18.3"),
-    /** Its plugin for S3. */
+    /** Image of Velero's S3 plugin. */
     pluginImage: imageSchema.default("docker.io/velero/velero-plugin-for-aws:v1.14.3"),
-    /** For example the proxy on the way to the store. */
+    /** Environment variables, for example to reach the store through a proxy. */
     env: environmentSchema,
-    /** Of Velero itself, and of the agent on each node. */
+    /** Resources of the Velero server and of the agent on each node. */
     resources: resourcesSchema.prefault({
         qos: "burstable",
         requests: { cpu: "100m", memory: "128Mi" },

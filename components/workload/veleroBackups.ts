@@ -11,7 +11,7 @@ export type { VeleroBackupsArgs };
  * @throws ConfigError with every problem of the arguments at once, before anything is created
  */
 export class VeleroBackups extends pulumi.ComponentResource {
-    /** Done when the server runs. */
+    /** Resolves when the Velero server is running. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: VeleroBackupsArgs, options?: pulumi.ComponentResourceOptions) {

@@ -15,34 +15,34 @@ import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, problemIf, withRules } from "./rules";
 
 const autoscalingSchema = z.strictObject({
-    /** At least 2; the PodDisruptionBudget is measured against it. */
+    /** Minimum number of replicas, at least 2. The PodDisruptionBudget is validated against it. */
     min: wholeNumber(1),
-    /** Most replicas; at least `min`. */
+    /** Maximum number of replicas; at least `min`. */
     max: wholeNumber(1),
-    /** Average use that replicas are added or removed to keep, in percent of the CPU requested. */
+    /** Target average CPU utilization, as a percentage of the CPU request. */
     cpuPercent: wholeNumber(1).default(70),
 });
 
 const ingressSchema = z.strictObject({
-    /** The name that clients ask for, or `*.` and a domain. */
+    /** Host name, or a wildcard: `*.` and a domain. */
     host: z
         .string({
             error: neededBecause("write the name that clients ask for; without one it would answer for all names"),
         })
         .pipe(servedNameSchema),
-    /** Beginning of the paths that belong to this workload. */
+    /** Path prefix that is routed to this workload. */
     path: httpPathSchema.default("/"),
-    /** The IngressClass; the cluster's default when left out. */
+    /** The IngressClass; defaults to the cluster's default class. */
     className: otherObject.optional(),
-    /** Name of the port; the first of `ports` when left out. */
+    /** Name of the port; defaults to the first of `ports`. */
     port: portName.optional(),
-    /** Secret with the certificate. */
+    /** Name of the Secret with the TLS certificate. */
     tlsSecret: otherObject.optional(),
-    /** Annotations of the Ingress alone; they win over the workload's. */
+    /** Annotations of the Ingress only. They override the workload's annotations. */
     annotations: annotationsSchema,
     /**
-     * Makes `pulumi up` wait until the Ingress shows the address of a load balancer. Off, because on hosts of one's own most
-     * ingress controllers never write one, and the wait would end in an error after ten minutes.
+     * Makes `pulumi up` wait until the Ingress shows the address of a load balancer. Off by default: on your own
+     * hosts most ingress controllers never set one, and the wait would time out after ten minutes.
      */
     awaitAddress: z.boolean().default(false),
 });
@@ -50,14 +50,14 @@ const ingressSchema = z.strictObject({
 const fields = z.strictObject({
     name: objectName(),
     ...replicatedFields,
-    /** How replicas are spread over nodes and zones; `nodes` is `required` when left out. */
+    /** How replicas are spread across nodes and zones; `nodes` defaults to `required`. */
     spread: spreadSchema("required"),
     /**
-     * Instead of `replicas`. A workload that already runs with `replicas` falls back to one of them for some seconds when it
-     * changes over, so let the autoscaler take over while nobody needs more.
+     * A HorizontalPodAutoscaler, instead of `replicas`. A running workload drops to one replica for a few seconds when
+     * you switch from `replicas`, so switch while one replica can handle the load.
      */
     autoscaling: autoscalingSchema.optional(),
-    /** An Ingress that leads to the Service; none when left out. */
+    /** An Ingress that routes to the Service; none if omitted. */
     ingress: ingressSchema.optional(),
 });
 
@@ -74,7 +74,7 @@ export type Workload = z.output<typeof fields>;
 
 /** The arguments of {@link HaWorkload}. Plain values, so that all of them are checked before anything is created. */
 export interface HaWorkloadArgs extends WithoutName<z.input<typeof fields>> {
-    /** Name of the objects; the component's own when left out. */
+    /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
 

@@ -76,8 +76,10 @@ export function commandLinePage(): string {
     });
     return [
         head("Command line"),
-        "`quorate COMMAND --help` says the same. What is written on the command line counts before an environment variable. [Exit codes](../operations/exit-codes.md) are the same for all commands but `quorate probe`.",
-        "## Options of every command about a cluster",
+        "`quorate COMMAND --help` prints the same information. An option on the command line takes " +
+"precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
+"codes](../operations/exit-codes.md).",
+        "## Options of all cluster commands",
         ...tables(common),
         ...sections,
     ].join("\n\n");

@@ -93,9 +93,12 @@ export function componentsPage(): string {
     });
     return [
         head("Components"),
-        "For programs of your own, such as [this one](../guide/package.md). [Workloads that survive maintenance](../guide/workloads.md) says what HaWorkload, HaStatefulWorkload and HaIngress are for, and what holds when nothing else is said; [Backups of namespaces](../guide/backups.md) does so for VeleroBackups.",
+        "Use these components in [your own Pulumi program](../guide/package.md). [Run workloads that survive " +
+"maintenance](../guide/workloads.md) describes the purpose and the defaults of HaWorkload, " +
+"HaStatefulWorkload and HaIngress. [Namespace backups](../guide/backups.md) describes VeleroBackups.",
         "## HaCluster",
-        "Takes what `await clusterArgs()` returns. That reads [the configuration](configuration.md) of the stack, or takes the same as an object.",
+        "Takes the result of `await clusterArgs()`, which reads the stack's " +
+"[configuration](configuration.md) or accepts the same keys as an object.",
         outputs("HaCluster", "components/cluster/haCluster.ts"),
         ...sections,
     ].join("\n\n");

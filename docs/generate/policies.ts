@@ -6,7 +6,7 @@ import { head } from "./markdown";
 export function policiesPage(): string {
     return [
         head("Rules of the policy pack"),
-        "[Checks before `pulumi up`](../guide/policies.md) says how to use them.",
+        "[Check a stack with the policy pack](../guide/policies.md) explains how to use the rules.",
         rulesTable(RULES),
     ].join("\n\n");
 }

@@ -16,7 +16,7 @@ export interface JsonSchema {
 }
 
 const LATER_IN_WORDS: Readonly<Record<Later, string>> = {
-    yes: "May be changed later.",
+    yes: "Can be changed later.",
     once: "Choose it before the first `pulumi up`.",
     refused: "`pulumi up` refuses to change it later.",
 };
@@ -77,16 +77,18 @@ export function stackSchema(): object {
         },
         "quorate:workloads": {
             ...without$schema(jsonSchema(workloadsSchema, inWords)),
-            description: "What stands on a cluster, with `quorate:layer: workloads`.",
+            description: "The workloads on a cluster, with `quorate:layer: workloads`.",
         },
         "quorate:sshPrivateKey": {
             description:
-                "SSH private key in OpenSSH form, written by `pulumi config set --secret`; the SSH agent signs without it.",
+                "SSH private key in OpenSSH format; set it with `pulumi config set --secret`. If omitted, " +
+"the SSH agent is used.",
             ...ENCRYPTED,
         },
         "quorate:snapshotSecrets": {
             description:
-                "What stores of snapshots and the webhook ask for, written by `pulumi config set --secret --path`.",
+                "Credentials of the snapshot stores, and the webhook URL; set them with `pulumi config set " +
+"--secret --path`.",
             type: "object",
             additionalProperties: false,
             properties: { stores: { type: "object", additionalProperties: ENCRYPTED }, webhook: ENCRYPTED },
@@ -95,7 +97,7 @@ export function stackSchema(): object {
     const ofWorkloads = { properties: { "quorate:layer": { const: "workloads" } }, required: ["quorate:layer"] };
     return {
         $schema: "http://json-schema.org/draft-07/schema#",
-        title: "A stack of quorate",
+        title: "quorate stack file",
         type: "object",
         required: ["config"],
         properties: {

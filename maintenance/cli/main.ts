@@ -26,29 +26,29 @@ import { unlockCommand } from "./commands/unlockCommand";
 import { versionCommand } from "./commands/versionCommand";
 
 const ENVIRONMENT =
-    "Variables such as QUORATE_STACK and QUORATE_IDENTITY stand for options; the help of each command names them.";
+    "Environment variables such as QUORATE_STACK and QUORATE_IDENTITY set options; each command's help lists them.";
 
 /** The whole command line. Commands load what they need when they run, so that help is instant. */
 export function program(io: Io): Command {
     const version = packageVersion();
     const quorate = new Command("quorate")
-        .description("Keeps highly available Kubernetes clusters alive that `pulumi up` has created.")
+        .description("Maintains highly available Kubernetes clusters that `pulumi up` has created.")
         .version(version)
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
-        ["Begin a cluster:", [initCommand(io), kubeconfigCommand(io)]],
-        ["Look at a cluster:", [statusCommand(io), probeCommand(io)]],
-        ["Maintain its hosts:", [...ACTIONS.map(({ make }) => make(io)), etcdCommand(io)]],
+        ["Create a cluster:", [initCommand(io), kubeconfigCommand(io)]],
+        ["Inspect a cluster:", [statusCommand(io), probeCommand(io)]],
+        ["Maintain hosts:", [...ACTIONS.map(({ make }) => make(io)), etcdCommand(io)]],
         [
-            "Its state, kept elsewhere:",
+            "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],
         ],
-        ["Runs that were interrupted:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
-        ["This program:", [completionCommand(io, () => quorate), versionCommand(io, version)]],
+        ["Interrupted runs:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
+        ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, version)]],
     ] as const) {
         for (const command of commands) quorate.addCommand(command.helpGroup(heading));
     }
-    quorate.commandsGroup("This program:").addHelpText("after", `\n${ENVIRONMENT}`);
+    quorate.commandsGroup("Other commands:").addHelpText("after", `\n${ENVIRONMENT}`);
     const writeOut = (text: string) => void io.stdout.write(text);
     const writeErr = (text: string) => void io.stderr.write(text);
     for (const command of withSubcommands(quorate)) {

@@ -14,9 +14,9 @@ const checkSchema = z.strictObject({
     /** HAProxy looks again after a tenth of it, and counts whole milliseconds (steps/loadBalancer/checkTimes.ts). */
     interval: durationWithDefault("1s")
         .check(atLeast("10ms"))
-        .meta({ description: "Between two checks of a server; `10ms` or more.", later: "yes" }),
+        .meta({ description: "Interval between health checks of a server; `10ms` or more.", later: "yes" }),
     timeout: positiveDurationWithDefault("1s").meta({
-        description: "Of one check; below 1s busy servers are taken out.",
+        description: "Timeout of a health check. Below 1s, busy servers are taken out of rotation.",
         later: "yes",
     }),
     fall: z
@@ -24,30 +24,33 @@ const checkSchema = z.strictObject({
         .int()
         .min(1)
         .default(2)
-        .meta({ description: "Failed checks until a server is out.", later: "yes" }),
-    rise: z.number().int().min(1).default(2).meta({ description: "Good checks until it is back.", later: "yes" }),
+        .meta({ description: "Failed checks before a server is taken out of rotation.", later: "yes" }),
+    rise: z.number().int().min(1).default(2).meta({ description: "Successful checks before a server returns to rotation.", later: "yes" }),
 });
 
 const ingressSchema = z.strictObject({
-    name: nameSchema.meta({ description: "Name of the frontend, and of the backend behind it.", later: "yes" }),
-    port: portSchema.meta({ description: "On the virtual address.", later: "yes" }),
+    name: nameSchema.meta({ description: "Name of the frontend and its backend.", later: "yes" }),
+    port: portSchema.meta({ description: "Port on the virtual IP (VIP).", later: "yes" }),
     targetPort: portSchema.optional().meta({
-        description: "On the ingress hosts; the same port when left out. None that Kubernetes itself listens on there.",
+        description: "Port on the ingress hosts; defaults to `port`. Must not be a port that Kubernetes uses there.",
         later: "yes",
     }),
     protocol: z.enum(["http", "tcp"]).default("tcp").meta({
         description:
-            "`http`: HAProxy reads requests, and a GET, HEAD or OPTIONS whose proxy is gone or closed without an answer goes to another one. `tcp`: bytes pass untouched, for TLS that ends at the proxy.",
+            "`http`: HAProxy parses requests, and retries a GET, HEAD or OPTIONS on another ingress host if " +
+"the ingress controller is unreachable or closes the connection without a response. `tcp`: bytes " +
+"are forwarded unchanged, for TLS that terminates at the ingress controller.",
         later: "yes",
     }),
     checkPath: httpPathSchema.optional().meta({
         description:
-            "HTTP path that answers 200 while the proxy can serve; a TCP connection is the check when left out.",
+            "HTTP path that returns 200 while the ingress controller can serve. If omitted, the health check " +
+"is a TCP connection.",
         later: "yes",
     }),
     /** nginx's default. */
     responseTimeout: positiveDurationWithDefault("60s").meta({
-        description: "`http`: how long a request may go without an answer.",
+        description: "`http`: timeout for a response.",
         later: "yes",
     }),
 });
@@ -55,63 +58,76 @@ const ingressSchema = z.strictObject({
 export const endpointSchema = z.strictObject({
     kind: z.enum(["haproxy", "pound", "external"]).default("haproxy").meta({
         description:
-            "`haproxy`: the hosts with role `load-balancer`. `pound`: the same hosts; Pound ends the TLS of the API and balances HTTP for the ingress proxy. `external`: a load balancer of your own that already stands before port 6443 of the control planes.",
+            "`haproxy`: HAProxy on the hosts with role `load-balancer`. `pound`: Pound on the same hosts; it " +
+"terminates TLS for the API and balances HTTP for the ingress controller. `external`: an " +
+"existing external load balancer that forwards to port 6443 of the control planes.",
         later: "refused",
     }),
     placement: z.enum(["own-hosts", "control-planes"]).default("own-hosts").meta({
         description:
-            "Only with `haproxy`, where the load balancers run. `own-hosts`: on the hosts with role `load-balancer`. `control-planes`: on the control planes themselves, so that three machines are a whole cluster; `port` and those of `ingress` are then ports that nothing else has there.",
+            "Where the load balancers run; only with `haproxy`. `own-hosts`: on the hosts with role " +
+"`load-balancer`. `control-planes`: on the control planes, so that three machines are a complete " +
+"cluster; `port` and the `ingress` ports must then be unused on those hosts.",
         later: "refused",
     }),
     balancerHook: programSchema.optional().meta({
         description:
-            "Only with `external`: a program on the machine where `quorate` runs, which takes servers out of your load balancer and puts them back.",
+            "Only with `external`: an executable on the machine where `quorate` runs, which drains and " +
+"enables servers on your load balancer.",
         later: "yes",
     }),
     address: addressSchema.meta({
-        description: "What clients dial: a free address inside `network.hosts`, or the external load balancer's.",
+        description: "Address that clients connect to: an unused address inside `network.hosts`, which becomes the " +
+"virtual IP (VIP), or the address of the external load balancer.",
         later: "refused",
     }),
     /** Hosts never dial it (FAILURES F60). */
     name: endpointNameSchema.optional().meta({
         description:
-            "Your own name for the address, such as `k8s.example.org`: certificates have it, and the kubeconfig of the stack dials it. Its record in DNS is yours. Hosts dial the address, so that the cluster lives without DNS.",
+            "DNS name for the address, such as `k8s.example.org`. It is added to the certificates and used " +
+"in the stack's kubeconfig. You create the DNS record. Hosts connect to the address, so the " +
+"cluster does not depend on DNS.",
         later: "yes",
     }),
     port: portSchema.default(6443).meta({
-        description: "Not `8404`, which is HAProxy's status, nor `ssh.port`.",
+        description: "Port of the Kubernetes API on the endpoint. Must not be `8404` (HAProxy's status port) or `ssh.port`.",
         later: "refused",
     }),
     /** TRAPS 30. */
     virtualRouterId: z.number().int().min(1).max(255).default(51).meta({
-        description: "VRRP router id, 1 to 255, unique in the hosts' network.",
+        description: "VRRP router ID, 1 to 255, unique in the hosts' network.",
         later: "once",
     }),
     /** VRRP counts hundredths of a second (RFC 9568, 5.2.7); a step waits 60 s for the address (steps/loadBalancer/loadBalancer.sh). */
     advertInterval: positiveDurationWithDefault("500ms").check(atMost("10s"), inStepsOf("10ms")).meta({
         description:
-            "VRRP advertisements; the virtual address moves after three to four of them. From `10ms` to `10s`, in steps of `10ms`.",
+            "Interval between VRRP advertisements; the VIP fails over after three to four intervals. From " +
+"`10ms` to `10s`, in steps of `10ms`.",
         later: "yes",
     }),
     allowSingleLoadBalancer: z.boolean().default(false).meta({
-        description: "Says that one load balancer, a single point of failure, is meant.",
+        description: "Allows a single load balancer, which is a single point of failure.",
         later: "yes",
     }),
     localBalancer: z.boolean().default(false).meta({
         description:
-            "A small load balancer on every node for itself alone: kubelet, kube-proxy and flannel dial it, and nodes stay Ready while no other load balancer is there. People dial `address`.",
+            "Runs a node-local load balancer on every node. kubelet, kube-proxy and flannel connect through " +
+"it, so nodes stay Ready while all other load balancers are down. Users still connect to " +
+"`address`.",
         later: "yes",
     }),
     localBalancerPort: portSchema.default(7443).meta({
-        description: "Only with `localBalancer`: its port on every node, on 127.0.0.1. None that Kubernetes has there.",
+        description: "Only with `localBalancer`: its port on 127.0.0.1 of every node. Must not be a port that Kubernetes " +
+"uses there.",
         later: "refused",
     }),
     apiCheck: checkSchema.prefault({}),
-    connectTimeout: positiveDurationWithDefault("1s").meta({ description: "Connecting to a server.", later: "yes" }),
+    connectTimeout: positiveDurationWithDefault("1s").meta({ description: "Timeout for connecting to a server.", later: "yes" }),
     /** Longer than client-go's 45 s ping (TRAPS 22). */
     streamTimeout: positiveDurationWithDefault("1h").meta({
         description:
-            "Idle watches and `kubectl exec` live this long; `45s` or more, or clients take a good connection for a dead one.",
+            "Idle timeout for watches and `kubectl exec`; `45s` or more, or clients mistake a healthy " +
+"connection for a dead one.",
         later: "yes",
     }),
     ingress: z
@@ -121,17 +137,20 @@ export const endpointSchema = z.strictObject({
             { name: "ingress-https", port: 443, protocol: "tcp" },
         ])
         .meta({
-            description: "Ports passed on to the ingress proxy: 80 as `http` and 443 as `tcp`; `[]` for none.",
+            description: "Ports forwarded to the ingress controller; by default 80 as `http` and 443 as `tcp`. Use `[]` " +
+"for none.",
             later: "yes",
         }),
     ingressHosts: z.array(nameSchema).default([]).meta({
         description:
-            "Names of the nodes with the ingress proxy, labelled `node-role.kubernetes.io/ingress`; the control planes when empty. To move it, name old and new hosts together for one `pulumi up`.",
+            "Names of the nodes that run the ingress controller, labelled `node-role.kubernetes.io/ingress`; " +
+"the control planes if empty. To move the controller, list both the old and the new hosts for " +
+"one `pulumi up`.",
         later: "yes",
     }),
     /** TRAPS 54. */
     certificateNames: z.array(certificateNameSchema).default([]).meta({
-        description: "More names or addresses for the API servers' certificates, without scheme and port.",
+        description: "Additional names or addresses (SANs) for the API server certificates, without scheme or port.",
         later: "yes",
     }),
 });

@@ -57,42 +57,45 @@ const time = (key: keyof typeof fast, description: string) =>
 export const leaderElectionSchema = z.strictObject({
     /** A Lease cuts off the rest, and one of 0 s elects nobody (client-go, `LeaseDurationSeconds`). */
     leaseDuration: optionalSeconds(leader.leaseDuration).meta(
-        time("leaseDuration", "How long a crashed leader may be missed, in whole seconds."),
+        time("leaseDuration", "How long the other candidates wait before they replace a crashed leader, in whole seconds."),
     ),
     renewDeadline: optionalDuration(leader.renewDeadline).meta(
-        time("renewDeadline", "How long a leader tries to renew before it gives up; shorter than `leaseDuration`."),
+        time("renewDeadline", "How long a leader tries to renew its lease before it gives up; shorter than `leaseDuration`."),
     ),
-    retryPeriod: optionalDuration(leader.retryPeriod).meta(time("retryPeriod", "Between two tries.")),
+    retryPeriod: optionalDuration(leader.retryPeriod).meta(time("retryPeriod", "Interval between attempts to acquire or renew the lease.")),
 });
 
 export const failureDetectionSchema = z.strictObject({
     preset: z.enum(["default", "fast"]).optional().meta({
         description:
-            "`default`: Kubernetes' own times. `fast`: shorter ones, these below and those of `leaderElection`, for more writes to etcd. A time that is written counts before it.",
+            "`default`: the Kubernetes defaults. `fast`: shorter timings for the keys below and for " +
+"`leaderElection`, at the cost of more writes to etcd. A timing that you set overrides the " +
+"preset.",
         later: "yes",
     }),
     nodeGracePeriod: optionalDuration(node.nodeGracePeriod).meta(
-        time("nodeGracePeriod", "How long a node may be silent before its pods leave their Services."),
+        time("nodeGracePeriod", "How long a node can be unreachable before its pods are removed from their Services."),
     ),
     evictAfter: optionalSeconds(node.evictAfter).meta(
         time(
             "evictAfter",
-            "How long after that its pods are made anew elsewhere, unless they tolerate more or less themselves. For pods that are made from then on.",
+            "How long after `nodeGracePeriod` the node's pods are evicted and recreated elsewhere, unless " +
+"they set their own tolerations. Applies to pods created after the change.",
         ),
     ),
     nodeLeaseDuration: optionalSeconds(node.nodeLeaseDuration).meta(
-        time("nodeLeaseDuration", "A kubelet says four times in it that it lives."),
+        time("nodeLeaseDuration", "Duration of the node's Lease. The kubelet renews it four times in this period."),
     ),
     nodeStatusInterval: optionalDuration(node.nodeStatusInterval).meta(
         time(
             "nodeStatusInterval",
-            "How often a kubelet looks whether its node's state has changed, and how long it waits for an answer.",
+            "How often the kubelet checks whether its node's status has changed, and its timeout for a response.",
         ),
     ),
     /** Less would leave the question or the answer no time at all. */
     connectionTimeout: optionalSeconds(node.connectionTimeout)
         .check(atLeast("3s"))
-        .meta(time("connectionTimeout", "How long a kubelet holds a connection to the API that is dead.")),
+        .meta(time("connectionTimeout", "How long the kubelet keeps a dead connection to the API server open.")),
 });
 
 /** Both sections as they are written; all of it may be left out. */

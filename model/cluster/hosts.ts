@@ -11,9 +11,9 @@ const roleSchema = z.enum(ROLES, {
 });
 
 export const hostSchema = z.strictObject({
-    name: nameSchema.meta({ description: "Becomes the node's name.", later: "once" }),
+    name: nameSchema.meta({ description: "Name of the host, and of its node.", later: "once" }),
     address: addressSchema.meta({
-        description: "IPv4 address, inside `network.hosts`, not its first or last.",
+        description: "IPv4 address inside `network.hosts`, other than the network's first or last address.",
         later: "refused",
     }),
     role: roleSchema.meta({ description: "`load-balancer`, `etcd`, `control-plane` or `worker`.", later: "refused" }),
@@ -26,24 +26,24 @@ export const hostSchema = z.strictObject({
         later: "yes",
     }),
     pool: nameSchema.optional().meta({
-        description: "Worker pool; workers that name none belong to `default`.",
+        description: "Worker pool; `default` if omitted.",
         later: "yes",
     }),
 });
 
 const bastionSchema = z.strictObject({
-    host: machineSchema.meta({ description: "Name or address.", later: "yes" }),
-    port: portSchema.default(22).meta({ description: "Its SSH port.", later: "yes" }),
-    user: userSchema.default("root").meta({ description: "Who logs in there.", later: "yes" }),
-    hostKey: hostKeySchema.meta({ description: "Pinned like those of the hosts.", later: "yes" }),
+    host: machineSchema.meta({ description: "Name or address of the bastion.", later: "yes" }),
+    port: portSchema.default(22).meta({ description: "SSH port of the bastion.", later: "yes" }),
+    user: userSchema.default("root").meta({ description: "SSH user on the bastion.", later: "yes" }),
+    hostKey: hostKeySchema.meta({ description: "The bastion's SSH public key, pinned like `hosts[].hostKey`.", later: "yes" }),
 });
 
 export const sshSchema = z.strictObject({
     user: userSchema.default("root").meta({
-        description: "Any other user needs `sudo` without a password.",
+        description: "SSH user. A user other than root needs passwordless `sudo`.",
         later: "yes",
     }),
-    port: portSchema.default(22).meta({ description: "Of every host.", later: "yes" }),
+    port: portSchema.default(22).meta({ description: "SSH port of all hosts.", later: "yes" }),
     proxy: bastionSchema.optional().meta({
         description: "A bastion through which every host is reached.",
         later: "yes",

@@ -4,21 +4,22 @@ import { domainSchema, urlLike } from "../fields";
 
 export const networkSchema = z.strictObject({
     hosts: cidrSchema.meta({
-        description: "The network that all hosts and the virtual address are in.",
+        description: "The network that contains all hosts and the virtual IP (VIP).",
         later: "once",
     }),
-    pods: cidrWithDefault("10.244.0.0/16").meta({ description: "Each node takes a /24 of it.", later: "refused" }),
+    pods: cidrWithDefault("10.244.0.0/16").meta({ description: "Pod network. Each node is allocated a /24 from it.", later: "refused" }),
     services: cidrWithDefault("10.96.0.0/12").meta({
-        description: "CoreDNS has the tenth address, so a /28 is the smallest.",
+        description: "Service network. CoreDNS uses the tenth address, so the smallest size is a /28.",
         later: "refused",
     }),
     domain: domainSchema.default("cluster.local").meta({
-        description: "Domain of the names of Services.",
+        description: "Cluster domain, for the DNS names of Services.",
         later: "refused",
     }),
     mode: z.enum(["host-gw", "vxlan", "none"]).default("host-gw").meta({
         description:
-            "`host-gw` in one layer-2 network, `vxlan` otherwise, `none` when you bring your own (then `pulumi up` does not wait for nodes to be Ready).",
+            "`host-gw` within one layer-2 network, otherwise `vxlan`. Use `none` to install your own CNI " +
+"plugin; `pulumi up` then does not wait for nodes to be Ready.",
         later: "refused",
     }),
 });
@@ -33,11 +34,11 @@ const proxyUrlSchema = urlLike(/^https?:\/\/[A-Za-z0-9][A-Za-z0-9.-]*(:\d{1,5})?
 /** The site's HTTP proxy, for what comes from outside: artifacts, packages, images. */
 export const proxySchema = z.strictObject({
     http: proxyUrlSchema.optional().meta({
-        description: "The site's proxy for addresses with `http:`, such as `http://proxy.example:3128`.",
+        description: "Proxy for `http:` URLs, such as `http://proxy.example:3128`.",
         later: "yes",
     }),
     https: proxyUrlSchema.optional().meta({
-        description: "The same for `https:`, which is nearly all of it.",
+        description: "Proxy for `https:` URLs, which are nearly all requests.",
         later: "yes",
     }),
     none: z
@@ -50,7 +51,9 @@ export const proxySchema = z.strictObject({
         .default([])
         .meta({
             description:
-                "More that is dialled directly: names, domains such as `.plant.example`, addresses, networks. Hosts, pods, services and the endpoint are known.",
+                "Additional destinations that bypass the proxy (`NO_PROXY`): names, domains such as " +
+"`.plant.example`, addresses and networks. Hosts, pods, Services and the endpoint always " +
+"bypass it.",
             later: "yes",
         }),
 });

@@ -4,18 +4,18 @@ import { imageReferenceSchema, imageTagSchema, registrySchema } from "../image";
 import { versionSchema, versionWithDefault } from "../version";
 
 export const versionsSchema = z.strictObject({
-    kubernetes: versionSchema.meta({ description: "`v1.34.0` or newer.", later: "refused" }),
-    etcd: versionWithDefault("3.6.10").meta({ description: "Of the members, and of its tools.", later: "refused" }),
-    containerd: versionWithDefault("2.3.4").meta({ description: "2.0.0 or newer.", later: "refused" }),
+    kubernetes: versionSchema.meta({ description: "Kubernetes version; `v1.34.0` or newer.", later: "refused" }),
+    etcd: versionWithDefault("3.6.10").meta({ description: "Version of etcd and its tools.", later: "refused" }),
+    containerd: versionWithDefault("2.3.4").meta({ description: "containerd version; 2.0.0 or newer.", later: "refused" }),
     runc: versionWithDefault("1.4.3").meta({
-        description: "A bundle without runc leaves it to the distribution.",
+        description: "runc version. If a bundle has no runc, the distribution's package is used.",
         later: "refused",
     }),
-    cniPlugins: versionWithDefault("1.9.1").meta({ description: "The plugins of the CNI project.", later: "refused" }),
-    coredns: versionWithDefault("1.14.6").meta({ description: "The cluster's DNS.", later: "yes" }),
-    flannel: versionWithDefault("0.28.4").meta({ description: "The pod network.", later: "yes" }),
+    cniPlugins: versionWithDefault("1.9.1").meta({ description: "Version of the CNI project's plugins.", later: "refused" }),
+    coredns: versionWithDefault("1.14.6").meta({ description: "Version of CoreDNS, the cluster DNS.", later: "yes" }),
+    flannel: versionWithDefault("0.28.4").meta({ description: "Version of flannel, the pod network.", later: "yes" }),
     pause: imageTagSchema.default("3.10.2").meta({
-        description: "Tag of the sandbox image; containerd restarts, containers go on.",
+        description: "Tag of the sandbox image. A change restarts containerd; containers keep running.",
         later: "yes",
     }),
 });
@@ -31,47 +31,50 @@ const digestsSchema = z
     .default({})
     .meta({
         description:
-            "`release` and `mirror`: digests of images that quorate does not know, `registry.k8s.io/pause:3.10.3: sha256:...`; the image's index, for all machines.",
+            "`release` and `mirror`: digests of images that are not in quorate's catalogue, as " +
+"`registry.k8s.io/pause:3.10.3: sha256:...`. Use the digest of the multi-architecture image " +
+"index.",
         later: "yes",
     });
 
 const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/, { error: "is not a sha256; write 64 lower-case hex digits" });
 
 const bundledImageSchema = z.strictObject({
-    name: nameSchema.meta({ description: "Its file is `images/NAME.tar`.", later: "yes" }),
-    reference: imageReferenceSchema.meta({ description: "What workloads call it.", later: "yes" }),
+    name: nameSchema.meta({ description: "Name of the image's file, `images/NAME.tar`.", later: "yes" }),
+    reference: imageReferenceSchema.meta({ description: "Image reference that workloads use.", later: "yes" }),
 });
 
 export const artifactsSchema = z.discriminatedUnion("source", [
     z.strictObject({
-        source: z.literal("release").meta({ description: "`release`: the projects' own sites.", later: "yes" }),
+        source: z.literal("release").meta({ description: "`release`: download from the upstream projects.", later: "yes" }),
         digests: digestsSchema,
     }),
     z.strictObject({
-        source: z.literal("mirror").meta({ description: "`mirror`: the same files elsewhere.", later: "yes" }),
+        source: z.literal("mirror").meta({ description: "`mirror`: download the same files from a mirror.", later: "yes" }),
         digests: digestsSchema,
         url: urlSchema.meta({
             description:
-                "`mirror`: stands before the address, so that `https://dl.k8s.io/release/...` becomes `URL/dl.k8s.io/release/...`.",
+                "`mirror`: URL prefix, so that `https://dl.k8s.io/release/...` becomes `URL/dl.k8s.io/release/...`.",
             later: "yes",
         }),
         imageRegistry: registrySchema.meta({
-            description: "`mirror`: takes the place of the registry's name in each image; without `https://`.",
+            description: "`mirror`: replaces the registry in each image reference; without `https://`.",
             later: "yes",
         }),
     }),
     z.strictObject({
-        source: z.literal("bundle").meta({ description: "`bundle`: a folder on every host.", later: "yes" }),
+        source: z.literal("bundle").meta({ description: "`bundle`: install from a directory on every host, for air-gapped sites.", later: "yes" }),
         directory: folderSchema.meta({
-            description: "`bundle`: folder with `bin/`, `cni/`, `images/` and `SHA256SUMS`.",
+            description: "`bundle`: directory that contains `bin/`, `cni/`, `images/` and `SHA256SUMS`.",
             later: "yes",
         }),
         sha256sums: sha256Schema.meta({
-            description: "`bundle`: sha256 of that `SHA256SUMS`, one number that pins every file in it.",
+            description: "`bundle`: SHA-256 checksum of `SHA256SUMS`, which pins every file in the bundle.",
             later: "yes",
         }),
         images: z.array(bundledImageSchema).default([]).meta({
-            description: "`bundle`: more images, brought to every node: for workloads whose images no registry offers.",
+            description: "`bundle`: additional images to import on every node, for workloads whose images are not in a " +
+"registry.",
             later: "yes",
         }),
     }),

@@ -40,24 +40,24 @@ const endpointSchema = z.string().regex(/^https?:\/\/[A-Za-z0-9][A-Za-z0-9.-]*(:
 });
 
 const storeNameSchema = nameSchema.meta({
-    description: "What it is called in lists, and by its secret.",
+    description: "Name of the store in listings and in `quorate:snapshotSecrets`.",
     later: "yes",
 });
 
 /** A bucket, without the secret that it asks for. */
 export const s3StoreSchema = z.strictObject({
-    kind: z.literal("s3").meta({ description: "`s3`: a bucket of any store that speaks S3.", later: "yes" }),
+    kind: z.literal("s3").meta({ description: "`s3`: a bucket in any S3-compatible store.", later: "yes" }),
     name: storeNameSchema,
     endpoint: endpointSchema.meta({ description: "`s3`: the store's URL.", later: "yes" }),
     region: plainText(/^[A-Za-z0-9][A-Za-z0-9_.-]*$/, "eu-central-1")
         .default("us-east-1")
-        .meta({ description: "`s3`: as the store calls it; many take any.", later: "yes" }),
+        .meta({ description: "`s3`: the region; many stores accept any value.", later: "yes" }),
     bucket: plainText(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "cluster-snapshots").meta({
-        description: "`s3`: must be there.",
+        description: "`s3`: an existing bucket.",
         later: "yes",
     }),
     accessKeyId: plainText(/^[A-Za-z0-9_.-]+$/, "AKIAIOSFODNN7EXAMPLE").meta({
-        description: "`s3`: the public half of the credentials; the other one is a secret of the stack.",
+        description: "`s3`: the access key ID. The secret access key is a stack secret.",
         later: "yes",
     }),
 });
@@ -65,16 +65,16 @@ export const s3StoreSchema = z.strictObject({
 const storeSchema = z.discriminatedUnion("kind", [
     s3StoreSchema,
     z.strictObject({
-        kind: z.literal("sftp").meta({ description: "`sftp`: a folder on another machine, by SSH.", later: "yes" }),
+        kind: z.literal("sftp").meta({ description: "`sftp`: a directory on another machine, over SSH.", later: "yes" }),
         name: storeNameSchema,
         host: machineSchema.meta({
-            description: "`sftp`: name or address; better none of the control planes.",
+            description: "`sftp`: name or address of the server; preferably not a control plane.",
             later: "yes",
         }),
-        port: portSchema.default(22).meta({ description: "`sftp`: its SSH port.", later: "yes" }),
-        user: userSchema.meta({ description: "`sftp`: who logs in there.", later: "yes" }),
-        hostKey: hostKeySchema.meta({ description: "`sftp`: pinned like those of the hosts.", later: "yes" }),
-        directory: folderSchema.meta({ description: "`sftp`: whole path of the folder.", later: "yes" }),
+        port: portSchema.default(22).meta({ description: "`sftp`: the server's SSH port.", later: "yes" }),
+        user: userSchema.meta({ description: "`sftp`: the SSH user.", later: "yes" }),
+        hostKey: hostKeySchema.meta({ description: "`sftp`: the server's SSH public key, pinned like `hosts[].hostKey`.", later: "yes" }),
+        directory: folderSchema.meta({ description: "`sftp`: absolute path of the directory.", later: "yes" }),
     }),
 ]);
 
@@ -82,35 +82,39 @@ const count = (least: number, value: number, description: string) =>
     z.number().int().min(least).default(value).meta({ description, later: "yes" });
 
 const keepSchema = z.strictObject({
-    last: count(1, 3, "The newest ones, whatever their age."),
-    hourly: count(0, 24, "The last one of each hour, for so many hours that have one."),
-    daily: count(0, 7, "The same for days, in UTC."),
-    weekly: count(0, 4, "The same for weeks, from Monday on."),
+    last: count(1, 3, "Number of most recent snapshots to keep, regardless of age."),
+    hourly: count(0, 24, "Keeps the last snapshot of each hour, for this many hours that have a snapshot."),
+    daily: count(0, 7, "Keeps the last snapshot of each day (UTC), for this many days that have a snapshot."),
+    weekly: count(0, 4, "Keeps the last snapshot of each week (starting on Monday), for this many weeks that have a snapshot."),
 });
 
 export const snapshotsSchema = z.strictObject({
     recipients: z.array(recipientSchema).default([]).meta({
         description:
-            "Public keys of age, `age1...`. Each of their secret halves opens every snapshot, and nothing else does: keep those away from the cluster. Without any no snapshots are taken.",
+            "age public keys, `age1...`. Each matching private key decrypts every snapshot, and nothing else " +
+"can: store the private keys outside the cluster. If the list is empty, no snapshots are taken.",
         later: "yes",
     }),
     /** Hosts look every five minutes, and one takes over from another after as long; below that they would tread on each other. */
     interval: durationWithDefault("1h")
         .check(atLeast("30m"))
-        .meta({ description: "How often one is taken: at the full hour with `1h`, by UTC.", later: "yes" }),
+        .meta({ description: "Interval between snapshots, aligned to UTC: `1h` runs on the hour.", later: "yes" }),
     stores: z.array(storeSchema).default([]).meta({
         description:
-            "Where each is brought, all of them; with `[]` every control plane keeps its own in `/var/backups/quorate`, which does not survive the loss of all.",
+            "Stores to upload snapshots to; every store gets every snapshot. With `[]`, each control plane " +
+"keeps its own snapshots in `/var/backups/quorate`, which does not survive the loss of all " +
+"control planes.",
         later: "yes",
     }),
     keep: keepSchema.prefault({}),
     alarmAge: durationSchema.optional().meta({
         description:
-            "From this age of the newest one on `quorate status` is not healthy; twice the interval when left out.",
+            "`quorate status` reports a problem once the newest snapshot reaches this age. Defaults to twice " +
+"the interval.",
         later: "yes",
     }),
     metricsDirectory: folderSchema.default("/var/lib/prometheus/node-exporter").meta({
-        description: "Folder on control planes from which the node exporter's textfile collector reads.",
+        description: "Directory on the control planes that the node exporter's textfile collector reads.",
         later: "yes",
     }),
 });

@@ -7,8 +7,9 @@ import { resourceRule } from "./rule";
 /** TRAPS 18. */
 export const apiReadiness = resourceRule({
     name: "api-readiness-check",
-    wants: "Load balancers ask API servers for /readyz.",
-    why: "A stopping API server fails /readyz at once, while /healthz, /livez and an open port stay good: requests go on to it until it resets them.",
+    wants: "Load balancers check `/readyz` on the API servers.",
+    why: "A terminating API server fails /readyz immediately, while /healthz, /livez and a TCP check still pass. " +
+"With those checks it keeps receiving requests until it resets them.",
     source: { title: "kubernetes #88911", url: "https://github.com/kubernetes/kubernetes/issues/88911" },
     advice: "Write option httpchk GET /readyz and default-server check check-ssl verify none in the backend.",
     level: "mandatory",

@@ -9,7 +9,8 @@ import { resourceRule } from "./rule";
 export const autoscalerMinimum = resourceRule({
     name: "autoscaler-minimum",
     wants: "An autoscaler keeps at least two replicas.",
-    why: "In a quiet hour it goes down to its minimum; one replica is away while it moves, and its budget blocks every drain.",
+    why: "Under low load an autoscaler scales down to its minimum. A single replica is unavailable while it is " +
+"rescheduled, and its PodDisruptionBudget blocks every drain.",
     source: {
         title: "Kubernetes: HorizontalPodAutoscaler",
         url: "https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v2/",

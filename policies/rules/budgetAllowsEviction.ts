@@ -10,8 +10,9 @@ import { type Finding, stackRule } from "./rule";
 /** TRAPS 31. */
 export const budgetAllowsEviction = stackRule({
     name: "budget-allows-eviction",
-    wants: "A PodDisruptionBudget lets at least one pod go.",
-    why: "A budget as large as the number of replicas blocks every drain for ever; the usual way out is to delete pods by force.",
+    wants: "A PodDisruptionBudget allows at least one eviction.",
+    why: "A PodDisruptionBudget that requires all replicas blocks every drain indefinitely; the usual workaround " +
+"is to force-delete pods.",
     source: {
         title: "Kubernetes: specifying a disruption budget",
         url: "https://kubernetes.io/docs/tasks/run-application/configure-pdb/",

@@ -6,8 +6,8 @@ import { stackRule } from "./rule";
 /** TRAPS 31. */
 export const budgetOverlap = stackRule({
     name: "budget-overlap",
-    wants: "No pod stands under two PodDisruptionBudgets.",
-    why: "The API server refuses to evict such a pod with an error (500), so that a drain never ends.",
+    wants: "No pod is selected by two PodDisruptionBudgets.",
+    why: "The API server answers an eviction of such a pod with an error (500), so a drain never finishes.",
     source: { title: "kubernetes #75957", url: "https://github.com/kubernetes/kubernetes/issues/75957" },
     advice: "Keep one budget for each workload and make the selectors narrower.",
     level: "mandatory",

@@ -8,7 +8,7 @@ import { stackRule } from "./rule";
 export const budgetPresent = stackRule({
     name: "budget-present",
     wants: "Replicas have a PodDisruptionBudget.",
-    why: "Without one a drain evicts every replica on its node at the same time, and two drains all of them.",
+    why: "Without one, a drain evicts all replicas on its node at once, and two drains can evict every replica.",
     source: {
         title: "Kubernetes: disruptions",
         url: "https://kubernetes.io/docs/concepts/workloads/pods/disruptions/",

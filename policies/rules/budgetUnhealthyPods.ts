@@ -8,7 +8,7 @@ const PATH = ["spec", "unhealthyPodEvictionPolicy"];
 /** TRAPS 31. The remediation lets go only of pods that serve nothing. */
 export const budgetUnhealthyPods = resourceRule({
     name: "budget-unhealthy-pods",
-    wants: "A PodDisruptionBudget lets go of pods that are not ready.",
+    wants: "A PodDisruptionBudget allows eviction of pods that are not ready.",
     why: "Otherwise one broken replica, which serves nothing, blocks the drain of its node.",
     source: { title: "kubernetes #72320", url: "https://github.com/kubernetes/kubernetes/issues/72320" },
     advice: "Write unhealthyPodEvictionPolicy: AlwaysAllow; or set the rule to remediate.",

@@ -30,8 +30,8 @@ const HARMLESS_VALUE = /^$|^\/|^(?:true|false|yes|no|on|off)$/i;
 /** TRAPS 59: text is shown by previews and kept in the state; standard input can be a secret. */
 export const commandSecrets = resourceRule({
     name: "no-secret-in-command-text",
-    wants: "No secret stands in the text of a command, in its environment, or in a file given as text.",
-    why: "Previews print the text, a failing command prints it whole, and the state keeps it.",
+    wants: "No secret appears in a command's text, in its environment, or in a file given as text.",
+    why: "Previews print the text, a failed command prints it in full, and the state stores it.",
     source: {
         title: "pulumi-command #260, #48",
         url: "https://github.com/pulumi/pulumi-command/issues/260",

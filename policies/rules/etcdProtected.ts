@@ -24,8 +24,8 @@ const ENDS = [
 /** TRAPS 57, 58. */
 export const etcdProtected = resourceRule({
     name: "etcd-protected",
-    wants: "What makes etcd, and what takes it away when it is deleted, is protected.",
-    why: "One deleted or replaced resource ends the cluster with all its data.",
+    wants: "Resources that create etcd, or that remove it when they are deleted, are protected.",
+    why: "Deleting or replacing one such resource destroys the cluster and all its data.",
     source: {
         title: "Pulumi: protect",
         url: "https://www.pulumi.com/docs/iac/concepts/resources/options/protect/",

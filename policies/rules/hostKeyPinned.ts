@@ -5,8 +5,8 @@ import { resourceRule } from "./rule";
 /** TRAPS 60: the plugin accepts any host key unless one is given. */
 export const hostKeyPinned = resourceRule({
     name: "host-key-pinned",
-    wants: "Every SSH connection, the bastion's included, says which host key it expects.",
-    why: "Without a key the plugin talks to whoever answers, and secrets for the host go to them.",
+    wants: "Every SSH connection, including the bastion's, pins a host key.",
+    why: "Without a host key, the plugin trusts any server that responds and sends it the host's secrets.",
     source: {
         title: "Pulumi Command: remote connection",
         url: "https://www.pulumi.com/registry/packages/command/api-docs/remote/command/#connection",

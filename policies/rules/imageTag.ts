@@ -5,8 +5,9 @@ import { resourceRule } from "./rule";
 /** Also of jobs and single pods: they start on other nodes as well. */
 export const imageTag = resourceRule({
     name: "image-tag",
-    wants: "Every image is named by a version or a digest.",
-    why: "A pod that moves to another node may start another version there, which nobody has rolled out or can roll back.",
+    wants: "Every image is pinned to a version or a digest.",
+    why: "A pod that is rescheduled to another node can start a different version, which was never rolled out and " +
+"cannot be rolled back.",
     source: {
         title: "Kubernetes: images",
         url: "https://kubernetes.io/docs/concepts/containers/images/#image-names",

@@ -7,8 +7,8 @@ import { stackRule } from "./rule";
 /** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. All pods of a Service count. */
 export const ingressReplicas = stackRule({
     name: "ingress-replicas",
-    wants: "What stands behind an Ingress has at least two replicas.",
-    why: "Users see every move of a single replica: each drain, each crash.",
+    wants: "A workload behind an Ingress has at least two replicas.",
+    why: "With a single replica, every drain and every crash causes downtime for users.",
     source: { title: "kubernetes #48307", url: "https://github.com/kubernetes/kubernetes/issues/48307" },
     advice: "Write replicas: 2 or more, or an autoscaler with such a minimum.",
     level: "mandatory",

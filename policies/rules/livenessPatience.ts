@@ -7,8 +7,9 @@ const HANDLERS = ["httpGet", "tcpSocket", "grpc", "exec"] as const;
 /** Compares the time until each probe acts; only probes with the same question can act for the same reason. */
 export const livenessPatience = resourceRule({
     name: "liveness-patience",
-    wants: "A liveness probe that asks the same as the readiness probe waits longer.",
-    why: "A slow moment should take a pod out of service; as fast a liveness probe restarts all replicas in that moment.",
+    wants: "A liveness probe with the same check as the readiness probe takes longer to fail.",
+    why: "A brief slowdown should only take a pod out of service. An equally fast liveness probe restarts all " +
+"replicas at that moment.",
     source: {
         title: "Kubernetes: configure probes",
         url: "https://kubernetes.io/docs/tasks/configure-pod-container/configure-liveness-readiness-startup-probes/",

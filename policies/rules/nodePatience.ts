@@ -6,8 +6,9 @@ import { stackRule } from "./rule";
 /** TRAPS 22: compares what controller managers are told with what kubelets need. */
 export const nodePatience = stackRule({
     name: "node-patience",
-    wants: "A node may be silent for longer than its kubelet holds a dead connection to the API.",
-    why: "Otherwise nodes that live count as failed when a balancer or an API server vanishes, and all their pods leave their Services.",
+    wants: "The node monitor grace period is longer than a kubelet keeps a dead connection to the API server.",
+    why: "Otherwise healthy nodes are marked as failed when a load balancer or an API server disappears, and all " +
+"their pods are removed from their Services.",
     source: { title: "kubernetes #121793", url: "https://github.com/kubernetes/kubernetes/issues/121793" },
     advice: "Raise --node-monitor-grace-period, or shorten HTTP2_READ_IDLE_TIMEOUT_SECONDS and HTTP2_PING_TIMEOUT_SECONDS in the environment of every kubelet.",
     level: "advisory",

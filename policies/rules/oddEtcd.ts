@@ -7,14 +7,15 @@ import { stackRule } from "./rule";
 export const oddEtcd = stackRule({
     name: "odd-etcd",
     wants: "etcd has an odd number of members.",
-    why: "An even member adds a voter that can fail, and no failure that can be survived; beyond seven, writes get slower.",
+    why: "An even number of members adds a voter that can fail without adding fault tolerance. With more than " +
+"seven, writes get slower.",
     source: { title: "etcd FAQ", url: "https://etcd.io/docs/latest/faq/#why-an-odd-number-of-cluster-members" },
     advice: "Found the cluster with 3, 5 or 7 members.",
     level: "mandatory",
     severity: "high",
     settings: {
-        minimum: { default: 3, minimum: 1, means: "fewest members" },
-        maximum: { default: 7, minimum: 1, means: "most members" },
+        minimum: { default: 3, minimum: 1, means: "minimum number of members" },
+        maximum: { default: 7, minimum: 1, means: "maximum number of members" },
     },
     concerns: bringsText,
     check: (resources, { minimum, maximum }) => {

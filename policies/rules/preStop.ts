@@ -16,8 +16,10 @@ import { resourceRule } from "./rule";
  */
 export const preStop = resourceRule({
     name: "pre-stop",
-    wants: "Every container that listens waits before it stops, long enough for endpoints and balancers to forget it.",
-    why: "kube-proxy and the ingress proxy learn of a leaving endpoint after the pod has been told to stop: requests fail for seconds.",
+    wants: "Every container with ports has a preStop delay that is long enough for endpoints and load balancers to " +
+"remove it.",
+    why: "kube-proxy and the ingress controller learn that an endpoint is terminating only after the pod is " +
+"signalled to stop, so requests fail for several seconds.",
     source: {
         title: "KEP-3960: sleep action for preStop",
         url: "https://github.com/kubernetes/enhancements/tree/master/keps/sig-node/3960-pod-lifecycle-sleep-action",
@@ -25,7 +27,7 @@ export const preStop = resourceRule({
     advice: "Add lifecycle.preStop.sleep.seconds to the container.",
     level: "mandatory",
     severity: "high",
-    settings: { seconds: { default: 5, minimum: 1, means: "seconds that it must wait" } },
+    settings: { seconds: { default: 5, minimum: 1, means: "minimum delay in seconds" } },
     concerns: isReplicated,
     check: (resource, { seconds }) => {
         const workload = workloadOf(resource);

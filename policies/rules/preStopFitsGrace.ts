@@ -16,8 +16,9 @@ const OWN_SECONDS = 30;
 /** TRAPS 32. The remediation only gives pods more time, so it cannot cut anything short. */
 export const preStopFitsGrace = resourceRule({
     name: "pre-stop-fits-grace",
-    wants: "A pod has more time to end than its preStop takes.",
-    why: "The time runs from the first second of preStop: what is not done by then is killed in the middle of its requests.",
+    wants: "A pod's termination grace period is longer than its preStop hook.",
+    why: "The grace period includes preStop. A container that is still running when it expires is killed, with " +
+"its requests in flight.",
     source: {
         title: "Kubernetes: pod termination",
         url: "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination",
@@ -25,7 +26,7 @@ export const preStopFitsGrace = resourceRule({
     advice: "Raise terminationGracePeriodSeconds above preStop and the application's own time to end; or set the rule to remediate.",
     level: "mandatory",
     severity: "high",
-    settings: { marginSeconds: { default: 1, minimum: 1, means: "seconds that stay for the application itself" } },
+    settings: { marginSeconds: { default: 1, minimum: 1, means: "seconds reserved for the application's own shutdown" } },
     concerns: isServiceKind,
     check: (resource, { marginSeconds }) => {
         const workload = workloadOf(resource);

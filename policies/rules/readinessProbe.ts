@@ -5,8 +5,9 @@ import { resourceRule } from "./rule";
 /** TRAPS 32, 63. */
 export const readinessProbe = resourceRule({
     name: "readiness-probe",
-    wants: "Every container that listens has a readiness probe.",
-    why: "Without one a pod gets requests from the moment it is started, and a drain goes on before its replacement serves.",
+    wants: "Every container with ports has a readiness probe.",
+    why: "Without one, a pod receives requests as soon as it starts, and a drain continues before the replacement " +
+"pod can serve.",
     source: {
         title: "Kubernetes: readiness probes",
         url: "https://kubernetes.io/docs/concepts/workloads/pods/probes/",

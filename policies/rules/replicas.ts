@@ -11,7 +11,7 @@ import { stackRule } from "./rule";
 export const replicas = stackRule({
     name: "replicas",
     wants: "A Deployment or StatefulSet has at least two replicas.",
-    why: "An eviction does not start the replacement first: a single replica is away while it moves.",
+    why: "An eviction does not start the replacement first, so a single replica is unavailable while it is rescheduled.",
     source: { title: "kubernetes #48307", url: "https://github.com/kubernetes/kubernetes/issues/48307" },
     advice: "Write replicas: 2 or more, or an autoscaler with such a minimum.",
     level: "advisory",

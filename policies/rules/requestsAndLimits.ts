@@ -12,8 +12,9 @@ const WANTED = [
 /** TRAPS 34: a drain needs to know what fits elsewhere. */
 export const requestsAndLimits = resourceRule({
     name: "requests-and-limits",
-    wants: "Every container requests CPU and memory, and has a limit for memory.",
-    why: "A drain can only tell whether evicted pods fit elsewhere by their requests; without a limit one pod takes its node's memory, and others with it.",
+    wants: "Every container has CPU and memory requests and a memory limit.",
+    why: "A drain uses requests to check whether evicted pods fit on other nodes. Without a limit, one pod can " +
+"exhaust its node's memory and take other pods down.",
     source: {
         title: "Kubernetes: resource management",
         url: "https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/",

@@ -16,8 +16,9 @@ const SYSTEM_NAMESPACE = /^kube-/;
  */
 export const selectorMatches = stackRule({
     name: "selector-matches",
-    wants: "The selector of a Service or PodDisruptionBudget takes pods of the stack.",
-    why: "A Service without pods answers nothing, and a budget without pods protects nothing; neither says so.",
+    wants: "The selector of a Service or PodDisruptionBudget matches pods in the stack.",
+    why: "A Service without pods serves nothing, and a PodDisruptionBudget without pods protects nothing. Neither " +
+"reports an error.",
     source: {
         title: "Kubernetes: labels and selectors",
         url: "https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/",

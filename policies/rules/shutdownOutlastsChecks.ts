@@ -9,8 +9,8 @@ import { stackRule } from "./rule";
 /** TRAPS 18: compares what API servers are told with what the slowest balancer in the stack needs. */
 export const shutdownOutlastsChecks = stackRule({
     name: "shutdown-outlasts-checks",
-    wants: "A stopping API server serves longer than load balancers take to notice.",
-    why: "Otherwise a balancer still sends connections to an API server that has stopped accepting them.",
+    wants: "A terminating API server keeps serving until the load balancers have detected its shutdown.",
+    why: "Otherwise a load balancer still sends connections to an API server that no longer accepts them.",
     source: {
         title: "kube-apiserver: --shutdown-delay-duration",
         url: "https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/",
@@ -18,7 +18,7 @@ export const shutdownOutlastsChecks = stackRule({
     advice: "Raise --shutdown-delay-duration above fall x (inter + timeout check), or make the checks faster.",
     level: "mandatory",
     severity: "high",
-    settings: { marginSeconds: { default: 0, minimum: 0, means: "seconds that it must be longer" } },
+    settings: { marginSeconds: { default: 0, minimum: 0, means: "minimum margin in seconds" } },
     concerns: bringsText,
     check: (resources, { marginSeconds }) => {
         const slowest = slowestOf(apiBackends(resources));

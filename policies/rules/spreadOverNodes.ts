@@ -13,8 +13,8 @@ const AFFINITIES = [
 /** TRAPS 32. */
 export const spreadOverNodes = stackRule({
     name: "spread-over-nodes",
-    wants: "Replicas that serve are spread over nodes.",
-    why: "Replicas on one node go down with it, all at once, however many they are.",
+    wants: "Replicas that serve traffic are spread across nodes.",
+    why: "Replicas on the same node all fail with that node, however many there are.",
     source: {
         title: "Kubernetes: topology spread constraints",
         url: "https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/",

@@ -9,8 +9,8 @@ import { stackRule } from "./rule";
  */
 export const twoLoadBalancers = stackRule({
     name: "two-load-balancers",
-    wants: "The API servers stand behind at least two load balancers.",
-    why: "A single balancer is a single point of failure: while it is gone every worker turns NotReady.",
+    wants: "The API servers are behind at least two load balancers.",
+    why: "A single load balancer is a single point of failure: while it is down, every worker becomes NotReady.",
     source: {
         title: "kubeadm: load balancing considerations",
         url: "https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md",

@@ -5,8 +5,8 @@ import type { Io } from "../../base/io";
 export function completionCommand(io: Io, quorate: () => Command): Command {
     return new Command("completion")
         .summary("print completions for a shell")
-        .description("Prints completions for a shell, made from the commands and options of this version.")
-        .addArgument(new Argument("<shell>", "which one").choices(["bash", "zsh", "fish"]))
+        .description("Prints a shell completion script for the commands and options of this version.")
+        .addArgument(new Argument("<shell>", "the shell").choices(["bash", "zsh", "fish"]))
         .addHelpText(
             "after",
             [

@@ -28,17 +28,21 @@ export interface ProbeOptions extends ClusterOptions, BudgetOptions {
 /** `quorate probe`: asks as users do and counts what fails. Exit status 0 within budget, 1 over it, 2 invalid or usage. */
 export function probeCommand(io: Io): Command {
     const command = new Command("probe")
-        .summary("measure availability while something is going on")
+        .summary("measure availability, for example during maintenance")
         .description(
-            "Sends requests at planned times through the endpoint, whatever became of the ones before, and counts failures.\nEnds after --duration or at SIGINT or SIGTERM, with its report.\nExits with 0 within budget, 1 over budget, and 2 when the run proves nothing or the usage is wrong.",
+            "Sends requests through the endpoint on a fixed schedule, without waiting for earlier responses, " +
+"and counts failures.\n" +
+"Stops after --duration, or on SIGINT or SIGTERM, and prints a report.\n" +
+"Exits with 0 within the error budget, 1 over the budget, and 2 if the measurement is " +
+"inconclusive or the usage is wrong.",
         );
-    addClusterOptions(command, { meaning: "longest wait for one answer", value: "5s" });
+    addClusterOptions(command, { meaning: "timeout for each request", value: "5s" });
     inGroup("The measurement:", OPTIONS).forEach((option) => command.addOption(option));
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod --ingress-url http://shop.example.org/ --out probe", "until Ctrl-C, with a page to look at"],
-            ["--stack prod --duration 1m --budget-failed 3", "the API alone, for a minute"],
+            ["--stack prod --ingress-url http://shop.example.org/ --out probe", "probe until Ctrl-C, and write an HTML report"],
+            ["--stack prod --duration 1m --budget-failed 3", "probe only the API, for one minute"],
         ]),
     );
     return command.action(async (options: ProbeOptions) => {
@@ -48,28 +52,28 @@ export function probeCommand(io: Io): Command {
 }
 
 const OPTIONS: readonly Option[] = [
-    new Option("--ingress-url <url>", "application behind the ingress, at the endpoint, e.g. http://10.89.0.10/"),
-    new Option("--ingress-host-header <name>", "its name, where the address is not it"),
-    new Option("--expect-status <list>", "its answers that count as served, e.g. 200,308")
+    new Option("--ingress-url <url>", "URL of an application behind the ingress, at the endpoint, e.g. http://10.89.0.10/"),
+    new Option("--ingress-host-header <name>", "Host header to send, if it differs from the URL's host"),
+    new Option("--expect-status <list>", "HTTP status codes that count as success, e.g. 200,308")
         .argParser((text) => orUsageError(() => servedStatuses(text)))
         .default(SUCCESS, SUCCESS.text),
-    rateOption("--rate <number>", "ingress requests a second, half of them on kept connections", 100),
-    new Option("--no-api", "leave the API out; needs no kubeconfig"),
-    rateOption("--api-rate <number>", "API reads and writes a second", 8),
-    rateOption("--backend-rate <number>", "requests a second to each server directly", 1),
-    new Option("--namespace <name>", "where the ConfigMaps are made that are written and watched").default("default"),
-    limitOption("--duration <duration>", "how long (default: until stopped)"),
+    rateOption("--rate <number>", "ingress requests per second, half of them on keep-alive connections", 100),
+    new Option("--no-api", "do not probe the API; needs no kubeconfig"),
+    rateOption("--api-rate <number>", "API reads and writes per second", 8),
+    rateOption("--backend-rate <number>", "direct requests per second to each backend server", 1),
+    new Option("--namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default("default"),
+    limitOption("--duration <duration>", "how long to probe (default: until stopped)"),
     ...budgetOptions(),
     numberOption(
         "--max-in-flight <count>",
-        "requests under way at most; one beyond makes the run invalid",
+        "maximum number of requests in flight; exceeding it invalidates the measurement",
         { above: 0, whole: true },
         2000,
     ),
-    numberOption("--seed <number>", "plan the same request times again", { whole: true }),
-    new Option("--events <file>", "NDJSON of what was done meanwhile, to join failures with"),
-    new Option("--until-input-ends", "end with the standard input, as when the program that started it dies").default(
+    numberOption("--seed <number>", "random seed, to repeat the same request schedule", { whole: true }),
+    new Option("--events <file>", "NDJSON file of maintenance events, to correlate with failures"),
+    new Option("--until-input-ends", "stop when standard input closes, for example when the parent process dies").default(
         false,
     ),
-    new Option("--out <dir>", "write samples.ndjson, report.json and report.html there"),
+    new Option("--out <dir>", "write samples.ndjson, report.json and report.html to this directory"),
 ];

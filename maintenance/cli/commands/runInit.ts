@@ -53,15 +53,15 @@ export async function runInit(
     const saved = existsSync(path) ? readBytes(path, STACK_FILE) : Buffer.alloc(0);
     const file = new StackFile(fileName, decodeText(saved, path, STACK_FILE));
     if (file.hasCluster && !replace) {
-        const seen = `${fileName} has a cluster already`;
-        if (ask === undefined) throw new RefusedError("init", [seen], "write --replace to replace it");
+        const seen = `${fileName} already defines a cluster`;
+        if (ask === undefined) throw new RefusedError("init", [seen], "use --replace to overwrite it");
         await agree(`${seen}. Replace it?`, ask);
     }
 
     io.stdout.write(`\n${keysText(hosts)}\n`);
     if (!yes) {
-        const next = "if the fingerprints are those of your hosts, write --yes";
-        if (ask === undefined) throw new RefusedError("init", ["nobody has confirmed the keys"], next);
+        const next = "verify the fingerprints, then rerun with --yes";
+        if (ask === undefined) throw new RefusedError("init", ["the host keys were not confirmed"], next);
         await agree("Are these the keys of your hosts?", ask);
     }
 
@@ -89,7 +89,7 @@ async function rightAnswers(
         try {
             if (problems.length > 0) throw new ConfigError("the new cluster", problems);
             const named = hostsOf(answers);
-            io.stderr.write(`quorate: asking ${named.length} hosts for their SSH keys\n`);
+            io.stderr.write(`quorate: fetching the SSH host keys of ${named.length} hosts\n`);
             return { answers, hosts: await withKeys(named, Number(answers.sshPort), sources) };
         } catch (error) {
             if (!(error instanceof ConfigError || error instanceof HostKeysRefusedError)) throw error;
@@ -110,6 +110,6 @@ function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): Round["w
 }
 
 async function agree(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
-    const answer = await ask(`${question} Only "yes" goes on: `);
+    const answer = await ask(`${question} Type "yes" to continue: `);
     if (!saysYes(answer)) throw new InterruptedError("nothing was written");
 }

@@ -19,7 +19,7 @@ export async function runKubeconfig(options: KubeconfigOptions, io: Io): Promise
         const message =
             whyHidden === undefined
                 ? "is hidden or missing; save the outputs with --show-secrets, and check that the program exports `kubeconfig`"
-                : `is a secret, and pulumi says: ${whyHidden}`;
+                : `is a secret, and pulumi reports: ${whyHidden}`;
         throw new ConfigError("outputs of the stack", [{ path: "kubeconfig", message }]);
     }
     if (merge !== true) return void io.stdout.write(kubeconfig.endsWith("\n") ? kubeconfig : `${kubeconfig}\n`);

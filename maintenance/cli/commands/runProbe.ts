@@ -98,7 +98,7 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
     };
     if (ingressTargets(inventory, plan).length === 0 && !options.api) {
         throw new ConfigError("command line", [
-            { path: "--ingress-url", message: "is missing and --no-api is given: nothing is left to probe; write one" },
+            { path: "--ingress-url", message: "is missing and --no-api is set, so there is nothing to probe; specify a URL" },
         ]);
     }
     return plan;
@@ -111,7 +111,7 @@ function budgetOf({ budgetFailed, budgetOutage, minRate, maxStall }: ProbeOption
 function startLine(targets: readonly Target[], { duration }: ProbeOptions): string {
     const rate = Math.round(targets.reduce((sum, target) => sum + target.rate, 0));
     const end = duration === undefined ? "until stopped (SIGINT or SIGTERM)" : `for ${duration}`;
-    return `probing ${targets.length} targets, ${rate} requests a second, ${end}`;
+    return `probing ${targets.length} targets, ${rate} requests per second, ${end}`;
 }
 
 /** The file may be written by another process meanwhile, or come to nothing when nothing was done. */
@@ -127,7 +127,7 @@ function makeFolder(path: string): void {
         throw new ConfigError("command line", [
             {
                 path: `--out ${path}`,
-                message: `cannot be made: ${(error as Error).message}; write a folder of your own`,
+                message: `cannot be created: ${(error as Error).message}; choose a writable directory`,
             },
         ]);
     }

@@ -34,7 +34,7 @@ describe("quorate probe", function () {
         const { code, stdout, stderr } = await probe(...ingress(), "--duration", "2s", "--out", join(folder, "a", "b"));
         assert.equal(code, 0, stdout + stderr);
         assert.match(stdout, /cluster sample: 0 of \d+ requests failed in 2 s: within budget\n$/);
-        assert.match(stderr, /probing 9 targets, 50 requests a second, for 2s/);
+        assert.match(stderr, /probing 9 targets, 50 requests per second, for 2s/);
         const text = (name: string) => readFileSync(join(folder, "a", "b", name), "utf8");
         const report = probeReportSchema.parse(JSON.parse(text("report.json")));
         const samples = text("samples.ndjson").trimEnd().split("\n");
@@ -151,7 +151,7 @@ describe("quorate probe", function () {
     });
 
     for (const [what, args, message] of [
-        ["nothing to probe", ["--no-api"], /--ingress-url: is missing and --no-api is given/],
+        ["nothing to probe", ["--no-api"], /--ingress-url: is missing and --no-api is set/],
         ["an address that is none", ["--ingress-url", "10.89.0.10"], /--ingress-url: 10\.89\.0\.10 is no address/],
         ["a rate of nothing", ["--rate", "0"], /expected a number, more than 0/],
         ["a share above 1", ["--min-rate", "2"], /expected a number, 0 or more and at most 1/],

@@ -49,7 +49,7 @@ describe("the help", () => {
     it("has groups of commands and of options", async () => {
         assert.match(
             (await quorate("--help")).out,
-            /Look at a cluster:\n {2}status[^]*Maintain its hosts:\n {2}reboot/,
+            /Inspect a cluster:\n {2}status[^]*Maintain hosts:\n {2}reboot/,
         );
         assert.match((await quorate("reboot", "--help")).out, /The cluster:\n {2}--stack[^]*Which hosts:\n {2}--host/);
     });

@@ -103,7 +103,7 @@ describe("quorate init", () => {
             const { io, printed } = fakeIo();
             await assert.rejects(runInit(options(FIVE), io, keys), (error: Error) => {
                 assert.ok(error instanceof RefusedError);
-                assert.match(error.message, /: nobody has confirmed the keys; if the fingerprints .* write --yes$/);
+                assert.match(error.message, /: the host keys were not confirmed; verify the fingerprints, then rerun with --yes$/);
                 return true;
             });
             assert.match(printed().out, /SHA256:/);
@@ -208,7 +208,7 @@ describe("quorate init", () => {
         it("leaves a cluster that is in the file already, until it may replace it", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             const other = { ...FIVE, endpoint: "10.0.0.9", yes: true };
-            await assert.rejects(runInit(options(other), fakeIo().io, keys), /has a cluster already; write --replace/);
+            await assert.rejects(runInit(options(other), fakeIo().io, keys), /already defines a cluster; use --replace/);
             assert.equal(cluster().endpoint.address, "10.0.0.10");
             await runInit(options({ ...other, replace: true }), fakeIo().io, keys);
             assert.equal(cluster().endpoint.address, "10.0.0.9");
