@@ -26,13 +26,14 @@ export function durationOption(flags: string, meaning: string, value?: string): 
 
 /**
  * An option with how long something may take. None at all is a usage error: kubectl reads 0 as no limit, and here a host that was
- * told to reboot would be given up at once.
+ * told to reboot would be given up at once. So is 2^31 ms or more, which overflows Node's timers.
  */
 export function limitOption(flags: string, meaning: string, value?: string): Option {
     return durationOption(flags, meaning, value).argParser((text) => {
         const limit = orUsageError(() => Duration.parse(text));
+        if (limit.milliseconds >= 2 ** 31) throw new InvalidArgumentError("too long; the maximum is 24.8 days");
         if (limit.milliseconds > 0) return limit;
-        throw new InvalidArgumentError("that would end at once; write how long it may take, for example 10s or 24h");
+        throw new InvalidArgumentError("must be longer than 0s, for example 10s or 24h");
     });
 }
 

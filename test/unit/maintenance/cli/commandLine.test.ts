@@ -47,10 +47,7 @@ describe("variables that stand for options", () => {
 
 describe("the help", () => {
     it("has groups of commands and of options", async () => {
-        assert.match(
-            (await quorate("--help")).out,
-            /Inspect a cluster:\n {2}status[^]*Maintain hosts:\n {2}reboot/,
-        );
+        assert.match((await quorate("--help")).out, /Inspect a cluster:\n {2}status[^]*Maintain hosts:\n {2}reboot/);
         assert.match((await quorate("reboot", "--help")).out, /The cluster:\n {2}--stack[^]*Which hosts:\n {2}--host/);
     });
 
@@ -120,9 +117,28 @@ describe("--window", () => {
 
 describe("duration options", () => {
     it("all accept the same syntax", async () => {
-        for (const time of ["720h", "30d", "1d12h", "2 weeks"]) {
+        for (const time of ["480h", "20d", "1d12h", "2 weeks"]) {
             const { err } = await quorate("certs", "renew", "--within", time, "--ready-timeout", time);
             assert.match(err, /--outputs or --stack: one is needed/, time);
+        }
+    });
+
+    it("refuse a timeout that would overflow Node's timers", async () => {
+        for (const args of [
+            ["status", "--timeout", "30d"],
+            ["probe", "--duration", "4 weeks"],
+            ["reboot", "--probe-timeout", "2147483648ms"],
+        ]) {
+            const { code, err } = await quorate(...args);
+            assert.equal(code, EXIT.usage);
+            assert.match(err, /is invalid\. too long; the maximum is 24\.8 days/, args.join(" "));
+        }
+        for (const args of [
+            ["status", "--timeout", "2147483647ms"],
+            ["status", "--timeout", "24.8 days"],
+            ["certs", "renew", "--within", "90d"],
+        ]) {
+            assert.match((await quorate(...args)).err, /--outputs or --stack: one is needed/, args.join(" "));
         }
     });
 });
