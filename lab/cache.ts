@@ -39,7 +39,7 @@ export async function removeAbandonedEntries(): Promise<void> {
 /** Again until nobody is found: between the look and its end a process may have started another. */
 async function removeAbandoned(directory: string): Promise<void> {
     await until({
-        what: `the work on ${directory} to end`,
+        what: `the work on ${directory} to finish`,
         deadlineMs: 60_000,
         observe: () => {
             const orphans = machineProcesses().filter(({ words }) => words.some((word) => word.startsWith(directory)));

@@ -34,7 +34,10 @@ function take(file: string): void {
         const holder = readFileSync(file, "utf8");
         const pid = Number(holder.split(" ")[0]);
         if (attempt === 2 || (pid && identity(pid) === holder)) {
-            throw new LabError(`the lab is being changed by process ${pid}; wait until it has ended`, exitCode.locked);
+            throw new LabError(
+                `the lab is being changed by process ${pid}; wait until it has finished`,
+                exitCode.locked,
+            );
         }
         rmSync(file, { force: true });
     }

@@ -71,20 +71,27 @@ export function machineFindings(facts: MachineFacts): MachineFinding[] {
     if (facts.platform !== "linux") {
         return [refused(`this is ${facts.platform}; the lab needs Linux: run it in a virtual machine`, exitCode.usage)];
     }
-    if (!facts.root) return [refused("not root; the lab makes hosts and networks: run it with sudo", exitCode.usage)];
+    if (!facts.root) return [refused("not root; the lab creates hosts and networks: run it with sudo", exitCode.usage)];
     const findings: MachineFinding[] = [];
     const free = Math.min(facts.freeBytes.cache, facts.freeBytes.state);
     const disk = facts.cacheFilled ? needed.diskWarm : needed.diskCold;
     if (free < disk)
         findings.push(
-            refused(lacking("free disk", free, disk, "set QUORATE_CACHE and QUORATE_LAB_STATE to folders with more")),
+            refused(
+                lacking(
+                    "free disk",
+                    free,
+                    disk,
+                    "set QUORATE_CACHE and QUORATE_LAB_STATE to directories with more space",
+                ),
+            ),
         );
     if (facts.memoryBytes < needed.memory) {
         findings.push(refused(lacking("memory", facts.memoryBytes, needed.memory, "use a bigger machine")));
     }
     if (facts.stateOnOverlay) {
         findings.push(
-            refused("the state folder is on an overlay file system; set QUORATE_LAB_STATE to a folder on a disk"),
+            refused("the state directory is on an overlay file system; set QUORATE_LAB_STATE to a directory on a disk"),
         );
     }
     for (const [feature, present] of Object.entries(facts.kernel)) {
@@ -108,10 +115,11 @@ function notes(facts: MachineFacts): MachineFinding[] {
     const manager = facts.systemd ? "systemd" : "no systemd";
     texts.push(`machine: ${size}, cgroup version ${facts.cgroupVersion}, ${manager}`);
     if (facts.cgroupVersion === 1) texts.push("machine: hosts run systemd in its cgroup version 1 mode");
-    else texts.push("machine: hosts run on cgroup version 2, which has been tried less than version 1");
+    else texts.push("machine: hosts run on cgroup version 2, which is less tested than version 1");
     if (!facts.sysResource) {
         texts.push(
-            "machine: no CAP_SYS_RESOURCE, so hosts cannot lower oom_score_adj; containerd is told to accept that",
+            "machine: no CAP_SYS_RESOURCE, so hosts cannot lower oom_score_adj; containerd is configured to " +
+                "accept that",
         );
     }
     return texts.map((text) => ({ kind: "note", text, exitStatus: exitCode.ok }));

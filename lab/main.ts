@@ -11,7 +11,7 @@ import { type UpOptions, up } from "./commands/up";
 import { LabError, exitCode } from "./errors";
 import { handleInterrupts } from "./interrupts";
 
-const TRAITS_HELP = "what a new host is like, as a list with commas; a name that is wrong shows them all";
+const TRAITS_HELP = "comma-separated traits of a new host; an unknown name lists them all";
 
 /** A command's work; a number is its exit status. */
 type Work = () => Promise<number | void>;
@@ -20,20 +20,20 @@ function program(run: (work: Work) => Promise<void>): Command {
     const lab = new Command("npm run lab --").enablePositionalOptions().showHelpAfterError();
     lab.description("A highly available cluster on eight hosts, all on this machine.");
     lab.command("up", { isDefault: true })
-        .description("make what is not there yet")
-        .option("--profile <name>", "how the cluster is laid out; a name that is wrong shows them all")
+        .description("create whatever does not exist yet")
+        .option("--profile <name>", "the cluster's topology; an unknown name lists them all")
         .action((options: UpOptions) => run(() => up(options)));
     lab.command("down")
         .description("remove everything but the cache")
         .action(() => run(down));
     lab.command("status")
-        .description("the hosts (power, SSH, memory, disk) and the cluster")
+        .description("show the hosts (power, SSH, memory, disk) and the cluster")
         .action(() => run(status));
     lab.command("env")
         .description("print shell exports for kubectl and pulumi")
         .action(() => run(env));
     lab.command("ssh")
-        .description("a shell or a command on a host")
+        .description("open a shell or run a command on a host")
         .argument("<host>")
         .argument("[command...]")
         .passThroughOptions()
@@ -43,24 +43,24 @@ function program(run: (work: Work) => Promise<void>): Command {
         .argument("<host>")
         .action((host: string) => run(() => followConsole(host)));
     lab.command("power")
-        .description("pull a host's plug, or start it; spare hosts as well")
-        .argument("<host>", "or several with commas, at the same moment")
+        .description("cut a host's power, or start it; also for spare hosts")
+        .argument("<host>", "a host, or several separated by commas to switch them simultaneously")
         .argument("<state>", "on or off")
         .option("--traits <names>", TRAITS_HELP)
         .action((host: string, state: string, options: { traits?: string }) =>
             run(() => power(host, state, options.traits)),
         );
     lab.command("reboot")
-        .description("reboot all hosts under load with quorate reboot; more of its options may follow")
+        .description("reboot all hosts under load with quorate reboot; further options are passed to it")
         .argument("[option...]")
         .allowUnknownOption()
         .passThroughOptions()
         .helpOption(false)
         .action((options: string[]) => run(() => reboot(options)));
     lab.command("reset")
-        .description("throw hosts away, data and all, and start new ones")
-        .argument("[host...]", "all of the lab's profile when none is named")
-        .option("--new-keys", "with other SSH host keys, as after an installation")
+        .description("delete hosts with all their data, and start new ones")
+        .argument("[host...]", "default: all hosts of the lab's profile")
+        .option("--new-keys", "use new SSH host keys, as after a reinstall")
         .option("--traits <names>", TRAITS_HELP)
         .action((hosts: string[], options: ResetOptions) => run(() => reset(hosts, options)));
     return lab;

@@ -38,7 +38,7 @@ export async function startHosts(lab: PreparedLab, progress: Progress): Promise<
     const report = await progress.during("hosts", () => bootHosts(hosts, lab.image));
     progress.note(report.started.length > 0 ? `started: ${report.started.join(" ")}` : "all hosts were running");
     if (report.outdated.length > 0) {
-        progress.note(`on an older image: ${report.outdated.join(" ")}; npm run lab -- down, then up, renews them`);
+        progress.note(`on an older image: ${report.outdated.join(" ")}; npm run lab -- down, then up, recreates them`);
     }
     return report;
 }

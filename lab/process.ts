@@ -28,7 +28,7 @@ export async function run(command: string, args: readonly string[], options: Run
     if (result.status !== 0) {
         const tail = (result.stderr || result.stdout).trimEnd().split("\n").slice(-tailLength).join("\n");
         throw new LabError(
-            `${[command, ...args].join(" ").slice(0, 300)} ended with status ${result.status}:\n${tail}`,
+            `${[command, ...args].join(" ").slice(0, 300)} exited with status ${result.status}:\n${tail}`,
         );
     }
     return result.stdout;

@@ -20,12 +20,12 @@ export const profiles = {
     default: { about: "two load balancers, three control planes, three workers", hosts: defaultHostNames },
     five: { about: "the same with five control planes", hosts: [...defaultHostNames, "cp4", "cp5"] },
     "local-balancer": {
-        about: "the default one with a load balancer on every node for itself",
+        about: "the default hosts, with a node-local load balancer on every node",
         hosts: defaultHostNames,
         configure: (cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, localBalancer: true } }),
     },
     compact: {
-        about: "three control planes, which are load balancers and run everything else, too",
+        about: "three control planes that also run the load balancers and all pods",
         hosts: ["cp1", "cp2", "cp3"],
         configure: ({ endpoint, ...cluster }) => ({
             ...cluster,
@@ -39,7 +39,7 @@ export const profiles = {
         }),
     },
     "external-etcd": {
-        about: "two load balancers, two control planes, etcd on three hosts of its own, two workers",
+        about: "two load balancers, two control planes, three external etcd hosts, two workers",
         hosts: ["lb1", "lb2", "cp1", "cp2", "e1", "e2", "e3", "w1", "w2"],
         configure: (cluster) => ({ ...cluster, etcd: { ...cluster.etcd, topology: "external" } }),
     },
@@ -68,7 +68,7 @@ export async function chooseProfile(name: string | undefined): Promise<void> {
     if (name === undefined) return;
     if (!isProfile(name)) {
         const known = Object.entries(profiles).map(([known, { about }]) => `  ${known}: ${about}`);
-        throw new LabError(`no profile is named ${name}; write one of\n${known.join("\n")}`, exitCode.usage);
+        throw new LabError(`unknown profile ${name}; expected one of\n${known.join("\n")}`, exitCode.usage);
     }
     const present = await labProfileName();
     if (name === present) return;

@@ -21,7 +21,9 @@ export async function until<T>(wait: Wait<T>): Promise<T> {
         if (wait.satisfied(observation)) return observation;
         if (Date.now() >= deadline) {
             const seconds = Math.round(wait.deadlineMs / 1000);
-            throw new LabError(`waited ${seconds} s for ${wait.what}; last seen: ${wait.describe(observation)}`);
+            throw new LabError(
+                `timed out after ${seconds} s waiting for ${wait.what}; last seen: ${wait.describe(observation)}`,
+            );
         }
         await new Promise((resolve) => setTimeout(resolve, wait.intervalMs ?? 100));
     }

@@ -29,7 +29,7 @@ export async function bringUpWorkloads(workloads: WorkloadsConfigInput): Promise
 
 async function pulumiUp(stack: string): Promise<void> {
     const status = await pulumiAttached(["up", "--yes", "--skip-preview", "--stack", stack, "--non-interactive"]);
-    if (status !== 0) throw new LabError(`pulumi up of ${stack} ended with status ${status}; its messages are above`);
+    if (status !== 0) throw new LabError(`pulumi up of ${stack} exited with status ${status}; its messages are above`);
 }
 
 /** Writes kubeconfig and outputs of the last `up`. */

@@ -56,6 +56,6 @@ async function expectSuccess(args: readonly string[], input?: string): Promise<s
     const result = await pulumi(args, input === undefined ? {} : { input });
     if (result.status === 0) return result.stdout;
     throw new LabError(
-        `pulumi ${args.slice(0, 3).join(" ")} ended with status ${result.status}:\n${result.stderr || result.stdout}`,
+        `pulumi ${args.slice(0, 3).join(" ")} exited with status ${result.status}:\n${result.stderr || result.stdout}`,
     );
 }

@@ -21,7 +21,7 @@ export function renderHosts(hosts: readonly HostStatus[]): string {
         style: { head: [], border: [], compact: true },
     });
     for (const host of hosts.filter(({ exists, spare }) => exists || !spare)) {
-        const power = host.running ? "on" : host.exists ? "off" : "not made";
+        const power = host.running ? "on" : host.exists ? "off" : "not created";
         const memory = host.running ? mebibytes(host.memoryBytes) : "";
         const ssh = host.answers ? "answers" : "no answer";
         table.push([

@@ -12,15 +12,15 @@ import { chooseProfile, labProfile } from "../profiles";
 import { Progress, formatSeconds } from "../progress";
 import { labNetwork } from "../topology";
 
-const NEXT = `
-Work with it:
-  eval "$(npm run --silent lab -- env)"    then kubectl and pulumi work on the lab
-  npm run lab -- status                    hosts and cluster
-  npm run lab -- ssh cp1                   a shell on a host
-  curl -H "Host: ${applicationHost}" http://${labNetwork.virtualAddress}/hostname
-                                           a pod of the application, through balancers and ingress
-  npm run lab -- down                      remove everything but the cache
-`;
+const NEXT =
+    "\n" +
+    "Next steps:\n" +
+    '  eval "$(npm run --silent lab -- env)"    then kubectl and pulumi work on the lab\n' +
+    "  npm run lab -- status                    hosts and cluster\n" +
+    "  npm run lab -- ssh cp1                   a shell on a host\n" +
+    `  curl -H "Host: ${applicationHost}" http://${labNetwork.virtualAddress}/hostname\n` +
+    "                                           a pod of the application, through load balancers and ingress\n" +
+    "  npm run lab -- down                      remove everything but the cache\n";
 
 /** For balancers and controllers to notice what `pulumi up` has made. What stays wrong is in the status that is shown then. */
 const SETTLE_MS = 60_000;
@@ -41,7 +41,7 @@ export async function up({ profile }: UpOptions = {}): Promise<number> {
         const { started: fresh } = await startHosts(lab, progress);
         await cluster(lab, fresh.length > 0, progress);
     });
-    const { status, stdout, stderr } = await progress.during("the cluster's own checks", () => awaitHealthy(SETTLE_MS));
+    const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));
     process.stderr.write(stderr);
     process.stdout.write(stdout);
     progress.note(`the lab is up after ${formatSeconds(Date.now() - started)}`);
@@ -61,13 +61,13 @@ async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progr
     if (hostsAreFresh) await forgetApplied();
     const hash = await programHash(config);
     if (await isApplied("cluster", hash)) {
-        progress.note("the cluster is as configured");
+        progress.note("the cluster is up to date");
     } else {
         await progress.during("pulumi up: the cluster", () => bringUp(config));
         await recordApplied("cluster", hash);
     }
     const workloadsHash = await programHash(config, workloads);
-    if (await isApplied("workloads", workloadsHash)) return progress.note("its workloads are as configured");
+    if (await isApplied("workloads", workloadsHash)) return progress.note("its workloads are up to date");
     await progress.during("pulumi up: ingress and application", () => bringUpWorkloads(workloads));
     await recordApplied("workloads", workloadsHash);
 }

@@ -78,7 +78,8 @@ async function requireTraits(host: LabHost, folders: HostFolders, traits: readon
     if (has === undefined || traits.length === 0 || has === traits.join(",")) return;
     const wanted = traits.join(",");
     throw new LabError(
-        `${host.name} was made with ${has ? `traits ${has}` : "no traits"}; make it anew: npm run lab -- reset ${host.name} --traits ${wanted}`,
+        `${host.name} was created with ${has ? `traits ${has}` : "no traits"}; recreate it: npm run lab -- ` +
+            `reset ${host.name} --traits ${wanted}`,
     );
 }
 

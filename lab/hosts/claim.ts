@@ -24,11 +24,15 @@ export async function assertLabState(): Promise<void> {
     if (isThere(MARK) || EARLIER_LABS.some((files) => files.every(isThere))) return;
     const entries = await readdir(state).catch((error: NodeJS.ErrnoException) => {
         if (error.code === "ENOENT") return [];
-        throw new LabError(`${state}: ${error.message}; set QUORATE_LAB_STATE to a folder for the lab`, exitCode.usage);
+        throw new LabError(
+            `${state}: ${error.message}; set QUORATE_LAB_STATE to a directory for the lab`,
+            exitCode.usage,
+        );
     });
     if (entries.length === 0) return;
     throw new LabError(
-        `${state} holds ${entries.slice(0, 3).join(", ")} and no lab has made it; nothing was changed. Set QUORATE_LAB_STATE to a folder that is new or empty`,
+        `${state} contains ${entries.slice(0, 3).join(", ")} and was not created by a lab; nothing was ` +
+            "changed. Set QUORATE_LAB_STATE to a new or empty directory",
         exitCode.usage,
     );
 }
@@ -37,5 +41,7 @@ export async function assertLabState(): Promise<void> {
 export async function assertNothingMounted(): Promise<void> {
     const left = mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), stateDirectory());
     if (left.length === 0) return;
-    throw new LabError(`still mounted: ${left.join(", ")}; end what uses it, then run \`npm run lab -- down\` again`);
+    throw new LabError(
+        `still mounted: ${left.join(", ")}; stop the processes that use it, then run \`npm run lab -- down\` again`,
+    );
 }

@@ -41,7 +41,7 @@ async function killSupervisor(host: string): Promise<void> {
 
 async function killAll(what: string, list: () => number[]): Promise<void> {
     await until({
-        what: `the processes of ${what} to be gone`,
+        what: `the processes of ${what} to exit`,
         deadlineMs: killDeadline,
         intervalMs: 50,
         observe: () => {

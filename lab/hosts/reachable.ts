@@ -8,7 +8,7 @@ const bootDeadline = 120_000;
 /** Returns when the host's SSH server greets. @throws LabError after two minutes */
 export async function awaitSsh(host: LabHost): Promise<void> {
     await until({
-        what: `${host.name} (${host.address}) to answer SSH`,
+        what: `${host.name} (${host.address}) to be reachable over SSH`,
         deadlineMs: bootDeadline,
         observe: () => sshGreeting(host.address, 1_000),
         satisfied: ({ greeting }) => greeting !== undefined,
@@ -31,7 +31,7 @@ export function sshGreeting(address: string, timeoutMs: number): Promise<Greetin
             socket.destroy();
             resolve(result);
         };
-        const timer = setTimeout(() => end({ problem: `no answer within ${timeoutMs} ms` }), timeoutMs);
+        const timer = setTimeout(() => end({ problem: `no response within ${timeoutMs} ms` }), timeoutMs);
         socket.on("error", (error) => end({ problem: error.message }));
         socket.once("data", (data) => {
             const line = data.toString("latin1").trim();
@@ -46,6 +46,6 @@ export async function requireReachable(host: LabHost): Promise<void> {
     const { problem } = await sshGreeting(host.address, 2_000);
     if (problem)
         throw new LabError(
-            `${host.name} does not answer SSH: ${problem}; start it: npm run lab -- power ${host.name} on`,
+            `${host.name} is unreachable over SSH: ${problem}; start it: npm run lab -- power ${host.name} on`,
         );
 }

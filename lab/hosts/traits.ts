@@ -38,7 +38,9 @@ const loginShell = (program: string, kind: string): Trait => ({
 /** Every trait by its name. */
 export const TRAITS: Readonly<Record<string, Trait>> = {
     deploy: {
-        is: `only ${LOGIN_USER} may log in, with sudo for everything, whose path has no /usr/local; root only from the lab's machine, for the lab itself`,
+        is:
+            `only ${LOGIN_USER} can log in, with full sudo whose PATH lacks /usr/local; root only from the lab's ` +
+            "machine, for the lab itself",
         files: {
             [`etc/sudoers.d/${LOGIN_USER}`]: `Defaults secure_path="/usr/sbin:/usr/bin:/sbin:/bin"\n${LOGIN_USER} ALL=(ALL:ALL) NOPASSWD: ALL\n`,
             "etc/ssh/sshd_config.d/05-users.conf": `AllowUsers root@${labNetwork.gateway} ${LOGIN_USER}\n`,
@@ -53,7 +55,7 @@ export const TRAITS: Readonly<Record<string, Trait>> = {
     fish: loginShell("/usr/bin/fish", "fish"),
     csh: loginShell("/usr/bin/tcsh", "tcsh"),
     noisy: {
-        is: `every login of ${LOGIN_USER} prints, also without a terminal`,
+        is: `every login of ${LOGIN_USER} prints messages, even without a terminal`,
         files: {
             "etc/motd.noise": NOISE,
             "etc/issue.net": "Authorised users only\n",
@@ -68,12 +70,12 @@ export const TRAITS: Readonly<Record<string, Trait>> = {
         needs: ["deploy"],
     },
     proxied: {
-        is: `its environment names an HTTP proxy that does not answer (${DEAD_PROXY}), and sudo keeps it`,
+        is: `its environment sets an unreachable HTTP proxy (${DEAD_PROXY}), and sudo keeps it`,
         files: { "etc/sudoers.d/proxy": `Defaults env_keep += "${PROXY_VARIABLES.join(" ")}"\n` },
         environment: Object.fromEntries(PROXY_VARIABLES.map((name) => [name, DEAD_PROXY])),
     },
     comma: {
-        is: `its locale is ${COMMA_LOCALE}: a half is 0,5`,
+        is: `its locale is ${COMMA_LOCALE}, which uses a decimal comma`,
         files: { "etc/locale.conf": `LANG=${COMMA_LOCALE}\n` },
         environment: { LANG: COMMA_LOCALE, LC_ALL: COMMA_LOCALE },
     },
@@ -86,14 +88,14 @@ export function parseTraits(text: string): readonly string[] {
     if (unknown.length > 0) {
         const all = Object.entries(TRAITS).map(([name, { is }]) => `  ${name}: ${is}`);
         throw new LabError(
-            `no trait is named ${unknown.join(" or ")}; expected some of\n${all.join("\n")}`,
+            `unknown trait ${unknown.join(" or ")}; expected one or more of\n${all.join("\n")}`,
             exitCode.usage,
         );
     }
     for (const name of names) {
         const lacking = (TRAITS[name]?.needs ?? []).filter((needed) => !names.includes(needed));
         if (lacking.length > 0)
-            throw new LabError(`trait ${name} needs ${lacking.join(", ")}: name it, too`, exitCode.usage);
+            throw new LabError(`trait ${name} needs ${lacking.join(", ")}: add it to the list`, exitCode.usage);
     }
     const shells = names.filter((name) => TRAITS[name]?.shell !== undefined);
     if (shells.length > 1) throw new LabError(`${shells.join(" and ")}: a user has one login shell`, exitCode.usage);

@@ -67,10 +67,10 @@ async function startContainerd(
         await log.close();
     };
     await until({
-        what: "containerd to answer",
+        what: "containerd to respond",
         deadlineMs: 180_000,
         observe: async () => {
-            if (child.exitCode !== null) throw new LabError(`containerd ended:\n${await readFile(logFile, "utf8")}`);
+            if (child.exitCode !== null) throw new LabError(`containerd exited:\n${await readFile(logFile, "utf8")}`);
             return finish(path.join(bundle.directory, "bin", "ctr"), ["--address", socket, "version"]);
         },
         satisfied: ({ status }) => status === 0,

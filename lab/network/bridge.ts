@@ -22,7 +22,7 @@ export async function ensureNetwork(): Promise<void> {
         await run("ip", ["link", "add", bridge, "type", "bridge", "forward_delay", "0"]);
         await run("ip", ["link", "set", bridge, "alias", ownerMark()]);
     } else if (owner !== ownerMark()) {
-        const use = owner ? `is in use by "${owner}"` : "was not made by this lab";
+        const use = owner ? `is in use by "${owner}"` : "was not created by this lab";
         throw new LabError(`network bridge ${bridge} ${use}; remove it (ip link del ${bridge}) or stop that lab first`);
     }
     await run("ip", ["address", "replace", `${gateway}/${prefixLength}`, "dev", bridge]);

@@ -10,7 +10,7 @@ export function created(lab: ClusterLab): void {
     it("is found as it is by a second npm run lab, which changes nothing", async () => {
         const { status, stderr } = await lab.up();
         assert.equal(status, 0);
-        assert.match(stderr, /the cluster is as configured/);
+        assert.match(stderr, /the cluster is up to date/);
         assert.doesNotMatch(stderr, /pulumi up/);
     });
 
@@ -107,10 +107,7 @@ export function created(lab: ClusterLab): void {
         try {
             const { status, stdout, stderr } = await lab.pulumi("preview");
             assert.notEqual(status, 0);
-            assert.match(
-                stderr + stdout,
-                /the cluster runs v1\.36\.3, configured is v1\.36\.4.*quorate upgrade --to v1\.36\.4/s,
-            );
+            assert.match(stderr + stdout, /the cluster runs v1\.36\.3, but v1\.36\.4.*quorate upgrade --to v1\.36\.4/s);
         } finally {
             lab.configure((cluster) => ({ ...cluster, versions: { ...cluster.versions, kubernetes: "v1.36.3" } }));
         }

@@ -63,7 +63,10 @@ describe("lab hosts with traits", function () {
     it("have the traits with which they were made, until they are made anew, if wanted with other host keys", async () => {
         const refused = await start("w1", "deploy,fish");
         assert.equal(refused.status, 1);
-        assert.match(refused.stderr, /w1 was made with traits deploy,bastioned,dash,.*reset w1 --traits deploy,fish/);
+        assert.match(
+            refused.stderr,
+            /w1 was created with traits deploy,bastioned,dash,.*reset w1 --traits deploy,fish/,
+        );
         const key = "cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub";
         const before = await hosts.on("w1", key);
         succeeded(await hosts.lab("reset", "w1", "--new-keys"));
@@ -74,7 +77,7 @@ describe("lab hosts with traits", function () {
     it("are refused when a trait is unknown, with all there are", async () => {
         const { status, stderr } = await start("w4", "deploy,loud");
         assert.equal(status, 2);
-        assert.match(stderr, /no trait is named loud; expected some of\n {2}deploy: .*\n {2}bastioned: /);
+        assert.match(stderr, /unknown trait loud; expected one or more of\n {2}deploy: .*\n {2}bastioned: /);
     });
 });
 

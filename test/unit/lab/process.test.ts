@@ -13,7 +13,7 @@ describe("lab process", () => {
 
     it("shows the end of the output when a command fails", async () => {
         await assert.rejects(run("sh", ["-c", "seq 100 >&2; exit 3"]), (error: LabError) => {
-            assert.match(error.message, /^sh -c .* ended with status 3:/);
+            assert.match(error.message, /^sh -c .* exited with status 3:/);
             return /\n100$/.test(error.message) && !/\n50\n/.test(error.message);
         });
     });

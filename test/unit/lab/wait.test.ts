@@ -17,6 +17,6 @@ describe("lab wait", () => {
     });
 
     it("says at the deadline what was waited for and what was seen last", async () => {
-        await assert.rejects(wait([7], 0), /waited 0 s for three; last seen: 7/);
+        await assert.rejects(wait([7], 0), /timed out after 0 s waiting for three; last seen: 7/);
     });
 });

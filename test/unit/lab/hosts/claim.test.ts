@@ -13,7 +13,7 @@ describe("the state folder of a lab", () => {
     };
     const refused = (error: LabError) =>
         error.exitStatus === 2 &&
-        /state holds photo\.jpg and no lab has made it; nothing was changed/.test(error.message);
+        /state contains photo\.jpg and was not created by a lab; nothing was changed/.test(error.message);
 
     it("is new, empty, or its own", async () => {
         await claimState();

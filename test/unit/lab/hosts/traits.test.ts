@@ -13,9 +13,9 @@ describe("lab hosts: traits", () => {
     it("are refused when unknown, without what they need, or with two login shells", () => {
         assert.throws(
             () => parseTraits("deploy,loud"),
-            refusal("no trait is named loud; expected some of\n  deploy: "),
+            refusal("unknown trait loud; expected one or more of\n  deploy: "),
         );
-        assert.throws(() => parseTraits("dash"), refusal("trait dash needs deploy: name it, too"));
+        assert.throws(() => parseTraits("dash"), refusal("trait dash needs deploy: add it to the list"));
         assert.throws(() => parseTraits("deploy,dash,fish"), refusal("dash and fish: a user has one login shell"));
     });
 
