@@ -14,14 +14,15 @@ import { poolSchema } from "./pool";
 
 const fields = z.strictObject({
     name: nameSchema.meta({
-        description: "Name of the cluster. Like all names in this file: lowercase letters, digits and `-`, at most 63 " +
-"characters.",
+        description:
+            "Name of the cluster. Like all names in this file: lowercase letters, digits and `-`, at most 63 " +
+            "characters.",
         later: "refused",
     }),
     versions: versionsSchema.meta({
         description:
             "If `artifacts.source` is `release` or `mirror`, each version must be in the checksum catalogue, " +
-"`steps/artifacts/releases.json`.",
+            "`steps/artifacts/releases.json`.",
     }),
     hosts: z
         .array(hostSchema)
@@ -32,15 +33,17 @@ const fields = z.strictObject({
         later: "yes",
     }),
     ssh: sshSchema.prefault({}).meta({ description: "SSH access to the hosts." }),
-    endpoint: endpointSchema.meta({ description: "The address that clients connect to, and the load balancers that forward their connections." }),
+    endpoint: endpointSchema.meta({
+        description: "The address that clients connect to, and the load balancers that forward their connections.",
+    }),
     network: networkSchema.meta({ description: "Networks in CIDR notation. They must not overlap." }),
     artifacts: artifactsSchema.meta({ description: "Source of binaries and images." }),
     proxy: proxySchema.prefault({}).meta({
         description:
             "HTTP proxy for artifacts, packages and images, and for the control plane's requests to external " +
-"services (identity providers, webhooks). A change restarts the API servers one at a time, and " +
-"restarts containerd; containers keep running. Proxy variables in the hosts' own environment are " +
-"ignored.",
+            "services (identity providers, webhooks). A change restarts the API servers one at a time, and " +
+            "restarts containerd; containers keep running. Proxy variables in the hosts' own environment are " +
+            "ignored.",
     }),
     etcd: etcdSchema.prefault({}).meta({ description: "etcd, which stores the cluster's state." }),
     snapshots: snapshotsSchema.prefault({}).meta({
@@ -51,9 +54,11 @@ const fields = z.strictObject({
     failureDetection: failureDetectionSchema.prefault({}).meta({
         description:
             "How quickly unreachable nodes and leaders are considered failed. Without this section, the " +
-"Kubernetes defaults apply.",
+            "Kubernetes defaults apply.",
     }),
-    leaderElection: leaderElectionSchema.prefault({}).meta({ description: "Leader election of kube-scheduler and kube-controller-manager." }),
+    leaderElection: leaderElectionSchema
+        .prefault({})
+        .meta({ description: "Leader election of kube-scheduler and kube-controller-manager." }),
     protect: z.boolean().default(true).meta({
         description: "Deletion protection: `pulumi destroy` refuses until you set this to `false` and run `pulumi up`.",
         later: "yes",

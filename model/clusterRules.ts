@@ -72,7 +72,7 @@ const RULES: readonly Rule[] = [
 ];
 
 function uniqueHosts({ hosts }: ClusterConfig): ConfigProblem[] {
-    const next = "give each host its own";
+    const next = "each host needs its own";
     return [...repeated("hosts", hosts, "name", next), ...repeated("hosts", hosts, "address", next)];
 }
 
@@ -100,7 +100,7 @@ function knownIngressHosts({ endpoint, hosts }: ClusterConfig): ConfigProblem[] 
     return endpoint.ingressHosts.flatMap((name, index) =>
         nodes.includes(name)
             ? []
-            : [problem(`endpoint.ingressHosts[${index}]`, `"${name}" is no node; write some of ${nodes.join(", ")}`)],
+            : [problem(`endpoint.ingressHosts[${index}]`, `"${name}" is not a node; choose from ${nodes.join(", ")}`)],
     );
 }
 
@@ -112,7 +112,8 @@ function shutdownOutlastsChecks({ endpoint, apiServer }: ClusterConfig): ConfigP
         problems.push(
             problem(
                 "apiServer.shutdownDelay",
-                `${apiServer.shutdownDelay} is not longer than the ${noticed} in which a load balancer notices (fall x (interval + timeout)); write more`,
+                `${apiServer.shutdownDelay} is not longer than the ${noticed} that a load balancer needs to ` +
+                    "detect a shutdown (fall x (interval + timeout)); increase it",
             ),
         );
     }
@@ -120,7 +121,8 @@ function shutdownOutlastsChecks({ endpoint, apiServer }: ClusterConfig): ConfigP
         problems.push(
             problem(
                 "apiServer.terminationGracePeriod",
-                `${apiServer.terminationGracePeriod} is not longer than apiServer.shutdownDelay ${apiServer.shutdownDelay}; write more`,
+                `${apiServer.terminationGracePeriod} is not longer than apiServer.shutdownDelay ` +
+                    `${apiServer.shutdownDelay}; increase it`,
             ),
         );
     }
@@ -135,7 +137,8 @@ function streamsOutlastPings({ endpoint: { streamTimeout } }: ClusterConfig): Co
     return [
         problem(
             "endpoint.streamTimeout",
-            `${streamTimeout} is shorter than the ${CLIENT_PING} in which clients ask whether an idle watch lives; write ${CLIENT_PING} or more`,
+            `${streamTimeout} is shorter than the ${CLIENT_PING} after which clients ping an idle watch; ` +
+                `write ${CLIENT_PING} or more`,
         ),
     ];
 }
@@ -146,7 +149,8 @@ function minimumVersions({ versions }: ClusterConfig): ConfigProblem[] {
         problems.push(
             problem(
                 "versions.kubernetes",
-                `${versions.kubernetes} is older than v1.34, the first with anonymous access by path; write v1.34 or newer`,
+                `${versions.kubernetes} is older than v1.34, the first with anonymous access limited by ` +
+                    "path; write v1.34 or newer",
             ),
         );
     }
@@ -162,7 +166,7 @@ function minimumVersions({ versions }: ClusterConfig): ConfigProblem[] {
 }
 
 function uniquePools({ pools }: ClusterConfig): ConfigProblem[] {
-    return repeated("pools", pools, "name", "join the two");
+    return repeated("pools", pools, "name", "merge the two");
 }
 
 /** Kubernetes has one taint for a key and an effect. */
@@ -171,7 +175,9 @@ function uniqueTaints({ pools }: ClusterConfig): ConfigProblem[] {
         taints.flatMap(({ key, effect }, index) => {
             const first = taints.findIndex((other) => other.key === key && other.effect === effect);
             if (first === index) return [];
-            const message = `${key} with ${effect} is already pools[${pool}].taints[${first}]; Kubernetes has one value for both, so leave one out`;
+            const message =
+                `${key} with ${effect} duplicates pools[${pool}].taints[${first}]; Kubernetes keeps one value ` +
+                "for both, so remove one";
             return [problem(`pools[${pool}].taints[${index}]`, message)];
         }),
     );
@@ -191,7 +197,7 @@ function electionOutlastsHeartbeats({ etcd }: ClusterConfig): ConfigProblem[] {
 
 function proxyForSomething({ proxy }: ClusterConfig): ConfigProblem[] {
     if (proxy.none.length === 0 || proxy.http !== undefined || proxy.https !== undefined) return [];
-    return [problem("proxy.none", "there is no proxy; write proxy.https, or leave this out")];
+    return [problem("proxy.none", "no proxy is configured; set proxy.https, or remove this key")];
 }
 
 /**
@@ -214,7 +220,8 @@ function hostShutdownEndsPods({ apiServer, kubelet }: ClusterConfig): ConfigProb
         problems.push(
             problem(
                 "kubelet.shutdownGracePeriod",
-                `${whole} leaves ordinary pods less than ${POD_GRACE} before the ${critical} of critical ones; write ${least} or more`,
+                `${whole} leaves ordinary pods less than ${POD_GRACE} before the ${critical} for critical ` +
+                    `pods; write ${least} or more`,
             ),
         );
     }

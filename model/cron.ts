@@ -20,7 +20,8 @@ export function parseSchedule(text: string): NextDue {
         return (after) => schedule.nextRun(after) ?? undefined;
     } catch (error) {
         throw new RangeError(
-            `${JSON.stringify(text)} is no schedule; write minute, hour, day, month and weekday as in cron, for example "0 1 * * *"`,
+            `${JSON.stringify(text)} is not a cron schedule; write minute, hour, day, month and weekday, for ` +
+                'example "0 1 * * *"',
             { cause: error },
         );
     }

@@ -97,7 +97,7 @@ export const durationSchema = textSchema.transform((text, context) => {
 /** A duration setting that may be left out. */
 export const durationWithDefault = (text: string) => textSchema.default(text).pipe(durationSchema);
 
-const LONGER_THAN_NOTHING = { error: "0s is no time at all; write for example 1s" };
+const LONGER_THAN_NOTHING = { error: "must be longer than 0s; write for example 1s" };
 const isSomething = ({ milliseconds }: Duration) => milliseconds > 0;
 
 /** The same for settings that must be longer than nothing: intervals and time-outs. */
@@ -114,7 +114,7 @@ export const optionalDuration = (usual: Duration) => written(usual).optional();
 export const optionalSeconds = (usual: Duration) =>
     written(usual)
         .refine(({ milliseconds }) => milliseconds % 1000 === 0, {
-            error: ({ input }) => `${String(input)} is no whole number of seconds; write one`,
+            error: ({ input }) => `${String(input)} is not a whole number of seconds; round it`,
         })
         .optional();
 
@@ -141,6 +141,6 @@ export const atMost = (text: string) => {
 export const inStepsOf = (text: string) => {
     const step = Duration.parse(text);
     return z.refine<Duration>(({ milliseconds }) => milliseconds % step.milliseconds === 0, {
-        error: ({ input }) => `${String(input)} is no multiple of ${step}; write one`,
+        error: ({ input }) => `${String(input)} is not a multiple of ${step}; round it`,
     });
 };

@@ -12,7 +12,7 @@ export function leaseTimes(config: ClusterConfig): ConfigProblem[] {
         problems.push(
             problem(
                 "leaderElection.leaseDuration",
-                `${leaseDuration} is not longer than renewDeadline ${renewDeadline}; write more`,
+                `${leaseDuration} is not longer than renewDeadline ${renewDeadline}; increase it`,
             ),
         );
     }
@@ -20,7 +20,7 @@ export function leaseTimes(config: ClusterConfig): ConfigProblem[] {
         problems.push(
             problem(
                 "leaderElection.renewDeadline",
-                `${renewDeadline} is not longer than 1.2 x retryPeriod ${retryPeriod}; write more`,
+                `${renewDeadline} is not longer than 1.2 x retryPeriod ${retryPeriod}; increase it`,
             ),
         );
     }
@@ -53,9 +53,11 @@ export function graceOutlastsReports(config: ClusterConfig): ConfigProblem[] {
     if (times === undefined) return [];
     const { nodeGracePeriod: grace } = times;
     const wrong = (message: string) => problem("failureDetection.nodeGracePeriod", `${grace} is ${message}`);
-    const short = tooLongFor(grace, times).map((time) => wrong(`not longer than ${time}; write more, or less there`));
+    const short = tooLongFor(grace, times).map((time) =>
+        wrong(`not longer than ${time}; increase it, or reduce that setting`),
+    );
     if (!grace.isLongerThan(LONGEST_GRACE)) return short;
-    return [...short, wrong(`longer than hosts wait that are installed anew; write ${LONGEST_GRACE} or less`)];
+    return [...short, wrong(`longer than reinstalled hosts wait; write ${LONGEST_GRACE} or less`)];
 }
 
 /** kube-controller-manager looks at nodes so often (`--node-monitor-period`). */
@@ -68,6 +70,8 @@ export function evictionOutlastsReturn(config: ClusterConfig): ConfigProblem[] {
     const { evictAfter, nodeStatusInterval } = times;
     const least = nodeStatusInterval.plus(LOOKS);
     if (!least.isLongerThan(evictAfter)) return [];
-    const message = `${evictAfter} is shorter than the ${least} in which a node that is back counts as ready again; write ${least} or more`;
+    const message =
+        `${evictAfter} is shorter than the ${least} that a recovered node needs to be marked Ready; write ` +
+        `${least} or more`;
     return [problem("failureDetection.evictAfter", message)];
 }

@@ -13,7 +13,7 @@ export const portSchema = z.number().int().min(1).max(65535);
 
 /** Who logs in. */
 export const userSchema = z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, {
-    error: 'is not the name of a user; write letters, digits, "_", ".", "@" and "-"',
+    error: 'is not a valid user name; write letters, digits, "_", ".", "@" and "-"',
 });
 
 /** What a machine outside of the cluster is reached by: a name in DNS, or an address. */
@@ -35,12 +35,13 @@ export const domainSchema = z.string().refine(isDomain, {
 
 /** The name by which people dial the API; an address would pass for a domain of numbers. */
 export const endpointNameSchema = domainSchema.refine((text) => isIP(text) !== 4, {
-    error: ({ input }) => `"${String(input)}" is an address; write it as endpoint.address, and a name here, or nothing`,
+    error: ({ input }) =>
+        `"${String(input)}" is an IP address; set it as endpoint.address, and use a DNS name here or omit the key`,
 });
 
 /** What clients ask an ingress for: a domain, or `*.` and one. */
 export const servedNameSchema = z.string().refine((text) => isDomain(text.replace(/^\*\./, "")), {
-    error: ({ input }) => `${JSON.stringify(input)} is no DNS name; write for example shop.example.org`,
+    error: ({ input }) => `${JSON.stringify(input)} is not a DNS name; write for example shop.example.org`,
 });
 
 /** A name or an address in a certificate, as kubeadm takes it. */
@@ -54,7 +55,8 @@ export const certificateNameSchema = z
 /** The path of a URL (RFC 3986, 3.3 and 3.4); without quotes, which HAProxy would read as its own. */
 export const httpPathSchema = z.string().regex(/^\/([\w.~!$&()*+,;=:@/?-]|%[0-9A-Fa-f]{2})*$/, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no path; write a "/" first, and spaces and the like as in URLs, for example /up or /a%20b`,
+        `${JSON.stringify(input)} is not a URL path; start it with "/" and percent-encode special ` +
+        "characters, for example /up or /a%20b",
 });
 
 /** A URL of such a form. Its port, for example, may still be none, which only reading it tells. */
@@ -69,8 +71,9 @@ export function urlLike(form: RegExp, error: (issue: { readonly input?: unknown 
 export const urlSchema = urlLike(/^https?:\/\/[\w.~!$&()*+,;=:%-]+(\/[\w.~!$&()*+,;=:@%/-]*)?$/, ({ input }) =>
     // Without the value: it may hold a password.
     /^\w+:\/\/[^/]*@/.test(String(input))
-        ? "holds a user or a password, which previews and hosts would show; let the mirror accept hosts by their address"
-        : `${JSON.stringify(input)} is not a mirror's address; write for example https://mirror.example.org`,
+        ? "contains a user or password, which would be visible in previews and on hosts; configure the mirror " +
+          "to allow hosts by address"
+        : `${JSON.stringify(input)} is not a mirror URL; write for example https://mirror.example.org`,
 );
 
 /** A whole path without characters that nobody sees. */
@@ -78,15 +81,16 @@ const WHOLE_PATH = /^\/[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
 
 /** A program on the operator's machine. */
 export const programSchema = z.string().regex(WHOLE_PATH, {
-    error: ({ input }) => `${JSON.stringify(input)} is no program; write its whole path with a "/" first`,
+    error: ({ input }) => `${JSON.stringify(input)} is not the absolute path of an executable; start it with "/"`,
 });
 
 /** A folder on a host. */
 export const folderSchema = z.string().regex(WHOLE_PATH, {
-    error: ({ input }) => `${JSON.stringify(input)} is no folder; write its whole path with a "/" first`,
+    error: ({ input }) => `${JSON.stringify(input)} is not the absolute path of a directory; start it with "/"`,
 });
 
 /** An argument of a program: any text but the character 0, which ends it there. */
 export const argumentSchema = z.string().refine((text) => !text.includes("\0"), {
-    error: ({ input }) => `${JSON.stringify(input)} holds the character 0, which no argument can; take it out`,
+    error: ({ input }) =>
+        `${JSON.stringify(input)} contains a NUL character, which an argument cannot contain; remove it`,
 });

@@ -56,13 +56,13 @@ function problemOf(line: string): string | undefined {
     if (lengths === undefined) return "the host's public key is needed";
     const [inside, ...rest] = fieldsOf(Buffer.from(key, "base64"));
     const said = inside?.toString("latin1") ?? "";
-    if (said !== type && said in FIELDS) return `says ${type}, but is ${said}`;
+    if (said !== type && said in FIELDS) return `is labelled ${type}, but is ${said}`;
     const isWhole =
         key.length % 4 === 0 &&
         said === type &&
         rest.length === lengths.length &&
         rest.every((field, index) => field.length === (lengths[index] ?? field.length));
-    return isWhole ? undefined : "is cut short, or not copied whole";
+    return isWhole ? undefined : "is truncated or incompletely copied";
 }
 
 /** The texts of which a key consists, each behind its length; none when one is cut or something is left over. */

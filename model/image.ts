@@ -48,7 +48,7 @@ function isHost(text: string): boolean {
 /** Any image, by whatever tag or digest. */
 export const imageReferenceSchema = z.string().refine((text) => partsOf(text) !== undefined, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no image reference; write for example registry.example.org/shop:1.4.2`,
+        `${JSON.stringify(input)} is not an image reference; write for example registry.example.org/shop:1.4.2`,
 });
 
 /** An image with a version: what a moving tag means when a node pulls it again is not what was tested. */
@@ -57,23 +57,24 @@ export const imageSchema = z.string().superRefine((image, context) => {
     if (parts?.digest !== undefined || (parts?.tag !== undefined && parts.tag !== "latest")) return;
     const found =
         parts === undefined
-            ? "is no image reference"
+            ? "is not an image reference"
             : parts.tag === undefined
               ? "has no tag"
-              : 'has the tag "latest", which moves';
+              : 'has the mutable tag "latest"';
     const message = `${JSON.stringify(image)} ${found}; write a version, or a digest as @sha256:...`;
     context.addIssue({ code: "custom", message });
 });
 
 /** A tag by itself. */
 export const imageTagSchema = z.string().regex(TAG, {
-    error: ({ input }) => `${JSON.stringify(input)} is no tag of an image; write for example 3.10.2`,
+    error: ({ input }) => `${JSON.stringify(input)} is not an image tag; write for example 3.10.2`,
 });
 
 /** A registry, and if need be a path in it, which stand in for another registry. */
 export const registrySchema = z.string().refine(isRegistry, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no registry; write it without https:// and without "/" at its end, for example registry.example.org`,
+        `${JSON.stringify(input)} is not a registry; omit https:// and the trailing "/", for example ` +
+        "registry.example.org",
 });
 
 function isRegistry(text: string): boolean {

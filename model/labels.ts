@@ -7,13 +7,15 @@ const WORD = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/;
 /** Key of a label, taint or annotation: a name, if need be behind the domain of whoever gives it its meaning. */
 export const labelKeySchema = z.string().refine(isLabelKey, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no key; write letters, digits, "-", "_" and ".", at most 63, or the same behind a domain and "/", for example example.org/gpu`,
+        `${JSON.stringify(input)} is not a valid key; use at most 63 letters, digits, "-", "_" and ".", ` +
+        'optionally after a domain and "/", for example example.org/gpu',
 });
 
 /** Value of a label or taint; may be empty. */
 export const labelValueSchema = z.string().refine((text) => text === "" || WORD.test(text), {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no value; write letters, digits, "-", "_" and ".", at most 63, a letter or digit first and last`,
+        `${JSON.stringify(input)} is not a valid value; use at most 63 letters, digits, "-", "_" and ".", ` +
+        "starting and ending with a letter or digit",
 });
 
 function isLabelKey(text: string): boolean {

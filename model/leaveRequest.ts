@@ -8,7 +8,7 @@ import { storedUser } from "./storedValues";
 const nameSchema = z.string().regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
 
 /** Its message leaves the value out, like every other one about a request. */
-const userSchema = z.string().refine((text) => storedUser.safeParse(text).success, "is not the name of a user");
+const userSchema = z.string().refine((text) => storedUser.safeParse(text).success, "is not a valid user name");
 
 const hostSchema = z.object({
     name: nameSchema,

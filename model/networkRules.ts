@@ -17,10 +17,7 @@ export function addressesInHostNetwork({ network, endpoint, hosts }: ClusterConf
     const same = hosts.findIndex((host) => host.address === endpoint.address);
     if (same >= 0) {
         outside.push(
-            problem(
-                "endpoint.address",
-                `${endpoint.address} is also hosts[${same}]; write an address that no host owns`,
-            ),
+            problem("endpoint.address", `${endpoint.address} is also hosts[${same}]; write an unused address`),
         );
     }
     outside.push(...unusable("endpoint.address", endpoint.address, network));
@@ -42,7 +39,7 @@ function addressOfOwnBalancer({ network, endpoint: { address } }: Pick<ClusterCo
     const wrong = (what: string) => [
         problem("endpoint.address", `${address} ${what}; write the address of your load balancer`),
     ];
-    if (address === "0.0.0.0" || LOOPBACK.contains(address)) return wrong("leads every host to itself");
+    if (address === "0.0.0.0" || LOOPBACK.contains(address)) return wrong("is a loopback or unspecified address");
     const inside = (["pods", "services"] as const).find((name) => network[name].contains(address));
     return inside === undefined ? [] : wrong(`is inside network.${inside} ${network[inside]}`);
 }
@@ -52,10 +49,11 @@ export function nameOfTheEndpoint({ network, endpoint: { name }, hosts }: Cluste
     if (name === undefined) return [];
     const wrong = (message: string) => [problem("endpoint.name", message)];
     const same = hosts.findIndex((host) => host.name === name);
-    if (same >= 0) return wrong(`${name} is also hosts[${same}]; write a name that leads to the endpoint's address`);
+    if (same >= 0) return wrong(`${name} is also hosts[${same}]; write a name that resolves to the endpoint's address`);
     if (name !== network.domain && !name.endsWith(`.${network.domain}`)) return [];
     return wrong(
-        `${name} is inside network.domain ${network.domain}, where the cluster's own DNS answers; write a name outside`,
+        `${name} is inside network.domain ${network.domain}, which the cluster DNS serves; use a name ` +
+            "outside that domain",
     );
 }
 
@@ -63,7 +61,9 @@ export function nameOfTheEndpoint({ network, endpoint: { name }, hosts }: Cluste
 function unusable(path: string, address: string, { hosts }: Network): ConfigProblem[] {
     const place = hosts.edge(address);
     if (place === undefined) return [];
-    const message = `${address} is the ${place} address of network.hosts ${hosts}, which no machine can have; write one between`;
+    const message =
+        `${address} is the ${place} address of network.hosts ${hosts}, which cannot be assigned to a host; use ` +
+        "another address in that network";
     return [problem(path, message)];
 }
 
@@ -81,7 +81,7 @@ export function separateNetworks({ network }: ClusterConfig): ConfigProblem[] {
             .map(([otherName, other]) =>
                 problem(
                     `network.${name}`,
-                    `${cidr} overlaps network.${otherName} ${other}; write a network apart from it`,
+                    `${cidr} overlaps network.${otherName} ${other}; use a network that does not overlap it`,
                 ),
             ),
     );
@@ -89,10 +89,10 @@ export function separateNetworks({ network }: ClusterConfig): ConfigProblem[] {
 
 /** What no machine, pod or Service can have (RFC 6890), and the API refuses as an endpoint. */
 const SPECIAL = [
-    ["0.0.0.0/8", "no address of a machine"],
-    ["127.0.0.0/8", "where every machine means itself"],
-    ["169.254.0.0/16", "which no router passes on"],
-    ["224.0.0.0/4", "which stands for groups of machines"],
+    ["0.0.0.0/8", "a reserved network"],
+    ["127.0.0.0/8", "the loopback network"],
+    ["169.254.0.0/16", "the link-local network"],
+    ["224.0.0.0/4", "the multicast network"],
 ] as const;
 const EXAMPLES = { hosts: "10.0.0.0/24", pods: "10.244.0.0/16", services: "10.96.0.0/12" } as const;
 
@@ -116,25 +116,26 @@ const WIDEST_PODS = 8;
 export function roomForNodes({ network: { pods, mode }, hosts }: ClusterConfig): ConfigProblem[] {
     const wrong = (message: string) => [problem("network.pods", `${pods} ${message}`)];
     if (pods.prefix < WIDEST_PODS)
-        return wrong(`is more than Kubernetes can give out; write a /${WIDEST_PODS} or smaller`);
+        return wrong(`is larger than Kubernetes can allocate; write a /${WIDEST_PODS} or smaller`);
     const nodes = nodeHosts({ hosts }).length;
     const needed = NODE_PREFIX - Math.ceil(Math.log2(Math.max(nodes, 1)));
     if (pods.prefix > NODE_PREFIX) {
-        return wrong(`is less than the /${NODE_PREFIX} that each node takes; write a /${needed} or bigger`);
+        return wrong(`is smaller than the /${NODE_PREFIX} that each node needs; write a /${needed} or bigger`);
     }
     const room = 2 ** (NODE_PREFIX - pods.prefix);
     if (mode === "none" || nodes <= room) return [];
     return wrong(
-        `has room for ${room} node${room === 1 ? "" : "s"}, as each takes a /${NODE_PREFIX}, and there are ${nodes}; write a /${needed} or bigger`,
+        `has capacity for ${room} node${room === 1 ? "" : "s"}, at a /${NODE_PREFIX} each, but there are ` +
+            `${nodes}; write a /${needed} or bigger`,
     );
 }
 
 /** CoreDNS has the tenth address, and kubeadm takes at most 2^20 (cmd/kubeadm, ValidateServiceSubnetSize). */
 export function roomForServices({ network: { services } }: ClusterConfig): ConfigProblem[] {
     if (services.prefix > 28) {
-        const message = `${services} has no tenth address, which is CoreDNS's; write a /28 or bigger, for example 10.96.0.0/16`;
+        const message = `${services} has no tenth address, which CoreDNS needs; write a /28 or bigger, for example 10.96.0.0/16`;
         return [problem("network.services", message)];
     }
     if (services.prefix >= 12) return [];
-    return [problem("network.services", `${services} is more than Kubernetes can give out; write a /12 or smaller`)];
+    return [problem("network.services", `${services} is larger than Kubernetes can allocate; write a /12 or smaller`)];
 }

@@ -18,7 +18,7 @@ const SAID_OF_EACH_NODE = [
 ];
 
 const ownKeySchema = labelKeySchema.refine((key) => !key.startsWith(OWN_DOMAIN), {
-    error: ({ input }) => `${String(input)} is kept for quorate; choose another key`,
+    error: ({ input }) => `${String(input)} is reserved for quorate; choose another key`,
 });
 
 const notAmong = (keys: readonly string[]) =>
@@ -31,7 +31,9 @@ const taintSchema = z.strictObject({
         description: "Taint key. Must not be a key that Kubernetes sets, such as `node.kubernetes.io/unschedulable`.",
         later: "yes",
     }),
-    value: labelValueSchema.default("").meta({ description: "Taint value, which tolerations can match.", later: "yes" }),
+    value: labelValueSchema
+        .default("")
+        .meta({ description: "Taint value, which tolerations can match.", later: "yes" }),
     effect: z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]).meta({
         description: "`NoSchedule`, `PreferNoSchedule` or `NoExecute`.",
         later: "yes",
@@ -40,13 +42,19 @@ const taintSchema = z.strictObject({
 
 /** Workers that share labels and taints. */
 export const poolSchema = z.strictObject({
-    name: nameSchema.meta({ description: "Name of the pool. Its nodes have it in the label `quorate.dev/pool`.", later: "yes" }),
-    labels: z.record(notAmong(SAID_OF_EACH_NODE), labelValueSchema).default({}).meta({
-        description:
-            "Labels of the pool's nodes. `quorate.dev/...` is reserved for quorate, and labels such as " +
-"`kubernetes.io/hostname` for Kubernetes.",
+    name: nameSchema.meta({
+        description: "Name of the pool. Its nodes have it in the label `quorate.dev/pool`.",
         later: "yes",
     }),
+    labels: z
+        .record(notAmong(SAID_OF_EACH_NODE), labelValueSchema)
+        .default({})
+        .meta({
+            description:
+                "Labels of the pool's nodes. `quorate.dev/...` is reserved for quorate, and labels such as " +
+                "`kubernetes.io/hostname` for Kubernetes.",
+            later: "yes",
+        }),
     taints: z.array(taintSchema).default([]).meta({ description: "Taints of the pool's nodes.", later: "yes" }),
 });
 export type PoolConfig = z.output<typeof poolSchema>;

@@ -14,9 +14,11 @@ export function frontendNames({ endpoint: { ingress } }: ClusterConfig): ConfigP
     return ingress.flatMap(({ name }, index) => {
         const path = `endpoint.ingress[${index}].name`;
         const others = [...OWN_NAMES, ...ingress.slice(0, index).map((other) => other.name)];
-        if (others.includes(name)) return [problem(path, `"${name}" is another frontend's; write another name`)];
+        if (others.includes(name)) return [problem(path, `"${name}" is used by another frontend; choose another name`)];
         const end = BESIDE.find((one) => name.endsWith(one));
-        return end === undefined ? [] : [problem(path, `"${name}" ends like backends of quorate; leave "${end}" out`)];
+        return end === undefined
+            ? []
+            : [problem(path, `"${name}" has a suffix that is reserved for quorate's backends; remove "${end}"`)];
     });
 }
 
@@ -42,7 +44,9 @@ function takenFromSsh(config: ClusterConfig): ConfigProblem[] {
     if (isLocalBalancer(endpoint, ssh.port)) return [];
     const host = hosts.find((one) => programPorts(config, one).includes(ssh.port));
     if (host === undefined) return [];
-    const message = `${ssh.port} is taken on ${host.name}, by Kubernetes itself or HAProxy's own status; let sshd listen on another port`;
+    const message =
+        `${ssh.port} is in use on ${host.name}, by Kubernetes or HAProxy's status page; configure sshd to listen ` +
+        "on another port";
     return [problem("ssh.port", message)];
 }
 
@@ -55,7 +59,7 @@ function takenOnLoopback(config: ClusterConfig): ConfigProblem[] {
         [config.ssh.port, ...programPorts(config, host), ...frontends(host)].filter((one) => one === port);
     const node = nodeHosts(config).find((host) => listens(host).length > 1);
     if (node === undefined) return [];
-    const message = `${port} is taken on ${node.name}, by SSH, Kubernetes itself or another load balancer; write another port`;
+    const message = `${port} is in use on ${node.name}, by SSH, Kubernetes or another load balancer; write another port`;
     return [problem("endpoint.localBalancerPort", message)];
 }
 
@@ -66,7 +70,7 @@ function takenByFrontends({ endpoint }: ClusterConfig): ConfigProblem[] {
         return [
             problem(
                 `endpoint.ingress[${index}].port`,
-                `${port} is taken by another frontend; write a free port, or leave this one out`,
+                `${port} is in use by another frontend; write a free port, or remove this frontend`,
             ),
         ];
     });
@@ -82,11 +86,11 @@ function takenOnBalancers(config: ClusterConfig): ConfigProblem[] {
         ...endpoint.ingress.map(({ port }, index) => ({ path: `endpoint.ingress[${index}].port`, port })),
     ];
     const [by, instead] = isNode(balancer)
-        ? ["SSH, HAProxy's own status or Kubernetes itself", "another port, for example 8443"]
-        : ["SSH or HAProxy's own status", "another port"];
+        ? ["SSH, HAProxy's status page or Kubernetes", "another port, for example 8443"]
+        : ["SSH or HAProxy's status page", "another port"];
     return frontends
         .filter(({ port }) => taken.includes(port))
-        .map(({ path, port }) => problem(path, `${port} is taken on the load balancers, by ${by}; write ${instead}`));
+        .map(({ path, port }) => problem(path, `${port} is in use on the load balancers, by ${by}; write ${instead}`));
 }
 
 /** Whose port is another one's is told where that port stands. */
@@ -105,7 +109,8 @@ function takenByBalancers(config: ClusterConfig): ConfigProblem[] {
             ? [
                   problem(
                       `endpoint.ingress[${index}].targetPort`,
-                      `${targetPort ?? port} is a port of the load balancers, which run on the same hosts; write another port on which the ingress proxy listens`,
+                      `${targetPort ?? port} is a port of the load balancers, which run on the same hosts; ` +
+                          "write another port on which the ingress controller listens",
                   ),
               ]
             : [],
@@ -119,10 +124,15 @@ function takenOnNodes(config: ClusterConfig): ConfigProblem[] {
             [config.ssh.port, ...programPorts(config, host)].includes(target),
         );
         if (node === undefined) return [];
-        const message = `${target} is taken on ${node.name}, by SSH or Kubernetes itself`;
+        const message = `${target} is in use on ${node.name}, by SSH or Kubernetes`;
         const at = `endpoint.ingress[${index}]`;
         return targetPort === undefined
-            ? [problem(`${at}.port`, `${message}; write targetPort, another port on which the ingress proxy listens`)]
+            ? [
+                  problem(
+                      `${at}.port`,
+                      `${message}; write targetPort, another port on which the ingress controller listens`,
+                  ),
+              ]
             : [problem(`${at}.targetPort`, `${message}; write another port`)];
     });
 }

@@ -34,7 +34,7 @@ export function amountOf(quantity: string): number | undefined {
 export function parseQuantity(text: string): number {
     const amount = amountOf(text);
     if (amount !== undefined) return amount;
-    throw new RangeError(`"${text}" is no Kubernetes quantity; expected a number such as 100m, 1.5 or 16Mi`);
+    throw new RangeError(`"${text}" is not a Kubernetes quantity; expected a number such as 100m, 1.5 or 16Mi`);
 }
 
 interface Kind {
@@ -63,6 +63,6 @@ export const reservedMemorySchema = amountSchema(MEMORY, { orNothing: true });
 function amountSchema({ what, isRight }: Kind, { orNothing = false } = {}) {
     const isAmount = (amount = Number.NaN) => isRight(amount) || (orNothing && amount === 0);
     return z.string().refine((text) => isAmount(amountOf(text)), {
-        error: ({ input }) => `"${String(input)}" is no amount of ${what}`,
+        error: ({ input }) => `"${String(input)}" is not a quantity of ${what}`,
     });
 }

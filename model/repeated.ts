@@ -9,7 +9,7 @@ export function repeated<T>(
     list: string,
     items: readonly T[],
     key: keyof T & string,
-    next = "give each its own",
+    next = "each needs its own",
 ): ConfigProblem[] {
     const firsts = new Map<unknown, number>();
     return items.flatMap((item, index) => {

@@ -33,7 +33,7 @@ export const storedMachine = matching("the name or address of a host", /^[\w:][\
 /** Includes directory accounts such as `CORP\ann`. It goes to the SSH client, never to a shell. */
 export const storedUser = matching("the name of a user", /^[\p{L}\p{N}_][\p{L}\p{N}_.@\\$+-]*$/u);
 export const storedHostKey = matching("an SSH host key", /^[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( [^\r\n]*)?$/);
-export const storedProgram = matching("the absolute path of a program", /^\/[^\p{Cc}]*$/u);
+export const storedProgram = matching("the absolute path of an executable", /^\/[^\p{Cc}]*$/u);
 
 /** Without the upper limit that configured durations have. */
 export const storedDuration = storedText("a duration", (text) => parses(() => Duration.parse(text))).transform((text) =>

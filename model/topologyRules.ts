@@ -12,13 +12,14 @@ export function oddVoters(config: ClusterConfig): ConfigProblem[] {
     if (voters === 0)
         return [problem("hosts", `no host has role etcd, and etcd.topology is external; write 3 of them`)];
     if (voters < 3 && config.etcd.topology === "external")
-        return [problem("hosts", `${voters} ${them} survive no failure; write 3, 5 or 7`)];
+        return [problem("hosts", `${voters} ${them} cannot tolerate a failure; write 3, 5 or 7`)];
     if (voters > 7) return [problem("hosts", `${voters} ${them}; etcd gets slower beyond 7, write 3, 5 or 7`)];
     if (voters % 2 === 1) return [];
     return [
         problem(
             "hosts",
-            `${voters} ${them} make an even etcd cluster, which survives no more failures than ${voters - 1}; write ${voters - 1} or ${voters + 1}`,
+            `${voters} ${them} make an even etcd cluster, which tolerates no more failures than ` +
+                `${voters - 1}; write ${voters - 1} or ${voters + 1}`,
         ),
     ];
 }
@@ -30,12 +31,14 @@ export function rolesInUse({ hosts, etcd, endpoint }: ClusterConfig): ConfigProb
             return [
                 problem(
                     `hosts[${index}].role`,
-                    `${name} is for etcd, which runs on the control planes; write etcd.topology: external`,
+                    `${name} has role etcd, but etcd runs on the control planes; set etcd.topology: external`,
                 ),
             ];
         }
         if (role !== "load-balancer" || endpoint.kind !== "haproxy" || endpoint.placement === "own-hosts") return [];
-        const message = `${name} is a load balancer, and they run on the control planes; write endpoint.placement: own-hosts`;
+        const message =
+            `${name} has role load-balancer, but the load balancers run on the control planes; set ` +
+            "endpoint.placement: own-hosts";
         return [problem(`hosts[${index}].role`, message)];
     });
 }
@@ -57,7 +60,7 @@ export function twoLoadBalancers(config: ClusterConfig): ConfigProblem[] {
         balancers === 0
             ? "no host has role load-balancer; add two"
             : "one load balancer is a single point of failure; add a second one";
-    return [problem("hosts", `${found}, or write endpoint.allowSingleLoadBalancer: true if one is meant`)];
+    return [problem("hosts", `${found}, or set endpoint.allowSingleLoadBalancer: true if this is intended`)];
 }
 
 /** Its sockets and certificates are for hosts that run nothing else. */
@@ -76,7 +79,8 @@ export function hookOfOwnBalancer({ endpoint: { kind, balancerHook } }: ClusterC
     return [
         problem(
             "endpoint.balancerHook",
-            `${balancerHook}, but the load balancers are quorate's own, which it sets by itself; leave it out, or write endpoint.kind: external`,
+            `${balancerHook}, but quorate manages these load balancers itself; remove it, or set ` +
+                "endpoint.kind: external",
         ),
     ];
 }

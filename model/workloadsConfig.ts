@@ -11,12 +11,12 @@ const skipperSchema = z.strictObject({
     port: portSchema.default(80).meta({
         description:
             "Port that Skipper listens on, on the ingress hosts. Must match the cluster's " +
-"`endpoint.ingress[].targetPort`, or else its `port`.",
+            "`endpoint.ingress[].targetPort`, or else its `port`.",
     }),
     drain: positiveDurationWithDefault("10s").meta({
         description:
             "How long a terminating Skipper pod keeps serving while its health check fails. Must be longer " +
-"than the load balancers take to detect the failure.",
+            "than the load balancers take to detect the failure.",
     }),
 });
 
@@ -26,9 +26,14 @@ const amountsSchema = z.strictObject({
 });
 
 const resourcesSchema = z.strictObject({
-    qos: z.literal("burstable").default("burstable").meta({ description: "QoS class. No other class is supported here." }),
+    qos: z
+        .literal("burstable")
+        .default("burstable")
+        .meta({ description: "QoS class. No other class is supported here." }),
     requests: amountsSchema,
-    limits: z.strictObject({ memory: memorySchema.meta({ description: "Memory limit. A container that exceeds it is killed." }) }),
+    limits: z.strictObject({
+        memory: memorySchema.meta({ description: "Memory limit. A container that exceeds it is killed." }),
+    }),
 });
 
 /** A web application in few words; what it says is checked as the arguments of HaWorkload. */
@@ -42,8 +47,7 @@ const applicationSchema = z.strictObject({
     replicas: z.number().int().min(2).default(3).meta({ description: "Number of replicas; 2 or more." }),
     resources: resourcesSchema,
     user: z.number().int().optional().meta({
-        description:
-            "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",
+        description: "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",
     }),
     host: servedNameSchema.meta({ description: "Host name of the Ingress." }),
 });
@@ -56,7 +60,7 @@ function onlyOnce(applications: readonly z.output<typeof applicationSchema>[], c
         claims.forEach((claim, index) => {
             const first = claims.indexOf(claim);
             if (first === index) return;
-            const message = `${claim} is already applications[${first}]; give each its own`;
+            const message = `${claim} is already applications[${first}]; each needs its own`;
             context.addIssue({ code: "custom", path: [index, key], message });
         });
     }
@@ -65,7 +69,7 @@ function onlyOnce(applications: readonly z.output<typeof applicationSchema>[], c
 /** Pulumi's names of stacks, alone or behind organization and project. */
 const stackSchema = z.string().regex(/^([\w.-]{1,100}\/[\w.-]{1,100}\/)?[\w.-]{1,100}$/, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no stack; write its name, for example prod, or ORGANIZATION/PROJECT/STACK`,
+        `${JSON.stringify(input)} is not a stack name; write for example prod, or ORGANIZATION/PROJECT/STACK`,
 });
 
 const ingressSchema = z.discriminatedUnion("controller", [
@@ -83,7 +87,7 @@ const backupsSchema = z.strictObject({
     secrets: z.enum(["inClear", "leftOut"]).meta({
         description:
             "Velero does not encrypt backups. With `inClear`, anyone who can read the store can read every " +
-"Secret. With `leftOut`, you must restore Secrets from another source.",
+            "Secret. With `leftOut`, you must restore Secrets from another source.",
     }),
     schedule: z.string().default("0 1 * * *").meta({ description: "Cron schedule, in UTC." }),
     keepDays: z.number().int().min(1).default(30).meta({ description: "Days until a backup is deleted." }),
@@ -93,7 +97,9 @@ const backupsSchema = z.strictObject({
     image: imageSchema.optional().meta({
         description: "Velero image, 1.18 or newer, in your own registry. Defaults to the upstream image.",
     }),
-    pluginImage: imageSchema.optional().meta({ description: "Image of Velero's S3 plugin, in your own registry. Defaults to the upstream image." }),
+    pluginImage: imageSchema
+        .optional()
+        .meta({ description: "Image of Velero's S3 plugin, in your own registry. Defaults to the upstream image." }),
 });
 
 /** The shape of `quorate:workloads`. */

@@ -35,7 +35,7 @@ export function readClusterSettings(
 function configuredCluster(): unknown {
     const cluster = new pulumi.Config("quorate").getObject("cluster");
     if (cluster !== undefined) return cluster;
-    const message = `is missing; write it with \`npx quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`;
+    const message = `is missing; create it with \`npx quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`;
     throw new ConfigError("configuration of the stack", [{ path: "quorate:cluster", message }]);
 }
 

@@ -24,12 +24,16 @@ export function proxyWarnings({ cluster, ingress }: WorkloadsConfig, inventory: 
     const others = frontends.filter(({ target }) => target !== ingress.port);
     if (frontends.length > 0 && others.length === frontends.length) {
         const targets = [...new Set(others.map(({ target }) => target))].join(" or ");
-        const message = `${ingress.port}, but the balancers send to port ${targets} of the ingress hosts; write that, or change endpoint.ingress of the stack "${cluster}"`;
+        const message =
+            `${ingress.port}, but the load balancers forward to port ${targets} of the ingress hosts; use that ` +
+            `port, or change endpoint.ingress of the stack "${cluster}"`;
         throw new ConfigError("quorate:workloads", [{ path: "ingress.port", message }]);
     }
     return others.map(
         ({ name, port, target }) =>
-            `the balancers' frontend ${name} (port ${port}) leads to port ${target} of the ingress hosts, where Skipper does not listen. Until something does, \`quorate reboot\` refuses: install it, or take ${name} out of endpoint.ingress of the stack "${cluster}"`,
+            `the load balancers' frontend ${name} (port ${port}) forwards to port ${target} of the ingress ` +
+            "hosts, where Skipper does not listen. `quorate reboot` refuses until something listens there: " +
+            `install it, or remove ${name} from endpoint.ingress of the stack "${cluster}"`,
     );
 }
 

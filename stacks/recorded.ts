@@ -59,7 +59,9 @@ function changedVersions(config: ClusterConfig, recorded: ClusterInventory): Con
         return [
             {
                 path: `versions.${name}`,
-                message: `the cluster runs ${before}, configured is ${wanted}; \`pulumi up\` would change all nodes at once. Put ${before} back and run: ${command}`,
+                message:
+                    `the cluster runs ${before}, but ${wanted} is configured; \`pulumi up\` would change all ` +
+                    `nodes at once. Revert to ${before} and run: ${command}`,
             },
         ];
     });
@@ -81,7 +83,7 @@ function changedFoundations(config: ClusterConfig, recorded: ClusterInventory): 
         .filter(([, now, before]) => now !== before)
         .map(([path, now, before]) => ({
             path,
-            message: `${now}, but the cluster was made with ${before} and cannot change it; put ${before} back`,
+            message: `${now}, but the cluster was created with ${before}, which cannot be changed; revert to ${before}`,
         }));
 }
 
@@ -112,7 +114,10 @@ function changedTopology({ etcd, endpoint }: ClusterConfig, recorded: ClusterInv
     const changed = (Object.keys(now) as (keyof typeof now)[]).filter((path) => now[path] !== before[path]);
     return changed.map((path) => ({
         path,
-        message: `${now[path]}, but the cluster was made with ${before[path]}; put ${before[path]} back. To change it, make a new cluster on other hosts with an address of its own, and bring the objects over: \`quorate export\` here, then \`quorate import\` there`,
+        message:
+            `${now[path]}, but the cluster was created with ${before[path]}; revert to ${before[path]}. To ` +
+            "change it, create a new cluster on other hosts with its own address, and migrate the objects: " +
+            "`quorate export` here, then `quorate import` there",
     }));
 }
 
@@ -130,7 +135,9 @@ function changedHosts(config: ClusterConfig, recorded: ClusterInventory): Config
             .filter((key) => host[key] !== before[key])
             .map((key) => ({
                 path: `hosts[${index}].${key}`,
-                message: `${host[key]}, but ${host.name} is in the cluster with ${before[key]}; give the host a new name, so that the old one leaves and it joins`,
+                message:
+                    `${host[key]}, but ${host.name} is in the cluster with ${before[key]}; give the host a new ` +
+                    "name, so that the old host is removed and the new one joins",
             }));
     });
 }
@@ -145,7 +152,9 @@ function movedIngress(config: ClusterConfig, recorded: ClusterInventory): Config
     const isServed = config.endpoint.ingress.length > 0 && recorded.loadBalancers.length > 0 && before.length > 0;
     if (!isServed || now.some((name) => before.includes(name))) return [];
     const both = [...before, ...now].join(", ");
-    const message = `${now.join(", ")} have no ingress proxy yet, and all that have one would lose it: requests would fail meanwhile. Write ${both}, run \`pulumi up\`, then leave ${before.join(", ")} out`;
+    const message =
+        `${now.join(", ")} have no ingress controller yet, and all hosts that have one would lose it, so ` +
+        `requests would fail. Set ${both}, run \`pulumi up\`, then remove ${before.join(", ")}`;
     return [{ path: "endpoint.ingressHosts", message }];
 }
 
@@ -162,7 +171,10 @@ function slowerKubelets(config: ClusterConfig, { nodeGracePeriodMs }: ClusterInv
             : Duration.milliseconds(nodeGracePeriodMs);
     const [long] = tooLongFor(before, times);
     if (long === undefined) return [];
-    const message = `the cluster gives nodes ${before} now, which is not longer than ${long}. Write nodeGracePeriod: ${times.nodeGracePeriod} beside the times of before, run \`pulumi up\`, then write these`;
+    const message =
+        `the cluster's current node grace period is ${before}, which is not longer than ${long}. First set ` +
+        `nodeGracePeriod: ${times.nodeGracePeriod} with the previous timings and run \`pulumi up\`, then set the ` +
+        "new timings";
     return [{ path: "failureDetection", message }];
 }
 
@@ -171,7 +183,9 @@ function newcomersWithoutBalancer(config: ClusterConfig, recorded: ClusterInvent
     if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined) return [];
     const joining = [...joiningHosts(config, recorded)];
     if (joining.length === 0) return [];
-    const message = `false, but ${joining.join(", ")} would join while the other nodes still have load balancers of their own. Put true back, run \`pulumi up\`, then write false`;
+    const message =
+        `false, but ${joining.join(", ")} would join while the other nodes still have node-local load balancers. ` +
+        "Revert to true, run `pulumi up`, then set false";
     return [{ path: "endpoint.localBalancer", message }];
 }
 

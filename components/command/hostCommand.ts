@@ -86,7 +86,9 @@ export function answer(step: remote.Command): pulumi.Output<string> {
         const said = answerOf(stdout);
         if (said !== undefined) return said;
         throw new Error(
-            `${urn.split("::").at(-1)}: succeeded without an answer, ${stdout.length} characters of something else came; was it made by an earlier version of quorate, run pulumi up without --target, else look whether sshd forces another command upon ssh.user`,
+            `${urn.split("::").at(-1)}: succeeded, but printed ${stdout.length} characters of unexpected ` +
+                "output instead of its result; if an earlier version of quorate created it, run pulumi up " +
+                "without --target; otherwise check whether sshd forces a command for ssh.user (ForceCommand)",
         );
     });
 }

@@ -38,11 +38,11 @@ export const moreThanOneReplica: Rule<ReplicaCount> = ({ replicas, autoscaling }
 /** The budget always leaves a replica that serves. */
 export const budgetBelowReplicas: Rule<ReplicaCount> = (args) => {
     const fewest = fewestReplicas(args);
-    const what = args.autoscaling === undefined ? "replicas" : "replicas that the autoscaler may go down to";
+    const what = args.autoscaling === undefined ? "replicas" : "replicas that the autoscaler can scale down to";
     return problemIf(
         fewest > 1 && args.maxUnavailable >= fewest,
         "maxUnavailable",
-        `${args.maxUnavailable} lets a drain take all ${fewest} ${what}; write at most ${fewest - 1}`,
+        `${args.maxUnavailable} lets a drain evict all ${fewest} ${what}; write at most ${fewest - 1}`,
     );
 };
 

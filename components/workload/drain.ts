@@ -25,9 +25,9 @@ export type Drain = z.output<typeof drainSchema>;
 export const graceOutlastsDrain: Rule<{ readonly drain: Drain }> = ({ drain: { preStop, app, grace } }) => {
     if (grace === undefined || grace.isLongerThan(preStop.plus(app))) return [];
     const message = grace.isLongerThan(preStop)
-        ? `${grace} ends before preStop ${preStop} and the application's ${app} have passed`
-        : `${grace} is not longer than preStop ${preStop}, so the application is killed without having been told`;
-    return problemIf(true, "drain.grace", `${message}; write more than ${preStop.plus(app)}, or leave it out`);
+        ? `${grace} expires before preStop ${preStop} and the application's ${app} have passed`
+        : `${grace} is not longer than preStop ${preStop}, so the application is killed without receiving SIGTERM`;
+    return problemIf(true, "drain.grace", `${message}; write more than ${preStop.plus(app)}, or omit it`);
 };
 
 /** From the decision to end a pod until it is killed. */

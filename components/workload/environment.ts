@@ -5,7 +5,7 @@ import { otherObject } from "./fields";
 const keyOf = z.strictObject({
     name: otherObject,
     key: z.string().regex(/^[\w.-]{1,253}$/, {
-        error: ({ input }) => `${JSON.stringify(input)} is no key of it; write letters, digits, "-", "_" and "."`,
+        error: ({ input }) => `${JSON.stringify(input)} is not a valid key; use letters, digits, "-", "_" and "."`,
     }),
 });
 
@@ -18,7 +18,7 @@ const valueSchema = z.union(
         z.strictObject({ field: z.string().min(1) }),
     ],
     {
-        error: "is no value; write text, { secret: { name, key } }, { configMap: { name, key } } or { field }",
+        error: "is not a valid value; use a string, { secret: { name, key } }, { configMap: { name, key } } or { field }",
     },
 );
 
@@ -31,7 +31,7 @@ export const environmentSchema = z
             context.addIssue({
                 code: "custom",
                 path: [name],
-                message: "is no name of an environment variable; write letters, digits, dots, dashes and underscores",
+                message: "is not a valid environment variable name; use letters, digits, dots, dashes and underscores",
             });
         }
     });

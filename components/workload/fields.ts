@@ -19,13 +19,11 @@ export const objectName = (longest = 63) =>
         .max(longest, { error: ({ input }) => `"${String(input)}" is too long; at most ${longest} characters` })
         .regex(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, {
             error: ({ input }) =>
-                `"${String(input)}" is no DNS label; write lower-case letters, digits and "-", a letter first`,
+                `"${String(input)}" is not a DNS label; use lowercase letters, digits and "-", starting with a letter`,
         });
 
 /** The namespace of all objects. It must exist: workloads share namespaces, so none of them makes one. */
-export const namespaceSchema = z
-    .string({ error: neededBecause("write the namespace that the objects live in") })
-    .pipe(nameSchema);
+export const namespaceSchema = z.string({ error: neededBecause("set the namespace of the objects") }).pipe(nameSchema);
 
 /** A whole number between two others, both included. */
 export const wholeNumber = (least: number, most = Number.MAX_SAFE_INTEGER) =>
@@ -40,14 +38,16 @@ export const portNumber = wholeNumber(1, 65535);
 
 /** Names of ports are IANA service names: at most 15 characters, and at least one letter. */
 export const portName = z.string().regex(/^(?=.*[a-z])(?!.*--)[a-z0-9]([-a-z0-9]{0,13}[a-z0-9])?$/, {
-    error: ({ input }) => `"${String(input)}" is no port name; write for example http, at most 15 characters`,
+    error: ({ input }) => `"${String(input)}" is not a valid port name; use for example http, at most 15 characters`,
 });
 
 /** Text as `10s` or a Duration. Kubernetes counts whole seconds here, and none would mean no time at all. */
 export const secondsSchema = z
     .custom<Duration | string>((value) => value instanceof Duration || typeof value === "string", {
         error: ({ input }) =>
-            input === undefined ? "is missing; write a time, for example 10s" : "is no time; write for example 10s",
+            input === undefined
+                ? "is missing; write a duration, for example 10s"
+                : "is not a duration; write for example 10s",
     })
     .transform((value, context) => {
         try {
@@ -82,7 +82,8 @@ export const annotationsSchema = z.record(labelKeySchema, z.string()).default({}
 /** The name of another object in Kubernetes: a class, a Secret, a ConfigMap. */
 export const otherObject = z.string().refine(isDomain, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is no object's name; write lower-case letters, digits, "-" and single dots between`,
+        `${JSON.stringify(input)} is not a valid object name; use lowercase letters, digits, "-" and single ` +
+        "dots as separators",
 });
 
 /**

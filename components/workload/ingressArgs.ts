@@ -50,7 +50,7 @@ const fields = z.strictObject({
             /** HTTP path of the readiness probe. */
             path: httpPathSchema,
         },
-        { error: neededBecause("write { port, path } of the proxy's own health check") },
+        { error: neededBecause("set { port, path } of the ingress controller's health check") },
     ),
     /**
      * Port in the pod that serves metrics. It is declared as the port `metrics`, unless another port has the same
@@ -70,11 +70,11 @@ const fields = z.strictObject({
             }),
             {
                 error: neededBecause(
-                    "write what the proxy may read, for example Ingresses, Services and EndpointSlices",
+                    "list the controller's RBAC permissions, for example for Ingresses, Services and EndpointSlices",
                 ),
             },
         )
-        .min(1, { error: "is empty; the proxy could read no Ingress" }),
+        .min(1, { error: "is empty; the controller could not read any Ingress" }),
     /** The IngressClass to create for the controller. */
     ingressClass: z.strictObject(
         {
@@ -82,7 +82,7 @@ const fields = z.strictObject({
             name: objectName(),
             /** The controller's identifier, for example `zalando.org/skipper`. */
             controller: z.string().regex(/^[a-z0-9.-]+\/[A-Za-z0-9._/-]+$/, {
-                error: ({ input }) => `"${String(input)}" names no controller; write DOMAIN/NAME`,
+                error: ({ input }) => `"${String(input)}" is not a controller name; use DOMAIN/NAME`,
             }),
             /** Whether the controller serves Ingresses that specify no class. */
             default: z.boolean().default(false),
@@ -185,12 +185,14 @@ function balancersNoticeInTime({ drain, minReady, balancerNotices: notices }: In
         ...problemIf(
             !drain.isLongerThan(notices),
             "drain",
-            `${drain} is over before the load balancers have noticed after ${notices}; write more than ${notices}`,
+            `${drain} is over before the load balancers detect the shutdown, which takes ${notices}; write ` +
+                `more than ${notices}`,
         ),
         ...problemIf(
             !minReady.isLongerThan(notices),
             "minReady",
-            `after ${minReady} the next proxy goes, but the load balancers use this one again only after ${notices}; write more`,
+            `the next pod is replaced after ${minReady}, but the load balancers return this one to rotation ` +
+                `only after ${notices}; increase it`,
         ),
     ];
 }
@@ -199,7 +201,7 @@ function graceOutlastsProxyDrain({ drain, grace }: IngressProxy) {
     return problemIf(
         grace !== undefined && !grace.isLongerThan(drain),
         "grace",
-        `${grace} kills the proxy before its drain of ${drain} is over; write more than ${drain}, or leave it out`,
+        `${grace} kills the controller before its drain of ${drain} has finished; write more than ${drain}, or omit it`,
     );
 }
 
@@ -212,7 +214,8 @@ function proxyPortsDiffer(proxy: IngressProxy) {
             problemIf(
                 inside.some((port) => port.name === name),
                 `ports[${index}].name`,
-                `"${name}" is the name of the proxy's own port for it, which has another number; write another name`,
+                `"${name}" is the name of a built-in port of the controller, which has another number; ` +
+                    "choose another name",
             ),
         ),
     ];

@@ -36,22 +36,24 @@ export const priorityIsEarned: Rule<Priority & { readonly namespace: string }> =
         ...problemIf(
             priorityClassName !== undefined && priorityClass !== undefined,
             "priorityClass",
-            `contradicts priorityClassName ${priorityClassName}; leave one of them out`,
+            `conflicts with priorityClassName ${priorityClassName}; remove one of them`,
         ),
         ...problemIf(
             system && !criticalAddon,
             "priorityClassName",
-            `${priorityClassName} is for add-ons without which the cluster does not work; write criticalAddon: true if this is one, or another class`,
+            `${priorityClassName} is reserved for add-ons that the cluster cannot work without; set ` +
+                "criticalAddon: true if this is one, or use another class",
         ),
         ...problemIf(
             criticalAddon && namespace !== "kube-system",
             "criticalAddon",
-            `a critical add-on lives in kube-system, not in ${namespace}; write namespace: kube-system, or leave criticalAddon out`,
+            `a critical add-on must be in kube-system, not in ${namespace}; set namespace: kube-system, or ` +
+                "remove criticalAddon",
         ),
         ...problemIf(
             criticalAddon && !system,
             "criticalAddon",
-            "has no effect without a system class; write priorityClassName: system-cluster-critical, or leave it out",
+            "has no effect without a system class; set priorityClassName: system-cluster-critical, or remove it",
         ),
     ];
 };

@@ -5,7 +5,8 @@ import { httpPathSchema } from "../../model/fields";
 import { neededBecause, portName, secondsWithDefault, wholeNumber } from "./fields";
 import { type Rule, problemIf } from "./rules";
 
-const NO_READINESS = "without a readiness path requests go to pods that cannot serve them; write the path that says so";
+const NO_READINESS =
+    "without a readiness path, requests go to pods that cannot serve them; set the path of the readiness check";
 
 const readinessSchema = z.strictObject(
     {
@@ -26,8 +27,9 @@ const readinessSchema = z.strictObject(
 const livenessSchema = z
     .strictObject({
         /**
-         * Answers 2xx unless only a restart helps; must not look at what the pod depends on. Left out, the port must accept a
-         * connection: the readiness path would restart every pod whenever a database is away.
+         * HTTP path that returns 2xx unless the container needs a restart. It must not check the pod's dependencies.
+         * If omitted, the probe is a TCP connection: the readiness path would restart every pod while a database is
+         * down.
          */
         path: httpPathSchema.optional(),
         /** Name of the port; defaults to the first of `ports`. */
@@ -80,12 +82,13 @@ export const livenessIsPatient: Rule<{ readonly probes: Probes }> = ({ probes: {
         ...problemIf(
             !liveness.period.isLongerThan(readiness.period),
             "probes.liveness.period",
-            `${liveness.period} is not slower than readiness every ${readiness.period}; write more`,
+            `${liveness.period} is not longer than the readiness period of ${readiness.period}; increase it`,
         ),
         ...problemIf(
             !patience.isLongerThan(limit),
             "probes.liveness.failures",
-            `restarts a container after ${patience}, but readiness takes it out of the Service only after ${limit}; write more failures`,
+            `restarts a container after ${patience}, but the readiness probe removes it from the Service ` +
+                `only after ${limit}; increase failures`,
         ),
     ];
 };
@@ -101,7 +104,7 @@ export const probedPortsExist: Rule<{
         return problemIf(
             port !== undefined && !names.includes(port),
             `probes.${kind}.port`,
-            `"${port}" is none of the ports; write one of ${names.join(", ")}`,
+            `"${port}" is not one of the ports; write one of ${names.join(", ")}`,
         );
     });
 };

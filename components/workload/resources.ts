@@ -47,7 +47,7 @@ export const burstableHasRoom: Rule<{ readonly resources: Resources }> = ({ reso
         ...problemIf(
             equal && amount(limits.memory) === amount(requests.memory),
             "resources.qos",
-            "burstable with limits equal to requests is the class guaranteed; write qos: guaranteed",
+            "burstable with limits equal to requests is the QoS class guaranteed; set qos: guaranteed",
         ),
     ];
 };

@@ -22,11 +22,15 @@ export type Security = z.output<typeof securitySchema>;
 
 /** `root` and `user` must say the same. */
 export const rootIsMeant: Rule<{ readonly security: Security }> = ({ security: { root, user } }) => [
-    ...problemIf(!root && user === 0, "security.user", "0 is root; write another user, or root: true if root is meant"),
+    ...problemIf(
+        !root && user === 0,
+        "security.user",
+        "0 is root; choose another user, or set root: true to allow root",
+    ),
     ...problemIf(
         root && user !== undefined && user !== 0,
         "security.root",
-        `true contradicts user ${user}; leave one of them out`,
+        `true conflicts with user ${user}; remove one of them`,
     ),
 ];
 

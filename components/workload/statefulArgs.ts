@@ -21,7 +21,7 @@ const volumeSchema = z.strictObject({
     accessMode: z.enum(["ReadWriteOnce", "ReadWriteOncePod"]).default("ReadWriteOnce"),
 });
 
-const NO_VOLUMES = "write at least one volume, or use HaWorkload for what keeps nothing";
+const NO_VOLUMES = "write at least one volume, or use HaWorkload for a stateless application";
 
 const fields = z.strictObject({
     /** Kubernetes labels each pod with it and a hash of 11 characters, in 63. */

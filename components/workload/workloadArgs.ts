@@ -27,7 +27,7 @@ const ingressSchema = z.strictObject({
     /** Host name, or a wildcard: `*.` and a domain. */
     host: z
         .string({
-            error: neededBecause("write the name that clients ask for; without one it would answer for all names"),
+            error: neededBecause("set the host name; without one, the Ingress would match all hosts"),
         })
         .pipe(servedNameSchema),
     /** Path prefix that is routed to this workload. */
@@ -90,7 +90,7 @@ function replicasAreSaidOnce({ replicas, autoscaling }: Workload) {
     return problemIf(
         replicas !== undefined && autoscaling !== undefined,
         "replicas",
-        `${replicas} contradicts autoscaling, which sets the number itself; leave one of them out`,
+        `${replicas} conflicts with autoscaling, which sets the number of replicas; remove one of them`,
     );
 }
 
@@ -102,7 +102,8 @@ function autoscalerCanWork({ autoscaling, resources }: Workload) {
         ...problemIf(
             resources.qos === "bestEffort",
             "resources.qos",
-            "bestEffort requests no CPU, of which the autoscaler would need a percentage; write burstable or guaranteed",
+            "bestEffort has no CPU request, which the autoscaler needs for its target percentage; use " +
+                "burstable or guaranteed",
         ),
     ];
 }
@@ -112,6 +113,6 @@ function ingressPortExists({ ingress, ports }: Workload) {
     return problemIf(
         ingress?.port !== undefined && !names.includes(ingress.port),
         "ingress.port",
-        `"${ingress?.port}" is none of the ports; write one of ${names.join(", ")}`,
+        `"${ingress?.port}" is not one of the ports; write one of ${names.join(", ")}`,
     );
 }

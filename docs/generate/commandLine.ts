@@ -77,8 +77,8 @@ export function commandLinePage(): string {
     return [
         head("Command line"),
         "`quorate COMMAND --help` prints the same information. An option on the command line takes " +
-"precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
-"codes](../operations/exit-codes.md).",
+            "precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
+            "codes](../operations/exit-codes.md).",
         "## Options of all cluster commands",
         ...tables(common),
         ...sections,

@@ -94,11 +94,11 @@ export function componentsPage(): string {
     return [
         head("Components"),
         "Use these components in [your own Pulumi program](../guide/package.md). [Run workloads that survive " +
-"maintenance](../guide/workloads.md) describes the purpose and the defaults of HaWorkload, " +
-"HaStatefulWorkload and HaIngress. [Namespace backups](../guide/backups.md) describes VeleroBackups.",
+            "maintenance](../guide/workloads.md) describes the purpose and the defaults of HaWorkload, " +
+            "HaStatefulWorkload and HaIngress. [Namespace backups](../guide/backups.md) describes VeleroBackups.",
         "## HaCluster",
         "Takes the result of `await clusterArgs()`, which reads the stack's " +
-"[configuration](configuration.md) or accepts the same keys as an object.",
+            "[configuration](configuration.md) or accepts the same keys as an object.",
         outputs("HaCluster", "components/cluster/haCluster.ts"),
         ...sections,
     ].join("\n\n");

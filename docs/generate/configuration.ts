@@ -73,29 +73,30 @@ function sections(schema: JsonSchema): string {
     return [keyTable(top.filter((key) => !isGroup(key)).flatMap(keysFrom)), ...groups].join("\n\n");
 }
 
-const INTRODUCTION = "The configuration is stored in `Pulumi.<stack>.yaml` under `config:`. " +
-"[Pulumi.small.yaml](../../examples/Pulumi.small.yaml) is a small site, " +
-"[Pulumi.compact.yaml](../../examples/Pulumi.compact.yaml) three machines that run everything, " +
-"[Pulumi.site.yaml](../../examples/Pulumi.site.yaml) a larger site, and " +
-"[Pulumi.workloads.yaml](../../examples/Pulumi.workloads.yaml) the workloads on a cluster. " +
-"[stack.schema.json](stack.schema.json) is the JSON schema of the whole file; the examples reference it in " +
-"their first line, so that editors complete keys and show their descriptions.\n\n" +
-"| Key | Default | Meaning |\n" +
-"| --- | --- | --- |\n" +
-"| `quorate:layer` | `cluster` | which program the stack runs: `cluster` or `workloads` |\n" +
-"| `quorate:cluster` | required | with `quorate:layer: cluster`: [the cluster](#quoratecluster) |\n" +
-"| `quorate:workloads` | required | with `quorate:layer: workloads`: [the cluster's " +
-"workloads](#quorateworkloads) |\n" +
-"| `quorate:sshPrivateKey` | the SSH agent | SSH private key in OpenSSH format; a secret |\n" +
-"| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +
-"webhook URL; secrets |\n\n" +
-"Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +
-"that is left empty counts as omitted unless it takes text, and a number or boolean may be quoted. Unknown " +
-"keys are rejected: see [Fix configuration errors](../guide/own-hosts.md#fix-configuration-errors).\n\n" +
-"_Later_ shows whether a key can be changed after the cluster is created. **yes**: `pulumi up` applies it. " +
-"**once**: choose before the first `pulumi up`; changing it on a running cluster is not supported. " +
-"**refused**: `pulumi up` reports an error and changes nothing: see [Change a " +
-"cluster](../guide/changing.md#refused-changes).";
+const INTRODUCTION =
+    "The configuration is stored in `Pulumi.<stack>.yaml` under `config:`. " +
+    "[Pulumi.small.yaml](../../examples/Pulumi.small.yaml) is a small site, " +
+    "[Pulumi.compact.yaml](../../examples/Pulumi.compact.yaml) three machines that run everything, " +
+    "[Pulumi.site.yaml](../../examples/Pulumi.site.yaml) a larger site, and " +
+    "[Pulumi.workloads.yaml](../../examples/Pulumi.workloads.yaml) the workloads on a cluster. " +
+    "[stack.schema.json](stack.schema.json) is the JSON schema of the whole file; the examples reference it in " +
+    "their first line, so that editors complete keys and show their descriptions.\n\n" +
+    "| Key | Default | Meaning |\n" +
+    "| --- | --- | --- |\n" +
+    "| `quorate:layer` | `cluster` | which program the stack runs: `cluster` or `workloads` |\n" +
+    "| `quorate:cluster` | required | with `quorate:layer: cluster`: [the cluster](#quoratecluster) |\n" +
+    "| `quorate:workloads` | required | with `quorate:layer: workloads`: [the cluster's " +
+    "workloads](#quorateworkloads) |\n" +
+    "| `quorate:sshPrivateKey` | the SSH agent | SSH private key in OpenSSH format; a secret |\n" +
+    "| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +
+    "webhook URL; secrets |\n\n" +
+    "Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +
+    "that is left empty counts as omitted unless it takes text, and a number or boolean may be quoted. Unknown " +
+    "keys are rejected: see [Fix configuration errors](../guide/own-hosts.md#fix-configuration-errors).\n\n" +
+    "_Later_ shows whether a key can be changed after the cluster is created. **yes**: `pulumi up` applies it. " +
+    "**once**: choose before the first `pulumi up`; changing it on a running cluster is not supported. " +
+    "**refused**: `pulumi up` reports an error and changes nothing: see [Change a " +
+    "cluster](../guide/changing.md#refused-changes).";
 
 /** The reference of every key of a stack's configuration. */
 export function configurationPage(): string {

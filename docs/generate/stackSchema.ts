@@ -82,13 +82,13 @@ export function stackSchema(): object {
         "quorate:sshPrivateKey": {
             description:
                 "SSH private key in OpenSSH format; set it with `pulumi config set --secret`. If omitted, " +
-"the SSH agent is used.",
+                "the SSH agent is used.",
             ...ENCRYPTED,
         },
         "quorate:snapshotSecrets": {
             description:
                 "Credentials of the snapshot stores, and the webhook URL; set them with `pulumi config set " +
-"--secret --path`.",
+                "--secret --path`.",
             type: "object",
             additionalProperties: false,
             properties: { stores: { type: "object", additionalProperties: ENCRYPTED }, webhook: ENCRYPTED },

@@ -3,12 +3,15 @@ import { atMost, durationWithDefault, positiveDurationWithDefault } from "../dur
 import { reservedCpuSchema, reservedMemorySchema } from "../quantity";
 
 export const etcdSchema = z.strictObject({
-    topology: z.enum(["stacked", "external"]).default("stacked").meta({
-        description:
-            "`stacked`: etcd members run on the control planes. `external`: they run on 3, 5 or 7 hosts with " +
-"role `etcd`, and any number of control planes is allowed.",
-        later: "refused",
-    }),
+    topology: z
+        .enum(["stacked", "external"])
+        .default("stacked")
+        .meta({
+            description:
+                "`stacked`: etcd members run on the control planes. `external`: they run on 3, 5 or 7 hosts with " +
+                "role `etcd`, and any number of control planes is allowed.",
+            later: "refused",
+        }),
     quotaBackendBytes: z
         .number()
         .int()
@@ -20,12 +23,14 @@ export const etcdSchema = z.strictObject({
         .check(atMost("10s"))
         .meta({ description: "Interval between the leader's heartbeats; `10s` or less.", later: "once" }),
     /** etcd takes no more (server/embed, `maxElectionMs`). */
-    electionTimeout: positiveDurationWithDefault("1s").check(atMost("50s")).meta({
-        description:
-            "How long followers wait for a heartbeat before they elect a new leader; at least five times " +
-"`heartbeatInterval`, and `50s` or less.",
-        later: "once",
-    }),
+    electionTimeout: positiveDurationWithDefault("1s")
+        .check(atMost("50s"))
+        .meta({
+            description:
+                "How long followers wait for a heartbeat before they elect a new leader; at least five times " +
+                "`heartbeatInterval`, and `50s` or less.",
+            later: "once",
+        }),
 });
 
 export const apiServerSchema = z.strictObject({
@@ -33,14 +38,14 @@ export const apiServerSchema = z.strictObject({
     shutdownDelay: durationWithDefault("10s").meta({
         description:
             "How long a terminating API server keeps serving while `/readyz` fails. Must be longer than " +
-"`endpoint.apiCheck` takes to detect the failure.",
+            "`endpoint.apiCheck` takes to detect the failure.",
         later: "yes",
     }),
     /** TRAPS 18. */
     terminationGracePeriod: durationWithDefault("75s").meta({
         description:
             "Time until a terminating API server is killed; longer than `shutdownDelay`, at most " +
-"`kubelet.shutdownGracePeriodCriticalPods`.",
+            "`kubelet.shutdownGracePeriodCriticalPods`.",
         later: "yes",
     }),
     auditLogMaxAgeDays: z.number().int().min(1).default(30).meta({
@@ -53,7 +58,12 @@ export const apiServerSchema = z.strictObject({
         unit: "megabytes",
         later: "yes",
     }),
-    auditLogMaxFiles: z.number().int().min(1).default(10).meta({ description: "Number of rotated audit log files to keep.", later: "yes" }),
+    auditLogMaxFiles: z
+        .number()
+        .int()
+        .min(1)
+        .default(10)
+        .meta({ description: "Number of rotated audit log files to keep.", later: "yes" }),
 });
 
 const reservedSchema = (whom: string) =>
@@ -73,7 +83,7 @@ export const kubeletSchema = z.strictObject({
     shutdownGracePeriod: durationWithDefault("110s").meta({
         description:
             "Time for pods to terminate when the host shuts down. Must exceed the period for critical pods " +
-"by at least 28 s, which workloads need.",
+            "by at least 28 s, which workloads need.",
         later: "once",
     }),
     shutdownGracePeriodCriticalPods: durationWithDefault("80s").meta({

@@ -57,22 +57,33 @@ const time = (key: keyof typeof fast, description: string) =>
 export const leaderElectionSchema = z.strictObject({
     /** A Lease cuts off the rest, and one of 0 s elects nobody (client-go, `LeaseDurationSeconds`). */
     leaseDuration: optionalSeconds(leader.leaseDuration).meta(
-        time("leaseDuration", "How long the other candidates wait before they replace a crashed leader, in whole seconds."),
+        time(
+            "leaseDuration",
+            "How long the other candidates wait before they replace a crashed leader, in whole seconds.",
+        ),
     ),
     renewDeadline: optionalDuration(leader.renewDeadline).meta(
-        time("renewDeadline", "How long a leader tries to renew its lease before it gives up; shorter than `leaseDuration`."),
+        time(
+            "renewDeadline",
+            "How long a leader tries to renew its lease before it gives up; shorter than `leaseDuration`.",
+        ),
     ),
-    retryPeriod: optionalDuration(leader.retryPeriod).meta(time("retryPeriod", "Interval between attempts to acquire or renew the lease.")),
+    retryPeriod: optionalDuration(leader.retryPeriod).meta(
+        time("retryPeriod", "Interval between attempts to acquire or renew the lease."),
+    ),
 });
 
 export const failureDetectionSchema = z.strictObject({
-    preset: z.enum(["default", "fast"]).optional().meta({
-        description:
-            "`default`: the Kubernetes defaults. `fast`: shorter timings for the keys below and for " +
-"`leaderElection`, at the cost of more writes to etcd. A timing that you set overrides the " +
-"preset.",
-        later: "yes",
-    }),
+    preset: z
+        .enum(["default", "fast"])
+        .optional()
+        .meta({
+            description:
+                "`default`: the Kubernetes defaults. `fast`: shorter timings for the keys below and for " +
+                "`leaderElection`, at the cost of more writes to etcd. A timing that you set overrides the " +
+                "preset.",
+            later: "yes",
+        }),
     nodeGracePeriod: optionalDuration(node.nodeGracePeriod).meta(
         time("nodeGracePeriod", "How long a node can be unreachable before its pods are removed from their Services."),
     ),
@@ -80,7 +91,7 @@ export const failureDetectionSchema = z.strictObject({
         time(
             "evictAfter",
             "How long after `nodeGracePeriod` the node's pods are evicted and recreated elsewhere, unless " +
-"they set their own tolerations. Applies to pods created after the change.",
+                "they set their own tolerations. Applies to pods created after the change.",
         ),
     ),
     nodeLeaseDuration: optionalSeconds(node.nodeLeaseDuration).meta(

@@ -35,7 +35,10 @@ const bastionSchema = z.strictObject({
     host: machineSchema.meta({ description: "Name or address of the bastion.", later: "yes" }),
     port: portSchema.default(22).meta({ description: "SSH port of the bastion.", later: "yes" }),
     user: userSchema.default("root").meta({ description: "SSH user on the bastion.", later: "yes" }),
-    hostKey: hostKeySchema.meta({ description: "The bastion's SSH public key, pinned like `hosts[].hostKey`.", later: "yes" }),
+    hostKey: hostKeySchema.meta({
+        description: "The bastion's SSH public key, pinned like `hosts[].hostKey`.",
+        later: "yes",
+    }),
 });
 
 export const sshSchema = z.strictObject({

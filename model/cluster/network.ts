@@ -7,7 +7,10 @@ export const networkSchema = z.strictObject({
         description: "The network that contains all hosts and the virtual IP (VIP).",
         later: "once",
     }),
-    pods: cidrWithDefault("10.244.0.0/16").meta({ description: "Pod network. Each node is allocated a /24 from it.", later: "refused" }),
+    pods: cidrWithDefault("10.244.0.0/16").meta({
+        description: "Pod network. Each node is allocated a /24 from it.",
+        later: "refused",
+    }),
     services: cidrWithDefault("10.96.0.0/12").meta({
         description: "Service network. CoreDNS uses the tenth address, so the smallest size is a /28.",
         later: "refused",
@@ -16,19 +19,23 @@ export const networkSchema = z.strictObject({
         description: "Cluster domain, for the DNS names of Services.",
         later: "refused",
     }),
-    mode: z.enum(["host-gw", "vxlan", "none"]).default("host-gw").meta({
-        description:
-            "`host-gw` within one layer-2 network, otherwise `vxlan`. Use `none` to install your own CNI " +
-"plugin; `pulumi up` then does not wait for nodes to be Ready.",
-        later: "refused",
-    }),
+    mode: z
+        .enum(["host-gw", "vxlan", "none"])
+        .default("host-gw")
+        .meta({
+            description:
+                "`host-gw` within one layer-2 network, otherwise `vxlan`. Use `none` to install your own CNI " +
+                "plugin; `pulumi up` then does not wait for nodes to be Ready.",
+            later: "refused",
+        }),
 });
 
 const proxyUrlSchema = urlLike(/^https?:\/\/[A-Za-z0-9][A-Za-z0-9.-]*(:\d{1,5})?\/?$/, ({ input }) =>
     // Without the value: it may hold a password.
     String(input).includes("@")
-        ? "holds a user or a password, which previews and hosts would show; let the proxy accept hosts by their address"
-        : "is not a proxy's address; write for example http://proxy.example:3128",
+        ? "contains a user or password, which would be visible in previews and on hosts; configure the proxy " +
+          "to allow hosts by address"
+        : "is not a proxy URL; write for example http://proxy.example:3128",
 );
 
 /** The site's HTTP proxy, for what comes from outside: artifacts, packages, images. */
@@ -45,15 +52,16 @@ export const proxySchema = z.strictObject({
         .array(
             z.string().regex(/^\.?[A-Za-z0-9][A-Za-z0-9.:/-]*$/, {
                 error: ({ input }) =>
-                    `${JSON.stringify(input)} is no name, .domain, address or network; write for example .plant.example`,
+                    `${JSON.stringify(input)} is not a name, .domain, address or network; write for example ` +
+                    ".plant.example",
             }),
         )
         .default([])
         .meta({
             description:
                 "Additional destinations that bypass the proxy (`NO_PROXY`): names, domains such as " +
-"`.plant.example`, addresses and networks. Hosts, pods, Services and the endpoint always " +
-"bypass it.",
+                "`.plant.example`, addresses and networks. Hosts, pods, Services and the endpoint always " +
+                "bypass it.",
             later: "yes",
         }),
 });

@@ -6,12 +6,18 @@ import { versionSchema, versionWithDefault } from "../version";
 export const versionsSchema = z.strictObject({
     kubernetes: versionSchema.meta({ description: "Kubernetes version; `v1.34.0` or newer.", later: "refused" }),
     etcd: versionWithDefault("3.6.10").meta({ description: "Version of etcd and its tools.", later: "refused" }),
-    containerd: versionWithDefault("2.3.4").meta({ description: "containerd version; 2.0.0 or newer.", later: "refused" }),
+    containerd: versionWithDefault("2.3.4").meta({
+        description: "containerd version; 2.0.0 or newer.",
+        later: "refused",
+    }),
     runc: versionWithDefault("1.4.3").meta({
         description: "runc version. If a bundle has no runc, the distribution's package is used.",
         later: "refused",
     }),
-    cniPlugins: versionWithDefault("1.9.1").meta({ description: "Version of the CNI project's plugins.", later: "refused" }),
+    cniPlugins: versionWithDefault("1.9.1").meta({
+        description: "Version of the CNI project's plugins.",
+        later: "refused",
+    }),
     coredns: versionWithDefault("1.14.6").meta({ description: "Version of CoreDNS, the cluster DNS.", later: "yes" }),
     flannel: versionWithDefault("0.28.4").meta({ description: "Version of flannel, the pod network.", later: "yes" }),
     pause: imageTagSchema.default("3.10.2").meta({
@@ -25,15 +31,15 @@ const digestsSchema = z
     .record(
         imageReferenceSchema,
         z.string().regex(/^sha256:[0-9a-f]{64}$/, {
-            error: "is no digest; write sha256: and 64 lower-case hex digits",
+            error: "is not a digest; write sha256: and 64 lower-case hex digits",
         }),
     )
     .default({})
     .meta({
         description:
             "`release` and `mirror`: digests of images that are not in quorate's catalogue, as " +
-"`registry.k8s.io/pause:3.10.3: sha256:...`. Use the digest of the multi-architecture image " +
-"index.",
+            "`registry.k8s.io/pause:3.10.3: sha256:...`. Use the digest of the multi-architecture image " +
+            "index.",
         later: "yes",
     });
 
@@ -46,11 +52,15 @@ const bundledImageSchema = z.strictObject({
 
 export const artifactsSchema = z.discriminatedUnion("source", [
     z.strictObject({
-        source: z.literal("release").meta({ description: "`release`: download from the upstream projects.", later: "yes" }),
+        source: z
+            .literal("release")
+            .meta({ description: "`release`: download from the upstream projects.", later: "yes" }),
         digests: digestsSchema,
     }),
     z.strictObject({
-        source: z.literal("mirror").meta({ description: "`mirror`: download the same files from a mirror.", later: "yes" }),
+        source: z
+            .literal("mirror")
+            .meta({ description: "`mirror`: download the same files from a mirror.", later: "yes" }),
         digests: digestsSchema,
         url: urlSchema.meta({
             description:
@@ -63,7 +73,12 @@ export const artifactsSchema = z.discriminatedUnion("source", [
         }),
     }),
     z.strictObject({
-        source: z.literal("bundle").meta({ description: "`bundle`: install from a directory on every host, for air-gapped sites.", later: "yes" }),
+        source: z
+            .literal("bundle")
+            .meta({
+                description: "`bundle`: install from a directory on every host, for air-gapped sites.",
+                later: "yes",
+            }),
         directory: folderSchema.meta({
             description: "`bundle`: directory that contains `bin/`, `cni/`, `images/` and `SHA256SUMS`.",
             later: "yes",
@@ -72,10 +87,14 @@ export const artifactsSchema = z.discriminatedUnion("source", [
             description: "`bundle`: SHA-256 checksum of `SHA256SUMS`, which pins every file in the bundle.",
             later: "yes",
         }),
-        images: z.array(bundledImageSchema).default([]).meta({
-            description: "`bundle`: additional images to import on every node, for workloads whose images are not in a " +
-"registry.",
-            later: "yes",
-        }),
+        images: z
+            .array(bundledImageSchema)
+            .default([])
+            .meta({
+                description:
+                    "`bundle`: additional images to import on every node, for workloads whose images are not in a " +
+                    "registry.",
+                later: "yes",
+            }),
     }),
 ]);

@@ -65,7 +65,9 @@ export const s3StoreSchema = z.strictObject({
 const storeSchema = z.discriminatedUnion("kind", [
     s3StoreSchema,
     z.strictObject({
-        kind: z.literal("sftp").meta({ description: "`sftp`: a directory on another machine, over SSH.", later: "yes" }),
+        kind: z
+            .literal("sftp")
+            .meta({ description: "`sftp`: a directory on another machine, over SSH.", later: "yes" }),
         name: storeNameSchema,
         host: machineSchema.meta({
             description: "`sftp`: name or address of the server; preferably not a control plane.",
@@ -73,7 +75,10 @@ const storeSchema = z.discriminatedUnion("kind", [
         }),
         port: portSchema.default(22).meta({ description: "`sftp`: the server's SSH port.", later: "yes" }),
         user: userSchema.meta({ description: "`sftp`: the SSH user.", later: "yes" }),
-        hostKey: hostKeySchema.meta({ description: "`sftp`: the server's SSH public key, pinned like `hosts[].hostKey`.", later: "yes" }),
+        hostKey: hostKeySchema.meta({
+            description: "`sftp`: the server's SSH public key, pinned like `hosts[].hostKey`.",
+            later: "yes",
+        }),
         directory: folderSchema.meta({ description: "`sftp`: absolute path of the directory.", later: "yes" }),
     }),
 ]);
@@ -85,32 +90,42 @@ const keepSchema = z.strictObject({
     last: count(1, 3, "Number of most recent snapshots to keep, regardless of age."),
     hourly: count(0, 24, "Keeps the last snapshot of each hour, for this many hours that have a snapshot."),
     daily: count(0, 7, "Keeps the last snapshot of each day (UTC), for this many days that have a snapshot."),
-    weekly: count(0, 4, "Keeps the last snapshot of each week (starting on Monday), for this many weeks that have a snapshot."),
+    weekly: count(
+        0,
+        4,
+        "Keeps the last snapshot of each week (starting on Monday), for this many weeks that have a snapshot.",
+    ),
 });
 
 export const snapshotsSchema = z.strictObject({
-    recipients: z.array(recipientSchema).default([]).meta({
-        description:
-            "age public keys, `age1...`. Each matching private key decrypts every snapshot, and nothing else " +
-"can: store the private keys outside the cluster. If the list is empty, no snapshots are taken.",
-        later: "yes",
-    }),
+    recipients: z
+        .array(recipientSchema)
+        .default([])
+        .meta({
+            description:
+                "age public keys, `age1...`. Each matching private key decrypts every snapshot, and nothing else " +
+                "can: store the private keys outside the cluster. If the list is empty, no snapshots are taken.",
+            later: "yes",
+        }),
     /** Hosts look every five minutes, and one takes over from another after as long; below that they would tread on each other. */
     interval: durationWithDefault("1h")
         .check(atLeast("30m"))
         .meta({ description: "Interval between snapshots, aligned to UTC: `1h` runs on the hour.", later: "yes" }),
-    stores: z.array(storeSchema).default([]).meta({
-        description:
-            "Stores to upload snapshots to; every store gets every snapshot. With `[]`, each control plane " +
-"keeps its own snapshots in `/var/backups/quorate`, which does not survive the loss of all " +
-"control planes.",
-        later: "yes",
-    }),
+    stores: z
+        .array(storeSchema)
+        .default([])
+        .meta({
+            description:
+                "Stores to upload snapshots to; every store gets every snapshot. With `[]`, each control plane " +
+                "keeps its own snapshots in `/var/backups/quorate`, which does not survive the loss of all " +
+                "control planes.",
+            later: "yes",
+        }),
     keep: keepSchema.prefault({}),
     alarmAge: durationSchema.optional().meta({
         description:
             "`quorate status` reports a problem once the newest snapshot reaches this age. Defaults to twice " +
-"the interval.",
+            "the interval.",
         later: "yes",
     }),
     metricsDirectory: folderSchema.default("/var/lib/prometheus/node-exporter").meta({

@@ -9,7 +9,7 @@ interface PolicyEvent {
 
 /** Headings by enforcement level, in the order of the comment. */
 const SECTIONS: readonly { readonly level: string; readonly heading: string }[] = [
-    { level: "mandatory", heading: "Must be corrected" },
+    { level: "mandatory", heading: "Must be fixed" },
     { level: "advisory", heading: "Should be considered" },
 ];
 

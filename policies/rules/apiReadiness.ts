@@ -8,8 +8,9 @@ import { resourceRule } from "./rule";
 export const apiReadiness = resourceRule({
     name: "api-readiness-check",
     wants: "Load balancers check `/readyz` on the API servers.",
-    why: "A terminating API server fails /readyz immediately, while /healthz, /livez and a TCP check still pass. " +
-"With those checks it keeps receiving requests until it resets them.",
+    why:
+        "A terminating API server fails /readyz immediately, while /healthz, /livez and a TCP check still pass. " +
+        "With those checks it keeps receiving requests until it resets them.",
     source: { title: "kubernetes #88911", url: "https://github.com/kubernetes/kubernetes/issues/88911" },
     advice: "Write option httpchk GET /readyz and default-server check check-ssl verify none in the backend.",
     level: "mandatory",
@@ -29,5 +30,5 @@ function problemOf({ servers, checkPath }: HaproxyBackend): string | undefined {
     if (unchecked.length > 0) return `does not check ${unchecked.join(", ")}; write default-server check check-ssl`;
     if (checkPath === undefined) return "checks with a TCP connection only; write option httpchk GET /readyz";
     if (pathOnly(checkPath) === "/readyz") return undefined;
-    return `checks ${checkPath}, which stays good while an API server stops; write option httpchk GET /readyz`;
+    return `checks ${checkPath}, which still passes while an API server stops; write option httpchk GET /readyz`;
 }

@@ -9,13 +9,14 @@ import { resourceRule } from "./rule";
 export const autoscalerMinimum = resourceRule({
     name: "autoscaler-minimum",
     wants: "An autoscaler keeps at least two replicas.",
-    why: "Under low load an autoscaler scales down to its minimum. A single replica is unavailable while it is " +
-"rescheduled, and its PodDisruptionBudget blocks every drain.",
+    why:
+        "Under low load an autoscaler scales down to its minimum. A single replica is unavailable while it is " +
+        "rescheduled, and its PodDisruptionBudget blocks every drain.",
     source: {
         title: "Kubernetes: HorizontalPodAutoscaler",
         url: "https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v2/",
     },
-    advice: "Write minReplicas: 2 or more; 1 is what Kubernetes takes where it is left out.",
+    advice: "Write minReplicas: 2 or more; Kubernetes defaults to 1.",
     level: "advisory",
     severity: "medium",
     settings: { minimum: { default: 2, minimum: 1, means: "replicas" } },

@@ -11,13 +11,14 @@ import { type Finding, stackRule } from "./rule";
 export const budgetAllowsEviction = stackRule({
     name: "budget-allows-eviction",
     wants: "A PodDisruptionBudget allows at least one eviction.",
-    why: "A PodDisruptionBudget that requires all replicas blocks every drain indefinitely; the usual workaround " +
-"is to force-delete pods.",
+    why:
+        "A PodDisruptionBudget that requires all replicas blocks every drain indefinitely; the usual workaround " +
+        "is to force-delete pods.",
     source: {
         title: "Kubernetes: specifying a disruption budget",
         url: "https://kubernetes.io/docs/tasks/run-application/configure-pdb/",
     },
-    advice: "Write maxUnavailable: 1, or a minAvailable below the fewest replicas.",
+    advice: "Write maxUnavailable: 1, or a minAvailable below the minimum number of replicas.",
     level: "mandatory",
     severity: "high",
     settings: {},
@@ -61,7 +62,9 @@ function blocked(budget: GraphResource, { workloads, least }: Selected): readonl
     const names = workloads.map(({ resource }) => nameOf(resource)).join(" and ");
     const replicas = `${workloads.length > 1 ? "have" : "has"} ${least} replica${least === 1 ? "" : "s"}`;
     const remedy =
-        least > 1 ? `write maxUnavailable: 1` : `give it more replicas, or leave the budget out: one pod has to go`;
+        least > 1
+            ? `write maxUnavailable: 1`
+            : "add replicas, or remove the PodDisruptionBudget: one pod must be evictable";
     const message = `${said} forbids every eviction of ${names}, which ${replicas} at least; ${remedy}`;
     return [{ resource: budget, message }];
 }

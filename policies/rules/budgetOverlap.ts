@@ -7,9 +7,9 @@ import { stackRule } from "./rule";
 export const budgetOverlap = stackRule({
     name: "budget-overlap",
     wants: "No pod is selected by two PodDisruptionBudgets.",
-    why: "The API server answers an eviction of such a pod with an error (500), so a drain never finishes.",
+    why: "The API server rejects an eviction of such a pod with an error (500), so a drain never finishes.",
     source: { title: "kubernetes #75957", url: "https://github.com/kubernetes/kubernetes/issues/75957" },
-    advice: "Keep one budget for each workload and make the selectors narrower.",
+    advice: "Keep one PodDisruptionBudget for each workload and make the selectors narrower.",
     level: "mandatory",
     severity: "high",
     settings: {},
@@ -26,7 +26,7 @@ export const budgetOverlap = stackRule({
                     message: `${nameOf(second)}: selects the pods of ${nameOf(workload.resource)}, as ${over
                         .filter((budget) => budget !== second)
                         .map(nameOf)
-                        .join(" and ")} does; leave one budget for them`,
+                        .join(" and ")} does; keep one PodDisruptionBudget for them`,
                 },
             ];
         });

@@ -22,7 +22,7 @@ export const budgetUnhealthyPods = resourceRule({
         return [
             {
                 resource,
-                message: `${nameOf(resource)}: unhealthyPodEvictionPolicy is ${typeof policy === "string" ? policy : "left out"}; write AlwaysAllow`,
+                message: `${nameOf(resource)}: unhealthyPodEvictionPolicy is ${typeof policy === "string" ? policy : "not set"}; write AlwaysAllow`,
             },
         ];
     },

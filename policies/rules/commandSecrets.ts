@@ -6,11 +6,11 @@ import { resourceRule } from "./rule";
 /** What looks like a secret that stands there itself; a shell variable or a placeholder in its place is fine. */
 const SECRETS: readonly { readonly what: string; readonly pattern: RegExp }[] = [
     { what: "a private key", pattern: /-----BEGIN [A-Z ]*PRIVATE KEY-----/ },
-    { what: "a bootstrap token of kubeadm", pattern: /(?<![\w.-])[a-z0-9]{6}\.(?=[a-z]*\d)[a-z0-9]{16}(?![\w.-])/ },
+    { what: "a kubeadm bootstrap token", pattern: /(?<![\w.-])[a-z0-9]{6}\.(?=[a-z]*\d)[a-z0-9]{16}(?![\w.-])/ },
     { what: "keepalived's auth_pass", pattern: /\bauth_pass\s+(?![$@<{%"'])\S+/ },
     { what: "an access key", pattern: /\b(?:AKIA[0-9A-Z]{16}|gh[pousr]_[A-Za-z0-9]{36})\b/ },
     { what: "a signed token", pattern: /\beyJ[\w-]{10,}\.eyJ[\w-]{10,}\.[\w-]+/ },
-    { what: "a password in an address", pattern: /\bhttps?:\/\/[^\s/:@$"']+:[^\s/@$"'{}<>]+@/ },
+    { what: "a password in a URL", pattern: /\bhttps?:\/\/[^\s/:@$"']+:[^\s/@$"'{}<>]+@/ },
     {
         what: "a password or key",
         pattern:
@@ -45,12 +45,16 @@ export const commandSecrets = resourceRule({
         ...publicTexts(resource).flatMap((given) =>
             foundIn(given).map(({ what, line }) => ({
                 resource,
-                message: `${nameOf(resource)}: ${given.place}, line ${line}, holds what looks like ${what}; send it as stdin: pulumi.secret(...) and read it in the script`,
+                message:
+                    `${nameOf(resource)}: ${given.place}, line ${line}, contains what looks like ${what}; send ` +
+                    "it as stdin: pulumi.secret(...) and read it in the script",
             })),
         ),
         ...tellingVariables(resource).map((variable) => ({
             resource,
-            message: `${nameOf(resource)}: environment.${variable} brings a secret, by its name; send it as stdin: pulumi.secret(...) and read it in the script`,
+            message:
+                `${nameOf(resource)}: environment.${variable} appears to contain a secret, judging by its name; ` +
+                "send it as stdin: pulumi.secret(...) and read it in the script",
         })),
     ],
 });

@@ -7,13 +7,14 @@ import { resourceRule } from "./rule";
 export const deleteWithTriggers = resourceRule({
     name: "no-delete-with-triggers",
     wants: "A command with triggers has no delete, unless it is deleted before it is replaced.",
-    why: "A changed trigger runs the new create first and then the old delete, which undoes the create: it resets " +
-"a host or removes a member.",
+    why:
+        "A changed trigger runs the new create first and then the old delete, which undoes the create: it resets " +
+        "a host or removes a member.",
     source: {
         title: "Pulumi Command: triggers replace",
         url: "https://www.pulumi.com/registry/packages/command/api-docs/remote/command/#triggers_nodejs",
     },
-    advice: "Drop triggers and let the changed text run update; or set deleteBeforeReplace: true if both are meant.",
+    advice: "Drop triggers and let the changed text run update; or set deleteBeforeReplace: true if both are intended.",
     level: "mandatory",
     severity: "high",
     settings: {},

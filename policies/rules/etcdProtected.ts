@@ -8,9 +8,9 @@ import { resourceRule } from "./rule";
  * variable may be the authority's only where the text names that.
  */
 const MAKES = [
-    { what: "makes the cluster's etcd", pattern: /\bkubeadm\s+init\b(?!\s+phase)(?![^\n]*--skip-phases[= ]"?\$)/ },
+    { what: "creates the cluster's etcd", pattern: /\bkubeadm\s+init\b(?!\s+phase)(?![^\n]*--skip-phases[= ]"?\$)/ },
     {
-        what: "makes the cluster's etcd authority",
+        what: "creates the cluster's etcd CA",
         pattern: /\bphase\s+certs\s+(?:all|etcd-ca)|^(?=[^]*\betcd-ca\b)[^]*\bphase\s+certs\s+"?\$/,
     },
 ];

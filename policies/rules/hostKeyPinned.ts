@@ -19,6 +19,8 @@ export const hostKeyPinned = resourceRule({
     check: (resource) =>
         unpinnedHops(resource).map(({ hop, host }) => ({
             resource,
-            message: `${nameOf(resource)}: ${hop}${host === undefined ? "" : ` to ${host}`} has no hostKey, so any host is believed; write ${hop}.hostKey: "ssh-ed25519 AAAA..."`,
+            message:
+                `${nameOf(resource)}: ${hop}${host === undefined ? "" : ` to ${host}`} has no hostKey, so any ` +
+                `server is trusted; write ${hop}.hostKey: "ssh-ed25519 AAAA..."`,
         })),
 });

@@ -6,8 +6,9 @@ import { resourceRule } from "./rule";
 export const imageTag = resourceRule({
     name: "image-tag",
     wants: "Every image is pinned to a version or a digest.",
-    why: "A pod that is rescheduled to another node can start a different version, which was never rolled out and " +
-"cannot be rolled back.",
+    why:
+        "A pod that is rescheduled to another node can start a different version, which was never rolled out and " +
+        "cannot be rolled back.",
     source: {
         title: "Kubernetes: images",
         url: "https://kubernetes.io/docs/concepts/containers/images/#image-names",
@@ -35,5 +36,5 @@ function problemOf(image: string): string | undefined {
     if (image.includes("@")) return undefined;
     const tag = /:([^/]*)$/.exec(image)?.[1];
     if (tag === undefined) return "has no tag, which means latest";
-    return tag === "latest" ? "may be another one tomorrow" : undefined;
+    return tag === "latest" ? "can point to a different image at any time" : undefined;
 }

@@ -27,7 +27,9 @@ export const ingressReplicas = stackRule({
             return [
                 {
                     resource,
-                    message: `${nameOf(resource)}: ${nameOf(ingress)} leads to it, and it may have ${least} replica${least === 1 ? "" : "s"}; write ${minimum} or more`,
+                    message:
+                        `${nameOf(resource)}: ${nameOf(ingress)} routes to it, and it may have ${least} ` +
+                        `replica${least === 1 ? "" : "s"}; write ${minimum} or more`,
                 },
             ];
         }),

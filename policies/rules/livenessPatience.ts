@@ -8,13 +8,14 @@ const HANDLERS = ["httpGet", "tcpSocket", "grpc", "exec"] as const;
 export const livenessPatience = resourceRule({
     name: "liveness-patience",
     wants: "A liveness probe with the same check as the readiness probe takes longer to fail.",
-    why: "A brief slowdown should only take a pod out of service. An equally fast liveness probe restarts all " +
-"replicas at that moment.",
+    why:
+        "A brief slowdown should only take a pod out of service. An equally fast liveness probe restarts all " +
+        "replicas at that moment.",
     source: {
         title: "Kubernetes: configure probes",
         url: "https://kubernetes.io/docs/tasks/configure-pod-container/configure-liveness-readiness-startup-probes/",
     },
-    advice: "Raise failureThreshold or periodSeconds of the liveness probe, ask it something simpler, or leave it out.",
+    advice: "Raise failureThreshold or periodSeconds of the liveness probe, use a simpler check, or remove the probe.",
     level: "advisory",
     severity: "medium",
     settings: {},
@@ -31,7 +32,10 @@ export const livenessPatience = resourceRule({
             return [
                 {
                     resource,
-                    message: `${containerName(workload, container)}: livenessProbe restarts after ${restarts} s what readinessProbe takes out of service after ${leaves} s, with the same question; write a longer failureThreshold or periodSeconds`,
+                    message:
+                        `${containerName(workload, container)}: livenessProbe restarts the container after ` +
+                        `${restarts} s, and readinessProbe takes it out of service after ${leaves} s with the ` +
+                        "same check; increase failureThreshold or periodSeconds",
                 },
             ];
         });

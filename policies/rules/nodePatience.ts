@@ -7,8 +7,9 @@ import { stackRule } from "./rule";
 export const nodePatience = stackRule({
     name: "node-patience",
     wants: "The node monitor grace period is longer than a kubelet keeps a dead connection to the API server.",
-    why: "Otherwise healthy nodes are marked as failed when a load balancer or an API server disappears, and all " +
-"their pods are removed from their Services.",
+    why:
+        "Otherwise healthy nodes are marked as failed when a load balancer or an API server disappears, and all " +
+        "their pods are removed from their Services.",
     source: { title: "kubernetes #121793", url: "https://github.com/kubernetes/kubernetes/issues/121793" },
     advice: "Raise --node-monitor-grace-period, or shorten HTTP2_READ_IDLE_TIMEOUT_SECONDS and HTTP2_PING_TIMEOUT_SECONDS in the environment of every kubelet.",
     level: "advisory",
@@ -22,7 +23,9 @@ export const nodePatience = stackRule({
                 .map(nodeGracePeriod)
                 .find((grace) => grace !== undefined && !grace.isLongerThan(held));
             if (short === undefined) return [];
-            const message = `${nameOf(resource)}: node-monitor-grace-period is ${short}; kubelets hold a dead connection for ${held}. Write more than ${held}, or shorten that`;
+            const message =
+                `${nameOf(resource)}: node-monitor-grace-period is ${short}; kubelets keep a dead connection for ` +
+                `${held}. Write more than ${held}, or shorten that timeout`;
             return [{ resource, message }];
         });
     },

@@ -7,10 +7,11 @@ import { stackRule } from "./rule";
 export const oddEtcd = stackRule({
     name: "odd-etcd",
     wants: "etcd has an odd number of members.",
-    why: "An even number of members adds a voter that can fail without adding fault tolerance. With more than " +
-"seven, writes get slower.",
+    why:
+        "An even number of members adds a voter that can fail without adding fault tolerance. With more than " +
+        "seven, writes get slower.",
     source: { title: "etcd FAQ", url: "https://etcd.io/docs/latest/faq/#why-an-odd-number-of-cluster-members" },
-    advice: "Found the cluster with 3, 5 or 7 members.",
+    advice: "Bootstrap the cluster with 3, 5 or 7 members.",
     level: "mandatory",
     severity: "high",
     settings: {
@@ -33,12 +34,15 @@ export const oddEtcd = stackRule({
             const accepted = [size - 1, size + 1].filter((other) => other >= minimum && other <= maximum);
             const problem =
                 size % 2 === 0 && accepted.length > 0
-                    ? `an even number, which survives no more failures than ${size - 1}; write ${accepted.join(" or ")}`
-                    : `expected is an odd number from ${minimum} to ${maximum}`;
+                    ? `an even number, which tolerates no more failures than ${size - 1}; write ` +
+                      `${accepted.join(" or ")}`
+                    : `expected an odd number from ${minimum} to ${maximum}`;
             return [
                 {
                     resource,
-                    message: `${nameOf(resource)}: founds etcd with ${size} member${size === 1 ? "" : "s"} (${members.join(", ")}), ${problem}`,
+                    message:
+                        `${nameOf(resource)}: bootstraps etcd with ${size} member${size === 1 ? "" : "s"} ` +
+                        `(${members.join(", ")}), ${problem}`,
                 },
             ];
         });

@@ -16,10 +16,12 @@ import { resourceRule } from "./rule";
  */
 export const preStop = resourceRule({
     name: "pre-stop",
-    wants: "Every container with ports has a preStop delay that is long enough for endpoints and load balancers to " +
-"remove it.",
-    why: "kube-proxy and the ingress controller learn that an endpoint is terminating only after the pod is " +
-"signalled to stop, so requests fail for several seconds.",
+    wants:
+        "Every container with ports has a preStop delay that is long enough for endpoints and load balancers to " +
+        "remove it.",
+    why:
+        "kube-proxy and the ingress controller learn that an endpoint is terminating only after the pod is " +
+        "signalled to stop, so requests fail for several seconds.",
     source: {
         title: "KEP-3960: sleep action for preStop",
         url: "https://github.com/kubernetes/enhancements/tree/master/keps/sig-node/3960-pod-lifecycle-sleep-action",

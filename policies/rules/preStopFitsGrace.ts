@@ -17,16 +17,21 @@ const OWN_SECONDS = 30;
 export const preStopFitsGrace = resourceRule({
     name: "pre-stop-fits-grace",
     wants: "A pod's termination grace period is longer than its preStop hook.",
-    why: "The grace period includes preStop. A container that is still running when it expires is killed, with " +
-"its requests in flight.",
+    why:
+        "The grace period includes preStop. A container that is still running when it expires is killed, with " +
+        "its requests in flight.",
     source: {
         title: "Kubernetes: pod termination",
         url: "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination",
     },
-    advice: "Raise terminationGracePeriodSeconds above preStop and the application's own time to end; or set the rule to remediate.",
+    advice:
+        "Raise terminationGracePeriodSeconds above preStop and the application's own shutdown time; or set the " +
+        "rule to remediate.",
     level: "mandatory",
     severity: "high",
-    settings: { marginSeconds: { default: 1, minimum: 1, means: "seconds reserved for the application's own shutdown" } },
+    settings: {
+        marginSeconds: { default: 1, minimum: 1, means: "seconds reserved for the application's own shutdown" },
+    },
     concerns: isServiceKind,
     check: (resource, { marginSeconds }) => {
         const workload = workloadOf(resource);

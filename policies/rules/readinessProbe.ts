@@ -6,13 +6,14 @@ import { resourceRule } from "./rule";
 export const readinessProbe = resourceRule({
     name: "readiness-probe",
     wants: "Every container with ports has a readiness probe.",
-    why: "Without one, a pod receives requests as soon as it starts, and a drain continues before the replacement " +
-"pod can serve.",
+    why:
+        "Without one, a pod receives requests as soon as it starts, and a drain continues before the replacement " +
+        "pod can serve.",
     source: {
         title: "Kubernetes: readiness probes",
         url: "https://kubernetes.io/docs/concepts/workloads/pods/probes/",
     },
-    advice: "Add readinessProbe with a path that is good only while requests can be answered.",
+    advice: "Add a readinessProbe with a path that succeeds only while the container can serve requests.",
     level: "mandatory",
     severity: "high",
     settings: {},
@@ -24,7 +25,9 @@ export const readinessProbe = resourceRule({
             .filter(({ value }) => isAbsent(at(value, "readinessProbe")))
             .map((container) => ({
                 resource,
-                message: `${containerName(workload, container)}: listens but has no readinessProbe; write one that asks the application whether it can answer`,
+                message:
+                    `${containerName(workload, container)}: listens but has no readinessProbe; add one that ` +
+                    "checks whether the application can serve requests",
             }));
     },
 });

@@ -13,8 +13,9 @@ const WANTED = [
 export const requestsAndLimits = resourceRule({
     name: "requests-and-limits",
     wants: "Every container has CPU and memory requests and a memory limit.",
-    why: "A drain uses requests to check whether evicted pods fit on other nodes. Without a limit, one pod can " +
-"exhaust its node's memory and take other pods down.",
+    why:
+        "A drain uses requests to check whether evicted pods fit on other nodes. Without a limit, one pod can " +
+        "exhaust its node's memory and take other pods down.",
     source: {
         title: "Kubernetes: resource management",
         url: "https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/",
@@ -38,7 +39,7 @@ export const requestsAndLimits = resourceRule({
             return [
                 {
                     resource,
-                    message: `${containerName(workload, container)}: has no ${missing.join(", ")}; write what it needs`,
+                    message: `${containerName(workload, container)}: has no ${missing.join(", ")}; set the missing values`,
                 },
             ];
         });

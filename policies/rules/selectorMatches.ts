@@ -17,13 +17,14 @@ const SYSTEM_NAMESPACE = /^kube-/;
 export const selectorMatches = stackRule({
     name: "selector-matches",
     wants: "The selector of a Service or PodDisruptionBudget matches pods in the stack.",
-    why: "A Service without pods serves nothing, and a PodDisruptionBudget without pods protects nothing. Neither " +
-"reports an error.",
+    why:
+        "A Service without pods serves nothing, and a PodDisruptionBudget without pods protects nothing. Neither " +
+        "reports an error.",
     source: {
         title: "Kubernetes: labels and selectors",
         url: "https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/",
     },
-    advice: "Write labels that the pods' template has, in the same namespace; pods of another stack are fine.",
+    advice: "Use labels of a pod template in the same namespace; pods of another stack are fine.",
     level: "advisory",
     severity: "medium",
     settings: {},
@@ -39,7 +40,9 @@ export const selectorMatches = stackRule({
             .filter((resource) => workloads.every((workload) => selects(resource, workload) === "no"))
             .map((resource) => ({
                 resource,
-                message: `${nameOf(resource)}: its selector (${selectorText(resource)}) takes no pods of this stack; unless another makes them, write labels of a pod template in the same namespace`,
+                message:
+                    `${nameOf(resource)}: its selector (${selectorText(resource)}) matches no pods of this ` +
+                    "stack; unless another stack creates them, use labels of a pod template in the same namespace",
             }));
     },
 });

@@ -33,7 +33,10 @@ export const shutdownOutlastsChecks = stackRule({
             return [
                 {
                     resource,
-                    message: `${nameOf(resource)}: shutdown-delay-duration is ${short}; HAProxy backend ${slowest.backend.name} needs ${slowest.noticed} to notice (fall x (inter + timeout check)). Write more than ${needed}`,
+                    message:
+                        `${nameOf(resource)}: shutdown-delay-duration is ${short}; HAProxy backend ` +
+                        `${slowest.backend.name} needs ${slowest.noticed} to detect the shutdown (fall x (inter ` +
+                        `+ timeout check)). Write more than ${needed}`,
                 },
             ];
         });

@@ -15,7 +15,7 @@ export const twoLoadBalancers = stackRule({
         title: "kubeadm: load balancing considerations",
         url: "https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md",
     },
-    advice: "Add a second host with the same HAProxy configuration, and keepalived to move the address between them.",
+    advice: "Add a second host with the same HAProxy configuration, and keepalived to move the virtual IP between them.",
     level: "mandatory",
     severity: "high",
     settings: { minimum: { default: 2, minimum: 1, means: "load balancers" } },
@@ -30,7 +30,10 @@ export const twoLoadBalancers = stackRule({
         return [
             {
                 resource: first,
-                message: `${nameOf(first)}: puts the API servers behind HAProxy on ${hosts.size} host${hosts.size === 1 ? "" : "s"}; expected are ${minimum} or more. Add a second host with the same configuration`,
+                message:
+                    `${nameOf(first)}: puts the API servers behind HAProxy on ${hosts.size} ` +
+                    `host${hosts.size === 1 ? "" : "s"}; expected ${minimum} or more. Add a second host with the ` +
+                    "same configuration",
             },
         ];
     },

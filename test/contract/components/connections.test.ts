@@ -79,7 +79,7 @@ describe("steps", () => {
     });
 
     for (const [what, stdout, message] of [
-        ["another command that sshd forces", "Hello\n", /cp1-test: succeeded without an answer, 6 characters/],
+        ["another command that sshd forces", "Hello\n", /cp1-test: succeeded, but printed 6 characters/],
         ["a step of which only the beginning came", "\nquorate:answer\nsha256:", /earlier version of quorate/],
     ] as const) {
         it(`have no answer after ${what}`, async () => {

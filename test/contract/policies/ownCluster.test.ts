@@ -111,7 +111,7 @@ describe("policy rules on quorate's own cluster", () => {
         assert.deepEqual(findings(external), []);
         const even = findings(rewritten(external, "e3=https://10.89.0.17:2380", ""));
         assert.equal(even.length, 1);
-        assert.match(even[0] ?? "", /^odd-etcd: .* founds etcd with 2 members \(e1, e2\)/);
+        assert.match(even[0] ?? "", /^odd-etcd: .* bootstraps etcd with 2 members \(e1, e2\)/);
     });
 
     it("find nothing in one that balances on its control planes, and read the checks there", async () => {
@@ -131,6 +131,6 @@ describe("policy rules on quorate's own cluster", () => {
     it("find an unprotected identity", async () => {
         const unprotected = await cluster((input) => (input.protect = false));
         assert.equal(findings(unprotected).length, 1);
-        assert.match(findings(unprotected)[0] ?? "", /^etcd-protected: Command sample-control-plane-pki: makes the/);
+        assert.match(findings(unprotected)[0] ?? "", /^etcd-protected: Command sample-control-plane-pki: creates the/);
     });
 });

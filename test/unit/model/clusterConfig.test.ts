@@ -94,13 +94,13 @@ describe("a field of a cluster's configuration", () => {
             "a mirror without scheme",
             ["artifacts"],
             { source: "mirror", url: "x", imageRegistry: "r" },
-            /mirror's address; write/,
+            /mirror URL; write/,
         ],
         [
             "a bundle folder that is relative",
             ["artifacts"],
             { source: "bundle", directory: "bundle", sha256sums: "a".repeat(64) },
-            /write its whole path with a "\/" first/,
+            /start it with "\/"/,
         ],
         [
             "a bundle checksum that is none",

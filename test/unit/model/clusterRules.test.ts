@@ -28,7 +28,7 @@ describe("the number of control planes", () => {
 
     for (const [count, advice] of [
         [2, /2 control planes make an even etcd cluster.*than 1; write 1 or 3/],
-        [4, /survives no more failures than 3; write 3 or 5/],
+        [4, /tolerates no more failures than 3; write 3 or 5/],
         [6, /write 5 or 7/],
         [8, /8 control planes; etcd gets slower beyond 7, write 3, 5 or 7/],
         [9, /beyond 7, write 3, 5 or 7/],
@@ -44,19 +44,19 @@ describe("etcd on hosts of its own", () => {
             withExternalEtcd(input);
             without("e2", "e3")(input);
         };
-        refuses(change, ["hosts"], /1 hosts with role etcd survive no failure; write 3, 5 or 7/);
+        refuses(change, ["hosts"], /1 hosts with role etcd cannot tolerate a failure; write 3, 5 or 7/);
     });
 });
 
 describe("hosts", () => {
     it("cannot share a name", () => {
         const change: Change = (input) => (named(input, "w2").name = "w1");
-        refuses(change, ["hosts[6].name"], /^w1 is already hosts\[5\]; give each host its own$/);
+        refuses(change, ["hosts[6].name"], /^w1 is already hosts\[5\]; each host needs its own$/);
     });
 
     it("cannot share an address", () => {
         const change: Change = (input) => (named(input, "cp2").address = "10.89.0.21");
-        refuses(change, ["hosts[3].address"], /10\.89\.0\.21 is already hosts\[2\]; give each host its own/);
+        refuses(change, ["hosts[3].address"], /10\.89\.0\.21 is already hosts\[2\]; each host needs its own/);
     });
 
     it("must be in the hosts' network", () => {
@@ -89,8 +89,7 @@ describe("hosts", () => {
 
 describe("load balancers", () => {
     it("come in pairs", () => {
-        const advice =
-            /one load balancer is a single point of failure; add a second one, or write endpoint\.allowSingle/;
+        const advice = /one load balancer is a single point of failure; add a second one, or set endpoint\.allowSingle/;
         refuses(without("lb2"), ["hosts"], advice);
     });
 
@@ -129,14 +128,14 @@ describe("load balancers", () => {
 
     it("need no hook when they are ours", () => {
         const change: Change = (input) => (input.endpoint.balancerHook = "/usr/local/bin/own-balancer");
-        refuses(change, ["endpoint.balancerHook"], /own-balancer, but the load balancers are quorate's own/);
+        refuses(change, ["endpoint.balancerHook"], /own-balancer, but quorate manages these load balancers/);
     });
 });
 
 describe("the endpoint", () => {
     it("is an address that no host owns", () => {
         const change: Change = (input) => (input.endpoint.address = "10.89.0.11");
-        refuses(change, ["endpoint.address"], /10\.89\.0\.11 is also hosts\[0\]; write an address that no host owns/);
+        refuses(change, ["endpoint.address"], /10\.89\.0\.11 is also hosts\[0\]; write an unused address/);
     });
 
     it("is in the hosts' network", () => {
@@ -149,7 +148,7 @@ describe("the endpoint", () => {
         refuses(
             change,
             ["endpoint.ingressHosts[1]", "endpoint.ingressHosts[2]"],
-            /"lb1" is no node; write some of cp1, cp2, cp3, w1, w2, w3/,
+            /"lb1" is not a node; choose from cp1, cp2, cp3, w1, w2, w3/,
         );
     });
 
@@ -163,7 +162,7 @@ describe("the endpoint", () => {
         refuses(
             change,
             ["endpoint.ingress[0].port", "endpoint.ingress[2].port"],
-            /6443 is taken by another frontend; write a free port/,
+            /6443 is in use by another frontend; write a free port/,
         );
     });
 
@@ -198,7 +197,7 @@ describe("networks", () => {
         refuses(
             (input) => (input.network.pods = "10.96.0.0/16"),
             ["network.services"],
-            /10\.96\.0\.0\/12 overlaps network\.pods 10\.96\.0\.0\/16; write a network apart from it/,
+            /10\.96\.0\.0\/12 overlaps network\.pods 10\.96\.0\.0\/16; use a network that does not overlap it/,
         );
         refuses((input) => (input.network.pods = "10.0.0.0/8"), ["network.pods", "network.services"]);
         refuses((input) => (input.network.services = "10.89.0.0/25"), ["network.services"]);
@@ -210,7 +209,7 @@ describe("versions", () => {
         refuses(
             (input) => (input.versions.kubernetes = "v1.33.9"),
             ["versions.kubernetes"],
-            /v1\.33\.9 is older than v1\.34, the first with anonymous access by path; write v1\.34 or newer/,
+            /v1\.33\.9 is older than v1\.34, the first with anonymous access limited by path; write v1\.34 or newer/,
         );
         configWith((input) => (input.versions.kubernetes = "1.34.0"));
     });

@@ -46,7 +46,7 @@ describe("a schedule", () => {
         it(`is refused as "${text}" with the notation`, () => {
             assert.throws(() => parseSchedule(text), {
                 name: "RangeError",
-                message: `"${text}" is no schedule; write minute, hour, day, month and weekday as in cron, for example "0 1 * * *"`,
+                message: `"${text}" is not a cron schedule; write minute, hour, day, month and weekday, for example "0 1 * * *"`,
             });
         });
     }

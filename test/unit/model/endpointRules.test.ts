@@ -14,29 +14,34 @@ describe("ports", () => {
             (input.endpoint.port = port);
     const target = "endpoint.ingress[0].targetPort";
     refusals([
-        ["the API on HAProxy's status port", apiPort(8404), "endpoint.port", /8404 is taken on the load balancers/],
-        ["the API on SSH's port", apiPort(22), "endpoint.port", /22 is taken on the load balancers/],
-        ["ingress on SSH's port", ingress({ port: 22, targetPort: 80 }), "endpoint.ingress[0].port", /22 is taken/],
-        ["an ingress proxy on the API server's port", ingress({ port: 80, targetPort: 6443 }), target, /6443 is taken/],
-        ["an ingress proxy on the kubelet's port", ingress({ port: 80, targetPort: 10250 }), target, /10250 is taken/],
-        ["an ingress proxy on SSH's port", ingress({ port: 80, targetPort: 22 }), target, /22 is taken on cp1/],
+        ["the API on HAProxy's status port", apiPort(8404), "endpoint.port", /8404 is in use on the load balancers/],
+        ["the API on SSH's port", apiPort(22), "endpoint.port", /22 is in use on the load balancers/],
+        ["ingress on SSH's port", ingress({ port: 22, targetPort: 80 }), "endpoint.ingress[0].port", /22 is in use/],
+        [
+            "an ingress proxy on the API server's port",
+            ingress({ port: 80, targetPort: 6443 }),
+            target,
+            /6443 is in use/,
+        ],
+        ["an ingress proxy on the kubelet's port", ingress({ port: 80, targetPort: 10250 }), target, /10250 is in use/],
+        ["an ingress proxy on SSH's port", ingress({ port: 80, targetPort: 22 }), target, /22 is in use on cp1/],
         [
             "an ingress proxy on a port of etcd, by its frontend's port",
             ingress({ port: 2379 }),
             "endpoint.ingress[0].port",
-            /2379 is taken on cp1.*write targetPort/,
+            /2379 is in use on cp1.*write targetPort/,
         ],
         [
             "SSH on the kubelet's port",
             (input) => (input.ssh = { port: 10250 }),
             "ssh.port",
-            /10250 is taken on cp1, by/,
+            /10250 is in use on cp1, by/,
         ],
         [
             "a node's own load balancer on the kubelet's port",
             (input) => Object.assign(input.endpoint, { localBalancer: true, localBalancerPort: 10250 }),
             "endpoint.localBalancerPort",
-            /10250 is taken on cp1/,
+            /10250 is in use on cp1/,
         ],
         [
             "an ingress proxy on the port of its node's load balancer",
@@ -45,7 +50,7 @@ describe("ports", () => {
                 input.endpoint.localBalancer = true;
             },
             target,
-            /7443 is taken on cp1/,
+            /7443 is in use on cp1/,
         ],
     ]);
 
@@ -60,7 +65,7 @@ describe("ports", () => {
             "the API on the API servers' own port, where the balancers run on their hosts",
             compact(apiPort(6443)),
             "endpoint.port",
-            /6443 is taken on the load balancers, .*Kubernetes itself; write another port, for example 8443/,
+            /6443 is in use on the load balancers, .*Kubernetes; write another port, for example 8443/,
         ],
         [
             "an ingress proxy on the balancers' port, where they run on its hosts",
@@ -78,7 +83,7 @@ describe("ports", () => {
             "a node's own load balancer on the port of the others, where they run on nodes",
             compact((input) => Object.assign(input.endpoint, { localBalancer: true, localBalancerPort: 8443 })),
             "endpoint.localBalancerPort",
-            /8443 is taken on cp1, by .*another load balancer; write another port/,
+            /8443 is in use on cp1, by .*another load balancer; write another port/,
         ],
     ]);
 
@@ -115,8 +120,8 @@ describe("addresses", () => {
         (input) =>
             (input.endpoint.address = address);
     refusals([
-        ["a host on the network's own", host("10.89.0.0"), "hosts[0].address", /10\.89\.0\.0 is the first .*; write/],
-        ["a host on the broadcast's", host("10.89.0.255"), "hosts[0].address", /10\.89\.0\.255 is the last .*; write/],
+        ["a host on the network's own", host("10.89.0.0"), "hosts[0].address", /10\.89\.0\.0 is the first .*; use/],
+        ["a host on the broadcast's", host("10.89.0.255"), "hosts[0].address", /10\.89\.0\.255 is the last .*; use/],
         ["the endpoint on the network's own", endpoint("10.89.0.0"), "endpoint.address", new RegExp(network)],
         ["the endpoint on the broadcast's", endpoint("10.89.0.255"), "endpoint.address", new RegExp(network)],
     ]);
@@ -133,9 +138,14 @@ describe("addresses", () => {
             "a balancer of one's own on loopback",
             ownBalancer("127.0.0.1"),
             path,
-            /127\.0\.0\.1 leads every host to itself/,
+            /127\.0\.0\.1 is a loopback or unspecified address/,
         ],
-        ["a balancer of one's own everywhere", ownBalancer("0.0.0.0"), path, /0\.0\.0\.0 leads every host to itself/],
+        [
+            "a balancer of one's own everywhere",
+            ownBalancer("0.0.0.0"),
+            path,
+            /0\.0\.0\.0 is a loopback or unspecified address/,
+        ],
         [
             "a balancer of one's own among pods",
             ownBalancer("10.244.0.5"),
@@ -161,16 +171,16 @@ describe("the endpoint's name", () => {
             "an address in its place",
             named("10.89.0.10"),
             path,
-            /"10\.89\.0\.10" is an address; write it as endpoint\.ad/,
+            /"10\.89\.0\.10" is an IP address; set it as endpoint\.ad/,
         ],
         ["a URL", named("https://k8s.example.org:6443"), path, /is not a domain; write/],
         ["one with a wildcard", named("*.example.org"), path, /is not a domain; write/],
-        ["that of a host", named("cp2"), path, /cp2 is also hosts\[3\]; write a name that leads to the endpoint/],
+        ["that of a host", named("cp2"), path, /cp2 is also hosts\[3\]; write a name that resolves to the endpoint/],
         [
             "one that the cluster's own DNS answers for",
             named("api.cluster.local"),
             path,
-            /api\.cluster\.local is inside network\.domain cluster\.local, .*; write a name outside/,
+            /api\.cluster\.local is inside network\.domain cluster\.local, .*; use a name outside that domain/,
         ],
     ]);
 
@@ -188,11 +198,16 @@ describe("what HAProxy is told", () => {
     const check = (checkPath: string) => ingress({ port: 80, checkPath });
     const path = "endpoint.ingress[0].checkPath";
     refusals([
-        ["a check path with a line end", check("/up\n    server evil 1.2.3.4:80"), path, /is no path; write/],
-        ["a check path with a space", check("/up HTTP/1.1"), path, /is no path; write/],
-        ["a check path with a comment", check("/up#1"), path, /is no path; write/],
-        ["a check path with half an escape", check("/up%2"), path, /is no path; write/],
-        ["a check path without a slash", check("up"), path, /"up" is no path; write/],
+        [
+            "a check path with a line end",
+            check("/up\n    server evil 1.2.3.4:80"),
+            path,
+            /is not a URL path; start it with/,
+        ],
+        ["a check path with a space", check("/up HTTP/1.1"), path, /is not a URL path; start it with/],
+        ["a check path with a comment", check("/up#1"), path, /is not a URL path; start it with/],
+        ["a check path with half an escape", check("/up%2"), path, /is not a URL path; start it with/],
+        ["a check path without a slash", check("up"), path, /"up" is not a URL path; start it with/],
         [
             "streams that end before client-go has asked whether they live",
             (input) => (input.endpoint.streamTimeout = "44s"),

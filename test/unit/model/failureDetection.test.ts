@@ -53,31 +53,31 @@ describe("failure detection", () => {
             "a grace period in which kubelet has not tried four times to renew its lease",
             detection({ preset: "fast", nodeLeaseDuration: "20s" }),
             grace,
-            /^20s is not longer than nodeLeaseDuration, 20s; write more, or less there$/,
+            /^20s is not longer than nodeLeaseDuration, 20s; increase it, or reduce that setting$/,
         ],
         [
             "one in which it has not waited four times for an answer",
             detection({ preset: "fast", nodeStatusInterval: "5s" }),
             grace,
-            /^20s is not longer than 4 x nodeStatusInterval, 20s; write/,
+            /^20s is not longer than 4 x nodeStatusInterval, 20s; increase it/,
         ],
         [
             "one in which it may still use a dead connection",
             detection({ nodeGracePeriod: "45s" }),
             grace,
-            /^45s is not longer than connectionTimeout, 45s; write/,
+            /^45s is not longer than connectionTimeout, 45s; increase it/,
         ],
         [
             "one that outlasts what hosts wait for that are installed anew",
             detection({ nodeGracePeriod: "121s" }),
             grace,
-            /^121s is longer than hosts wait .*; write 120s or less/,
+            /^121s is longer than reinstalled hosts wait; write 120s or less/,
         ],
         [
             "evictions from a node that is back",
             detection({ preset: "fast", evictAfter: "8s" }),
             "failureDetection.evictAfter",
-            /^8s is shorter than the 9s in which .*; write 9s or more/,
+            /^8s is shorter than the 9s that .*; write 9s or more/,
         ],
         [
             "a dead connection that is found in no time",
@@ -89,7 +89,7 @@ describe("failure detection", () => {
             "parts of seconds where a program counts whole ones",
             detection({ nodeLeaseDuration: "12500ms" }),
             "failureDetection.nodeLeaseDuration",
-            /is no whole number of seconds; write one/,
+            /is not a whole number of seconds; round it/,
         ],
         [
             "a lease time that does not go with the preset's others",
@@ -98,7 +98,7 @@ describe("failure detection", () => {
                 input.leaderElection = { renewDeadline: "10s" };
             },
             "leaderElection.leaseDuration",
-            /^8s is not longer than renewDeadline 10s; write more$/,
+            /^8s is not longer than renewDeadline 10s; increase it$/,
         ],
         [
             "a preset that there is not",

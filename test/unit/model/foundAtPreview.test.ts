@@ -44,53 +44,53 @@ describe("the domain of services", () => {
 describe("images", () => {
     const path = "artifacts.imageRegistry";
     refusals([
-        ["a registry with a scheme", mirror({ imageRegistry: "https://r.example" }), path, /without https:\/\//],
+        ["a registry with a scheme", mirror({ imageRegistry: "https://r.example" }), path, /omit https:\/\//],
         [
             "a registry with a slash at its end",
             mirror({ imageRegistry: "r.example/" }),
             path,
-            /"r.example\/" is no reg/,
+            /"r.example\/" is not a registry/,
         ],
-        ["a registry with a line end", mirror({ imageRegistry: "r.example\n" }), path, /is no registry; write/],
-        ["a registry with a space", mirror({ imageRegistry: "r .example" }), path, /is no registry; write/],
-        ["an empty registry", mirror({ imageRegistry: "" }), path, /is no registry; write/],
-        [
-            "a mirror of another scheme",
-            mirror({ url: "ftp://m.example" }),
-            "artifacts.url",
-            /is not a mirror's address/,
-        ],
-        ["a mirror with a line end", mirror({ url: "https://m.exa\nmple" }), "artifacts.url", /is not a mirror's addr/],
+        ["a registry with a line end", mirror({ imageRegistry: "r.example\n" }), path, /is not a registry; omit/],
+        ["a registry with a space", mirror({ imageRegistry: "r .example" }), path, /is not a registry; omit/],
+        ["an empty registry", mirror({ imageRegistry: "" }), path, /is not a registry; omit/],
+        ["a mirror of another scheme", mirror({ url: "ftp://m.example" }), "artifacts.url", /is not a mirror URL/],
+        ["a mirror with a line end", mirror({ url: "https://m.exa\nmple" }), "artifacts.url", /is not a mirror URL/],
         [
             "an image of the bundle with a space",
             bundle({ images: [{ name: "web", reference: "r.example/web :1" }] }),
             "artifacts.images[0].reference",
-            /"r.example\/web :1" is no image reference; write/,
+            /"r.example\/web :1" is not an image reference; write/,
         ],
         [
             "a registry on a port beyond all",
             mirror({ imageRegistry: "r.example:70000" }),
             path,
-            /is no registry; write/,
+            /is not a registry; omit/,
         ],
         [
             "a mirror on a port beyond all",
             mirror({ url: "https://m.example:70000" }),
             "artifacts.url",
-            /is not a mirror's address/,
+            /is not a mirror URL/,
         ],
         [
             "a proxy on a port beyond all",
             (input) => (input.proxy = { https: "http://p.example:70000" }),
             "proxy.https",
-            /is not a proxy's address/,
+            /is not a proxy URL/,
         ],
-        ["a folder with a line end", bundle({ directory: "/opt\n/b" }), "artifacts.directory", /is no folder; write/],
+        [
+            "a folder with a line end",
+            bundle({ directory: "/opt\n/b" }),
+            "artifacts.directory",
+            /is not the absolute path of a directory; start it/,
+        ],
         [
             "a pause with a quote",
             (input) => (input.versions.pause = "3.10'\n[x]"),
             "versions.pause",
-            /is no tag of an image; write for example 3\.10\.2/,
+            /is not an image tag; write for example 3\.10\.2/,
         ],
     ]);
 
@@ -116,7 +116,7 @@ describe("what is kept for system and Kubernetes", () => {
         ["0.0001", "cpu"],
     ] as const) {
         it(`cannot be ${JSON.stringify(amount)}`, () => {
-            const said = new RegExp(`is no amount of ${reads}; write for example`);
+            const said = new RegExp(`is not a quantity of ${reads}; write for example`);
             refuses(
                 (input) => (input.kubelet = { systemReserved: { [reads]: amount } }),
                 [`kubelet.systemReserved.${reads}`],
@@ -145,9 +145,9 @@ describe("the size of networks", () => {
             "a /24 of pods for six nodes, of which each takes one",
             nodes(6, "10.244.0.0/24"),
             "network.pods",
-            /10\.244\.0\.0\/24 has room for 1 node, as each takes a \/24, and there are 6; write a \/21 or bigger/,
+            /10\.244\.0\.0\/24 has capacity for 1 node, at a \/24 each, but there are 6; write a \/21 or bigger/,
         ],
-        ["a /22 of pods for six nodes", nodes(6, "10.244.0.0/22"), "network.pods", /has room for 4 nodes/],
+        ["a /22 of pods for six nodes", nodes(6, "10.244.0.0/22"), "network.pods", /has capacity for 4 nodes/],
         ["fewer pods than a node takes", nodes(6, "10.244.0.0/25", "none"), "network.pods", /25 .* write .* bigger/],
         ["more pods than kubeadm takes", nodes(6, "32.0.0.0/7"), "network.pods", /\/7 .*write a \/8 or smaller/],
         ["services without a tenth address", services("10.96.0.0/30"), "network.services", /tenth.*write a \/28 or/],
@@ -178,11 +178,11 @@ describe("a host's key", () => {
     const path = "hosts[0].hostKey";
     const ecdsa = "AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBB";
     refusals([
-        ["one that is cut short", hostKey(`ssh-ed25519 ${KEY.slice(0, -8)}`), path, /is cut short.*ssh-keyscan/],
-        ["one that is cut anywhere", hostKey(`ssh-ed25519 ${KEY.slice(0, -1)}`), path, /is cut short.*ssh-keyscan/],
-        ["one with something behind it", hostKey(`ssh-ed25519 ${KEY}AAAA`), path, /is not whole|cut short/],
-        ["another type than it says", hostKey(`ssh-rsa ${KEY}`), path, /says ssh-rsa, but is ssh-ed25519/],
-        ["one of which only the type is there", hostKey(`ecdsa-sha2-nistp256 ${ecdsa}`), path, /is cut short/],
+        ["one that is cut short", hostKey(`ssh-ed25519 ${KEY.slice(0, -8)}`), path, /is truncated.*ssh-keyscan/],
+        ["one that is cut anywhere", hostKey(`ssh-ed25519 ${KEY.slice(0, -1)}`), path, /is truncated.*ssh-keyscan/],
+        ["one with something behind it", hostKey(`ssh-ed25519 ${KEY}AAAA`), path, /is truncated/],
+        ["another type than it says", hostKey(`ssh-rsa ${KEY}`), path, /is labelled ssh-rsa, but is ssh-ed25519/],
+        ["one of which only the type is there", hostKey(`ecdsa-sha2-nistp256 ${ecdsa}`), path, /is truncated/],
     ]);
 
     it("may have a comment", () => {
@@ -196,7 +196,7 @@ describe("names", () => {
         (input) =>
             (input.endpoint.certificateNames = certificateNames);
     refusals([
-        ["an empty user", (input) => (input.ssh = { user: "" }), "ssh.user", /is not the name of a user/],
+        ["an empty user", (input) => (input.ssh = { user: "" }), "ssh.user", /is not a valid user name/],
         [
             "a certificate for a URL",
             names("api.example", "https://api.example:6443"),

@@ -15,13 +15,33 @@ const label = (key: string, value = ""): Change => pool({ labels: { [key]: value
 
 describe("a pool's taints", () => {
     refusals([
-        ["a key with a space", taint({ key: "gpu only" }), "pools[0].taints[0].key", /"gpu only" is no key.*write/],
-        ["a key with two prefixes", taint({ key: "a/b/c" }), "pools[0].taints[0].key", /"a\/b\/c" is no key.*write/],
-        ["an empty key", taint({ key: "" }), "pools[0].taints[0].key", /"" is no key/],
+        [
+            "a key with a space",
+            taint({ key: "gpu only" }),
+            "pools[0].taints[0].key",
+            /"gpu only" is not a valid key.*use/,
+        ],
+        [
+            "a key with two prefixes",
+            taint({ key: "a/b/c" }),
+            "pools[0].taints[0].key",
+            /"a\/b\/c" is not a valid key.*use/,
+        ],
+        ["an empty key", taint({ key: "" }), "pools[0].taints[0].key", /"" is not a valid key/],
         ["a key of 64 characters", taint({ key: "g".repeat(64) }), "pools[0].taints[0].key", /at most 63/],
-        ["a prefix in capitals", taint({ key: "Example.org/gpu" }), "pools[0].taints[0].key", /is no key/],
-        ["a prefix of 254", taint({ key: `${"a.".repeat(126)}aa/gpu` }), "pools[0].taints[0].key", /is no key/],
-        ["a value with a space", taint({ value: "two words" }), "pools[0].taints[0].value", /"two words" is no value/],
+        ["a prefix in capitals", taint({ key: "Example.org/gpu" }), "pools[0].taints[0].key", /is not a valid key/],
+        [
+            "a prefix of 254",
+            taint({ key: `${"a.".repeat(126)}aa/gpu` }),
+            "pools[0].taints[0].key",
+            /is not a valid key/,
+        ],
+        [
+            "a value with a space",
+            taint({ value: "two words" }),
+            "pools[0].taints[0].value",
+            /"two words" is not a valid value/,
+        ],
         [
             "the cordon as a taint of one's own",
             taint({ key: "node.kubernetes.io/unschedulable" }),
@@ -38,13 +58,13 @@ describe("a pool's taints", () => {
             "a key that is quorate's",
             taint({ key: "quorate.dev/gpu" }),
             "pools[0].taints[0].key",
-            /quorate\.dev\/gpu is kept for quorate/,
+            /quorate\.dev\/gpu is reserved for quorate/,
         ],
         [
             "the same taint twice, whatever its value",
             taint({ value: "a" }, { key: "other" }, { value: "b" }),
             "pools[0].taints[2]",
-            /gpu with NoSchedule is already pools\[0\]\.taints\[0\]; Kubernetes has one/,
+            /gpu with NoSchedule duplicates pools\[0\]\.taints\[0\]; Kubernetes keeps one/,
         ],
     ]);
 
@@ -56,15 +76,20 @@ describe("a pool's taints", () => {
 
 describe("a pool's labels", () => {
     refusals([
-        ["a key with a space", label("gpu only"), "pools[0].labels.gpu only", /"gpu only" is no key.*write/],
-        ["a key that ends in a dot", label("gpu."), "pools[0].labels.gpu.", /is no key/],
-        ["a value of 64 characters", label("gpu", "v".repeat(64)), "pools[0].labels.gpu", /is no value.*at most 63/],
-        ["a value with a slash", label("gpu", "a/b"), "pools[0].labels.gpu", /"a\/b" is no value/],
+        ["a key with a space", label("gpu only"), "pools[0].labels.gpu only", /"gpu only" is not a valid key.*use/],
+        ["a key that ends in a dot", label("gpu."), "pools[0].labels.gpu.", /is not a valid key/],
+        [
+            "a value of 64 characters",
+            label("gpu", "v".repeat(64)),
+            "pools[0].labels.gpu",
+            /is not a valid value.*at most 63/,
+        ],
+        ["a value with a slash", label("gpu", "a/b"), "pools[0].labels.gpu", /"a\/b" is not a valid value/],
         [
             "a key that is quorate's",
             label("quorate.dev/pool", "gpu"),
             "pools[0].labels.quorate.dev/pool",
-            /quorate\.dev\/pool is kept for quorate; choose another key/,
+            /quorate\.dev\/pool is reserved for quorate; choose another key/,
         ],
         ...[
             "kubernetes.io/hostname",

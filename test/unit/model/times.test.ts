@@ -6,7 +6,7 @@ describe("times", () => {
         refuses(
             (input) => (input.apiServer = { shutdownDelay: "4s" }),
             ["apiServer.shutdownDelay"],
-            /4s is not longer than the 4s in which a load balancer notices \(fall x \(interval \+ timeout\)\); write more/,
+            /4s is not longer than the 4s that a load balancer needs to detect a shutdown \(fall x \(interval \+ timeout\)\); increase it/,
         );
         configWith((input) => (input.apiServer = { shutdownDelay: "4001ms" }));
     });
@@ -15,7 +15,7 @@ describe("times", () => {
         refuses(
             (input) => (input.apiServer = { terminationGracePeriod: "10s" }),
             ["apiServer.terminationGracePeriod"],
-            /10s is not longer than apiServer\.shutdownDelay 10s; write more/,
+            /10s is not longer than apiServer\.shutdownDelay 10s; increase it/,
         );
     });
 
@@ -24,7 +24,7 @@ describe("times", () => {
             refuses(
                 (input) => (input.kubelet = { shutdownGracePeriod }),
                 ["kubelet.shutdownGracePeriod"],
-                /m?s leaves ordinary pods less than 28s before the 80s of critical ones; write 108s or more/,
+                /m?s leaves ordinary pods less than 28s before the 80s for critical pods; write 108s or more/,
             );
         }
         configWith((input) => (input.kubelet = { shutdownGracePeriod: "108s" }));
@@ -44,12 +44,12 @@ describe("times", () => {
         refuses(
             (input) => (input.leaderElection = { leaseDuration: "10s" }),
             ["leaderElection.leaseDuration"],
-            /10s is not longer than renewDeadline 10s; write more/,
+            /10s is not longer than renewDeadline 10s; increase it/,
         );
         refuses(
             (input) => (input.leaderElection = { renewDeadline: "6s", retryPeriod: "5s" }),
             ["leaderElection.renewDeadline"],
-            /6s is not longer than 1\.2 x retryPeriod 5s; write more/,
+            /6s is not longer than 1\.2 x retryPeriod 5s; increase it/,
         );
     });
 
@@ -76,7 +76,7 @@ describe("times", () => {
             refuses(
                 (input) => (input.leaderElection = { leaseDuration, renewDeadline: "500ms", retryPeriod: "200ms" }),
                 ["leaderElection.leaseDuration"],
-                /^\d+ms is no whole number of seconds; write one$/,
+                /^\d+ms is not a whole number of seconds; round it$/,
             );
         }
     });
@@ -93,9 +93,9 @@ describe("times of the load balancers", () => {
             "advertisements that keepalived cannot time",
             advertInterval("555ms"),
             path,
-            /^555ms is no multiple of 10ms; write one$/,
+            /^555ms is not a multiple of 10ms; round it$/,
         ],
-        ["advertisements below its shortest", advertInterval("1ms"), path, /^1ms is no multiple of 10ms; write one$/],
+        ["advertisements below its shortest", advertInterval("1ms"), path, /^1ms is not a multiple of 10ms; round it$/],
         [
             "advertisements so rare that a takeover outlasts what steps wait for the address",
             advertInterval("20s"),

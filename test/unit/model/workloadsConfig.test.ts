@@ -12,7 +12,7 @@ describe("applications", () => {
     it("have a name of their own in a namespace", () => {
         assert.throws(
             () => withAnother({ host: "shop.example.org" }),
-            /applications\[1\]\.name: default\/web is already applications\[0\]; give each its own/,
+            /applications\[1\]\.name: default\/web is already applications\[0\]; each needs its own/,
         );
         withAnother({ host: "shop.example.org", namespace: "shop" });
     });
@@ -20,7 +20,7 @@ describe("applications", () => {
     it("are asked for by a name of their own: requests would reach either", () => {
         assert.throws(
             () => withAnother({ name: "shop" }),
-            /applications\[1\]\.host: web\.example\.org is already applications\[0\]; give each its own/,
+            /applications\[1\]\.host: web\.example\.org is already applications\[0\]; each needs its own/,
         );
     });
 });

@@ -25,7 +25,7 @@ describe("comment on a pull request", () => {
             findingsComment(log, RULES),
             `### Policy pack quorate-ha: 2 mandatory, 1 advisory findings
 
-**Must be corrected**
+**Must be fixed**
 
 - Deployment shop/web: image web ([image-tag](https://kubernetes.io/docs/concepts/containers/images/#image-names))
 - alone (\`of-another-pack\`)

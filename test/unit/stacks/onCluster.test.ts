@@ -37,13 +37,16 @@ describe("Skipper behind the balancers", () => {
     it("leaves the default's port 443 without a proxy, and says what that means", () => {
         const [warning, ...others] = warnings(undefined);
         assert.deepEqual(others, []);
-        assert.match(warning ?? "", /ingress-https \(port 443\).*`quorate reboot` refuses: install it, or take/);
+        assert.match(
+            warning ?? "",
+            /ingress-https \(port 443\).*`quorate reboot` refuses until something listens there: install it, or remove/,
+        );
     });
 
     it("is refused on a port to which none leads", () => {
         assert.throws(
             () => warnings([{ name: "web", port: 80, targetPort: 8080 }]),
-            /ingress\.port: 80, but the balancers send to port 8080 of the ingress hosts; write that, or change/,
+            /ingress\.port: 80, but the load balancers forward to port 8080 of the ingress hosts; use that port, or change/,
         );
     });
 

@@ -31,8 +31,8 @@ describe("a changed configuration", () => {
                 {
                     path: "versions.kubernetes",
                     message:
-                        "the cluster runs v1.36.3, configured is v1.36.4; `pulumi up` would change all nodes at once. " +
-                        "Put v1.36.3 back and run: quorate upgrade --to v1.36.4",
+                        "the cluster runs v1.36.3, but v1.36.4 is configured; `pulumi up` would change all nodes at once. " +
+                        "Revert to v1.36.3 and run: quorate upgrade --to v1.36.4",
                 },
             ],
         );
@@ -55,13 +55,17 @@ describe("a changed configuration", () => {
     }
 
     for (const [path, change, message] of [
-        ["name", (input) => (input.name = "other"), /^other, but the cluster was made with sample .* put sample back$/],
-        ["endpoint.address", (input) => (input.endpoint.address = "10.89.0.9"), /made with 10\.89\.0\.10/],
-        ["endpoint.port", (input) => (input.endpoint.port = 8443), /^8443, .*put 6443 back$/],
-        ["network.pods", (input) => (input.network.pods = "10.245.0.0/16"), /put 10\.244\.0\.0\/16 back/],
-        ["network.services", (input) => (input.network.services = "172.20.0.0/16"), /put 10\.96\.0\.0\/12 back/],
-        ["network.domain", (input) => (input.network.domain = "site.local"), /put cluster\.local back/],
-        ["network.mode", (input) => (input.network.mode = "vxlan"), /put host-gw back/],
+        [
+            "name",
+            (input) => (input.name = "other"),
+            /^other, but the cluster was created with sample, .* revert to sample$/,
+        ],
+        ["endpoint.address", (input) => (input.endpoint.address = "10.89.0.9"), /created with 10\.89\.0\.10/],
+        ["endpoint.port", (input) => (input.endpoint.port = 8443), /^8443, .*revert to 6443$/],
+        ["network.pods", (input) => (input.network.pods = "10.245.0.0/16"), /revert to 10\.244\.0\.0\/16/],
+        ["network.services", (input) => (input.network.services = "172.20.0.0/16"), /revert to 10\.96\.0\.0\/12/],
+        ["network.domain", (input) => (input.network.domain = "site.local"), /revert to cluster\.local/],
+        ["network.mode", (input) => (input.network.mode = "vxlan"), /revert to host-gw/],
     ] as readonly (readonly [string, (input: ClusterConfigInput) => void, RegExp])[]) {
         it(`is refused when it changes ${path}, which a running cluster cannot follow`, () => {
             const [problem, ...others] = refused(change);
@@ -74,10 +78,10 @@ describe("a changed configuration", () => {
     it("is refused when etcd or load balancers move to hosts of another kind, and names a way that there is", () => {
         const [external, ...others] = refused(withExternalEtcd);
         assert.deepEqual([external?.path, others], ["etcd.topology", []]);
-        assert.match(external?.message ?? "", /put stacked back\. .*`quorate import` there$/);
+        assert.match(external?.message ?? "", /revert to stacked\. .*`quorate import` there$/);
         const compact = refused(onControlPlanes).find(({ path }) => path === "endpoint.placement");
         // A restore wants the old cluster's address, which that one still has.
-        assert.match(compact?.message ?? "", /put own-hosts back\. .*an address of its own.*`quorate import` there$/);
+        assert.match(compact?.message ?? "", /revert to own-hosts\. .*its own.*`quorate import` there$/);
     });
 
     it("is refused when nodes join while the others lose their load balancers", () => {
@@ -89,7 +93,7 @@ describe("a changed configuration", () => {
         const [problem, ...others] = problems(() => refuseUnsafeChanges(configWith(grown), before));
         assert.deepEqual(others, []);
         assert.equal(problem?.path, "endpoint.localBalancer");
-        assert.match(problem.message, /w4 would join .*Put true back/);
+        assert.match(problem.message, /w4 would join .*Revert to true/);
         assert.deepEqual(
             problems(() => refuseUnsafeChanges(configWith(), before)),
             [],
@@ -140,10 +144,7 @@ describe("a changed configuration", () => {
             refused((input) => Object.assign(input.endpoint, { ingressHosts: names }));
         const [problem, ...others] = on("w1", "w2");
         assert.deepEqual([problem?.path, others], ["endpoint.ingressHosts", []]);
-        assert.match(
-            problem?.message ?? "",
-            /Write cp1, cp2, cp3, w1, w2, run `pulumi up`, then leave cp1, cp2, cp3 out/,
-        );
+        assert.match(problem?.message ?? "", /Set cp1, cp2, cp3, w1, w2, run `pulumi up`, then remove cp1, cp2, cp3$/);
         assert.deepEqual(on("cp1", "w1"), []);
     });
 

@@ -150,14 +150,14 @@ describe("a proxy in the configuration", () => {
         [
             "a password",
             { https: "http://me:hunter2@proxy:3128" },
-            /^proxy\.https holds a user or a password.*by their address$/,
+            /^proxy\.https contains a user or password.*by address$/,
         ],
-        ["no scheme", { http: "proxy:3128" }, /^proxy\.http is not a proxy's address; write for example http:/],
-        ["a path", { http: "http://proxy/x" }, /^proxy\.http is not a proxy's address/],
-        ["words for a shell", { http: "http://proxy;id" }, /^proxy\.http is not a proxy's address/],
-        ["a line of its own", { http: URL, none: ["a\nb"] }, /^proxy\.none\[0\] "a\\nb" is no name/],
-        ["every host", { http: URL, none: ["*"] }, /^proxy\.none\[0\] "\*" is no name/],
-        ["exceptions without a proxy", { none: [".plant.example"] }, /^proxy\.none there is no proxy/],
+        ["no scheme", { http: "proxy:3128" }, /^proxy\.http is not a proxy URL; write for example http:/],
+        ["a path", { http: "http://proxy/x" }, /^proxy\.http is not a proxy URL/],
+        ["words for a shell", { http: "http://proxy;id" }, /^proxy\.http is not a proxy URL/],
+        ["a line of its own", { http: URL, none: ["a\nb"] }, /^proxy\.none\[0\] "a\\nb" is not a name/],
+        ["every host", { http: URL, none: ["*"] }, /^proxy\.none\[0\] "\*" is not a name/],
+        ["exceptions without a proxy", { none: [".plant.example"] }, /^proxy\.none no proxy/],
     ] as const) {
         it(`is refused with ${what}`, () => {
             const change = (input: ClusterConfigInput) =>

@@ -18,7 +18,7 @@ describe("a stateful workload refuses", () => {
         ["no volumes", (a) => delete a.volumes, "volumes", /is missing.*or use HaWorkload/],
         ["an empty list of volumes", (a) => (a.volumes = []), "volumes", /is empty.*or use HaWorkload/],
         ["a volume without a size", (a) => delete a.volumes[0].size, "volumes[0].size", /is missing/],
-        ["a size that is none", (a) => (a.volumes[0].size = "big"), "volumes[0].size", /"big" is no amount/],
+        ["a size that is none", (a) => (a.volumes[0].size = "big"), "volumes[0].size", /"big" is not a quantity/],
         [
             "two volumes at one path",
             (a) => a.volumes.push({ name: "log", mountPath: "/data", size: "1Gi" }),

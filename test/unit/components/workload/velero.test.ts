@@ -22,9 +22,14 @@ describe("backups refuse", () => {
             "secrets",
             /must be said, because Velero encrypts nothing/,
         ],
-        ["a time that is none", (a) => (a.schedule = "daily"), "schedule", /"daily" is no schedule; write minute/],
+        [
+            "a time that is none",
+            (a) => (a.schedule = "daily"),
+            "schedule",
+            /"daily" is not a cron schedule; write minute/,
+        ],
         ["to keep none", (a) => (a.keepDays = 0), "keepDays", /of at least 1/],
-        ["a moving image", (a) => (a.image = "velero/velero:latest"), "image", /the tag "latest", which moves/],
+        ["a moving image", (a) => (a.image = "velero/velero:latest"), "image", /the mutable tag "latest"/],
         ["an unknown key", (a) => (a.interval = "1h"), "(top level)", /unknown "interval"/],
     ]);
 

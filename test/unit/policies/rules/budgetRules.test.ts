@@ -48,7 +48,7 @@ describe("budget-allows-eviction", () => {
         assertFindings(
             budgetAllowsEviction,
             [one, budget("web", { minAvailable: 1 })],
-            [/which has 1 replica at least; give it more replicas, or leave the budget out/],
+            [/which has 1 replica at least; add replicas, or remove the PodDisruptionBudget/],
         );
         const scaled = [web, autoscaler("web", { minReplicas: 2 }), budget("web", { minAvailable: 2 })];
         assertFindings(budgetAllowsEviction, scaled, [/has 2 replicas at least/]);
@@ -101,7 +101,7 @@ describe("budget-unhealthy-pods", () => {
         const kept = { unhealthyPodEvictionPolicy: "IfHealthyBudget" };
         assertFindings(budgetUnhealthyPods, [budget("web", kept)], [/is IfHealthyBudget; write AlwaysAllow/]);
         const silent = { unhealthyPodEvictionPolicy: undefined };
-        assertFindings(budgetUnhealthyPods, [budget("web", silent)], [/is left out; write AlwaysAllow/]);
+        assertFindings(budgetUnhealthyPods, [budget("web", silent)], [/is not set; write AlwaysAllow/]);
     });
 
     it("remedies those, and touches no others", () => {
@@ -116,7 +116,7 @@ describe("selector-matches", () => {
         assertFindings(
             selectorMatches,
             [web, service("typo", { app: "wbe", tier: UNKNOWN }), budget("typo", {}, "wbe")],
-            [/Service shop\/typo: its selector \(app=wbe, tier=\(unknown\)\) takes no pods/, /Budget shop\/typo/],
+            [/Service shop\/typo: its selector \(app=wbe, tier=\(unknown\)\) matches no pods/, /Budget shop\/typo/],
         );
     });
 

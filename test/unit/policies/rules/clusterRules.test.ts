@@ -15,14 +15,14 @@ describe("odd-etcd", () => {
             oddEtcd,
             [founding("cp1", 4), founding("cp2", 4)],
             [
-                /cp1: founds etcd with 4 members \(cp1, cp2, cp3, cp4\), an even number.*no more failures than 3; write 3 or 5/,
+                /cp1: bootstraps etcd with 4 members \(cp1, cp2, cp3, cp4\), an even number.*no more failures than 3; write 3 or 5/,
             ],
         );
         assertFindings(oddEtcd, [founding("cp1", 2)], [/write 3$/]);
     });
 
     it("finds too few and too many", () => {
-        assertFindings(oddEtcd, [founding("cp1", 1)], [/with 1 member .*expected is an odd number from 3 to 7/]);
+        assertFindings(oddEtcd, [founding("cp1", 1)], [/with 1 member .*expected an odd number from 3 to 7/]);
         assertFindings(oddEtcd, [founding("cp1", 9)], [/with 9 members .*from 3 to 7/]);
         assertFindings(oddEtcd, [founding("cp1", 1)], [], { minimum: 1 });
     });
@@ -53,13 +53,13 @@ describe("odd-etcd", () => {
 describe("two-load-balancers", () => {
     it("finds a single host, whatever the number of steps on it", () => {
         const twice = [command("lb1", { create: haproxy() }), command("lb1", { stdin: haproxy() })];
-        assertFindings(twoLoadBalancers, twice, [/lb1: puts the API servers behind HAProxy on 1 host; expected are 2/]);
+        assertFindings(twoLoadBalancers, twice, [/lb1: puts the API servers behind HAProxy on 1 host; expected 2/]);
     });
 
     it("accepts two hosts, as many as configured, and a stack without balancers", () => {
         const two = [file("lb1", haproxy()), command("lb2", { create: haproxy() })];
         assertFindings(twoLoadBalancers, two, []);
-        assertFindings(twoLoadBalancers, two, [/on 2 hosts; expected are 3/], { minimum: 3 });
+        assertFindings(twoLoadBalancers, two, [/on 2 hosts; expected 3/], { minimum: 3 });
         assertFindings(twoLoadBalancers, [command("w1", { create: "true" })], []);
     });
 
@@ -85,7 +85,7 @@ describe("api-readiness-check", () => {
     const checked = (options: Parameters<typeof haproxy>[0]) => [file("lb1", haproxy(options))];
 
     it("finds other paths, plain connections, and no check at all", () => {
-        assertFindings(apiReadiness, checked({ path: "/healthz" }), [/k8s-api checks \/healthz, which stays good/]);
+        assertFindings(apiReadiness, checked({ path: "/healthz" }), [/k8s-api checks \/healthz, which still passes/]);
         assertFindings(apiReadiness, checked({ path: "" }), [/checks with a TCP connection only/]);
         assertFindings(apiReadiness, checked({ check: "inter 1s" }), [/does not check cp1, cp2/]);
     });
@@ -105,7 +105,7 @@ describe("shutdown-outlasts-checks", () => {
 
     it("finds a delay that is as long as the checks take, or none", () => {
         assertFindings(shutdownOutlastsChecks, stack("4s"), [
-            /cp1: shutdown-delay-duration is 4s; HAProxy backend k8s-api needs 4s to notice.*Write more than 4s/,
+            /cp1: shutdown-delay-duration is 4s; HAProxy backend k8s-api needs 4s to detect.*Write more than 4s/,
         ]);
         assertFindings(shutdownOutlastsChecks, stack(""), [/shutdown-delay-duration is 0s/]);
     });
@@ -152,7 +152,7 @@ describe("node-patience", () => {
         assertFindings(
             nodePatience,
             [manager("45s")],
-            [/cp1: node-monitor-grace-period is 45s; kubelets hold a dead connection for 45s\. Write more than 45s/],
+            [/cp1: node-monitor-grace-period is 45s; kubelets keep a dead connection for 45s\. Write more than 45s/],
         );
         assertFindings(nodePatience, [manager("20s"), kubelet(15, 5)], [/is 20s; .* for 20s/]);
         assertFindings(nodePatience, [manager("20s"), kubelet(8, 4), kubelet(30, 15)], [/for 45s/]);

@@ -49,11 +49,11 @@ describe("host-key-pinned", () => {
 describe("no-secret-in-command-text", () => {
     const secrets: Readonly<Record<string, string>> = {
         "a private key": "-----BEGIN OPENSSH PRIVATE KEY-----\nabc",
-        "a bootstrap token": "kubeadm join --token abcdef.0123456789abcdef",
+        "a kubeadm bootstrap token": "kubeadm join --token abcdef.0123456789abcdef",
         auth_pass: "auth_pass hunter22",
         "an access key": "export AWS_ACCESS_KEY_ID=AKIAIOSFODNN7EXAMPLE",
         "a signed token": "curl -H 'Authorization: Bearer eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxMjM0NTYifQ.abc_def'",
-        "a password in an address": "curl https://admin:hunter2@registry.example/v2/",
+        "a password in a URL": "curl https://admin:hunter2@registry.example/v2/",
         "a password or key": "mysql --password=hunter2hunter2",
         "an option's value": "restic --password hunter2hunter2",
         "a variable": "DB_PASSWORD='hunter2hunter2' ./start",
@@ -63,7 +63,7 @@ describe("no-secret-in-command-text", () => {
         it(`finds ${what} and does not print it`, () => {
             const found = findingsOf(commandSecrets, [command("w1", { create: `set -eu\n${text}` })]);
             assert.equal(found.length, 1, JSON.stringify(found));
-            assert.match(found[0]!.message, /w1: create, line 2, holds what looks like .*stdin: pulumi\.secret/);
+            assert.match(found[0]!.message, /w1: create, line 2, contains what looks like .*stdin: pulumi\.secret/);
             assert.doesNotMatch(found[0]!.message, /hunter|AKIA|eyJ|abcdef\.|LS0t/);
         });
     }
@@ -98,7 +98,7 @@ describe("no-secret-in-command-text", () => {
         assertFindings(
             commandSecrets,
             [command("w1", environment(secret))],
-            secret.map((name) => new RegExp(`environment\\.${name} brings`)),
+            secret.map((name) => new RegExp(`environment\\.${name} appears to contain a secret`)),
         );
         assertFindings(
             commandSecrets,
@@ -137,7 +137,7 @@ describe("scripts that quorate's steps have on standard input", () => {
         assertFindings(
             commandSecrets,
             [command("w1", { create: remoteCommand("root"), stdin })],
-            [/w1: script in stdin, line 2, holds what looks like a password or key/],
+            [/w1: script in stdin, line 2, contains what looks like a password or key/],
         );
         const fine = remoteInput("read -r token", "token abcdef.0123456789abcdef");
         assertFindings(commandSecrets, [command("w1", { create: remoteCommand("deploy"), stdin: fine })], []);
@@ -180,8 +180,8 @@ describe("no-delete-with-triggers", () => {
 
 describe("etcd-protected", () => {
     const unprotected: Readonly<Record<string, object>> = {
-        "makes the cluster's etcd,": { create: "kubeadm init --config c.yaml --skip-phases=addon/kube-proxy" },
-        "makes the cluster's etcd authority": {
+        "creates the cluster's etcd,": { create: "kubeadm init --config c.yaml --skip-phases=addon/kube-proxy" },
+        "creates the cluster's etcd CA": {
             create: 'for authority in ca etcd-ca; do kubeadm init phase certs "$authority" --config c.yaml; done',
         },
         "resets a host with kubeadm when": { create: "true", delete: "kubeadm reset --force" },

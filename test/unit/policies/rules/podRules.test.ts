@@ -61,7 +61,7 @@ describe("liveness-patience", () => {
         assertFindings(
             livenessPatience,
             web({ readinessProbe: { ...probe, periodSeconds: 20 }, livenessProbe: probe }),
-            [/livenessProbe restarts after 30 s what readinessProbe takes out of service after 60 s/],
+            [/livenessProbe restarts the container after 30 s, and readinessProbe takes it out of service after 60 s/],
         );
     });
 
@@ -125,7 +125,7 @@ describe("pre-stop-fits-grace", () => {
 describe("requests-and-limits", () => {
     it("finds what is missing, all at once", () => {
         assertFindings(requestsAndLimits, web({ resources: { requests: { cpu: "1" } } }), [
-            /has no resources\.requests\.memory, resources\.limits\.memory; write/,
+            /has no resources\.requests\.memory, resources\.limits\.memory; set/,
         ]);
     });
 

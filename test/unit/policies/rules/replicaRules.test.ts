@@ -49,7 +49,7 @@ describe("ingress-replicas", () => {
         assertFindings(
             ingressReplicas,
             [single, service("front", { app: "web" }), ingress("site", "front")],
-            [/Deployment shop\/web: Ingress shop\/site leads to it, and it may have 1 replica; write 2 or more/],
+            [/Deployment shop\/web: Ingress shop\/site routes to it, and it may have 1 replica; write 2 or more/],
         );
         const scaled = [deployment("web"), autoscaler("web", { minReplicas: 1 }), service("web"), ingress("web")];
         assertFindings(ingressReplicas, scaled, [/it may have 1 replica/]);
