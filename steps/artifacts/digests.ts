@@ -49,7 +49,7 @@ export function digestProblems({ artifacts, versions }: Settings): ConfigProblem
             .filter((reference) => !references.includes(reference))
             .map((reference) => ({
                 path: `artifacts.digests["${reference}"]`,
-                message: `is no image of this cluster; write one of ${references.join(", ")}`,
+                message: `is not an image of this cluster; write one of ${references.join(", ")}`,
             })),
     ];
 }

@@ -11,11 +11,11 @@ sha256_of() { sha256sum "$1" | cut -d' ' -f1; }
 install_program() {
     local staged
     if [ -e "$2" ] && [ -e /etc/kubernetes/kubelet.conf ]; then
-        refuse "$2 of this node is another version than configured, or damaged (sha256 $(sha256_of "$2"), expected $(sha256_of "$1")); put the configured one there, or run: quorate upgrade"
+        refuse "$2 on this node is damaged or not the configured version (sha256 $(sha256_of "$2"), expected $(sha256_of "$1")); install the configured binary, or run: quorate upgrade"
     fi
     staged=$(staged_beside "$2")
     mkdir -p "${2%/*}"
-    install -m 0755 "$1" "$staged" || refuse "could not write $staged; see whether the disk is full: df ${2%/*}"
+    install -m 0755 "$1" "$staged" || refuse "could not write $staged; check whether the disk is full: df ${2%/*}"
     put_staged "$2"
 }
 
@@ -25,7 +25,7 @@ check_bundle() {
     local found
     found=$(sha256_of "$bundle/SHA256SUMS")
     [ "$found" = "$bundle_sha256" ] ||
-        refuse "$bundle/SHA256SUMS has sha256 $found, configured is $bundle_sha256; put the right bundle there"
+        refuse "$bundle/SHA256SUMS has sha256 $found, but $bundle_sha256 is configured; copy the right bundle there"
 }
 
 bundle_sum() { awk -v path="$1" '$2 == path || $2 == "*" path { print $1 }' "$bundle/SHA256SUMS"; }
@@ -34,7 +34,7 @@ bundle_sum() { awk -v path="$1" '$2 == path || $2 == "*" path { print $1 }' "$bu
 verified() {
     local expected found
     expected=$(bundle_sum "$1")
-    [ -n "$expected" ] || refuse "$bundle/SHA256SUMS does not list $1; make the bundle anew"
+    [ -n "$expected" ] || refuse "$bundle/SHA256SUMS does not list $1; rebuild the bundle"
     found=$(sha256_of "$bundle/$1")
     [ "$found" = "$expected" ] || refuse "$bundle/$1 has sha256 $found, SHA256SUMS says $expected; copy the bundle again"
 }
@@ -92,7 +92,7 @@ unpack() {
     local aside=$artifact.part
     mkdir -p "$aside" "$artifact.unpacked"
     limited 600 tar -xzf "$artifact" -C "$aside" "$1" ||
-        refuse "could not unpack $1 from $artifact; see whether the disk is full: df $cache"
+        refuse "could not unpack $1 from $artifact; check whether the disk is full: df $cache"
     sync -d "$aside/$1"
     mkdir -p "$(dirname "$artifact.unpacked/$1")"
     mv -f "$aside/$1" "$artifact.unpacked/$1"

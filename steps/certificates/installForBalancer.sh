@@ -21,5 +21,5 @@ if begin_anew && retry "$seconds" 0.5 serves; then
 fi
 for name in "${names[@]}"; do [ ! -e "before-$name" ] || mv -T "before-$name" "$name.pem"; done
 begin_anew
-echo "Pound does not serve https://$endpoint/readyz with its new certificates within $seconds s; the old ones are back" >&2
+echo "Pound does not serve https://$endpoint/readyz with its new certificates within $seconds s; the previous certificates were restored" >&2
 exit 1

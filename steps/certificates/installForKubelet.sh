@@ -20,5 +20,5 @@ is_accepted() {
 retry "$seconds" 0.5 is_accepted && exit
 use "$before"
 timeout 120 systemctl restart kubelet
-echo "kubelet is not healthy, or the API does not accept its new certificate, within $seconds s; the old one is back" >&2
+echo "kubelet is not healthy, or the API does not accept its new certificate, within $seconds s; the previous certificate was restored" >&2
 exit 1

@@ -9,7 +9,7 @@ voters_in_sync() {
     members=$(etcdctl --endpoints "$etcd_endpoints" --command-timeout 5s member list) || { echo "$members"; return 1; }
     voters=$(awk -F', ' '$2 == "started" && $6 == "false" { print $3 }' <<<"$members")
     for name in "${etcd_members[@]}"; do
-        grep -qxF "$name" <<<"$voters" || { echo "$name is not a voter: $members"; return 1; }
+        grep -qxF "$name" <<<"$voters" || { echo "$name is not a voting member: $members"; return 1; }
     done
     etcdctl --endpoints "$etcd_endpoints" --command-timeout 5s endpoint health
 }
@@ -18,7 +18,7 @@ voters_in_sync() {
 balanced() {
     local balancer server metrics
     for balancer in "${balancers[@]}"; do
-        metrics=$(curl --fail --silent --show-error --max-time 3 "http://$balancer:$status_port/metrics" | grep '^haproxy_server_status{proxy="k8s-api"') || { echo "$balancer does not say"; return 1; }
+        metrics=$(curl --fail --silent --show-error --max-time 3 "http://$balancer:$status_port/metrics" | grep '^haproxy_server_status{proxy="k8s-api"') || { echo "$balancer reports no server states"; return 1; }
         for server in "${servers[@]}"; do
             grep -qF "server=\"$server\",state=\"UP\"} 1" <<<"$metrics" || { echo "$server is not up behind $balancer"; return 1; }
         done
@@ -43,7 +43,7 @@ dead_leavers() {
 # a line too short.
 deployed() {
     local fields dead
-    dead=$(dead_leavers) || { echo "the nodes are not told"; return 1; }
+    dead=$(dead_leavers) || { echo "the API did not list the nodes"; return 1; }
     fields='{.metadata.name} {.metadata.generation} {.status.observedGeneration} {.spec.replicas}{.status.desiredNumberScheduled}'
     fields+=' {.status.updatedReplicas}{.status.updatedNumberScheduled} {.status.availableReplicas}{.status.numberAvailable}'
     kubectl --request-timeout=10s -n kube-system get deployment/coredns daemonset/kube-proxy daemonset/flannel \
@@ -62,7 +62,7 @@ dns_answers() {
     [[ $reply == 5152????* && $reply == *0 ]] || { echo "reply: ${reply:-none}"; return 1; }
 }
 
-wait_for 120 "all etcd members to be voters in sync" voters_in_sync
+wait_for 120 "all etcd members to be voting and in sync" voters_in_sync
 wait_for 60 "every API server to be up behind every load balancer" balanced
 # Without a pod network of ours nodes become Ready only when the user's own is installed.
 if [ "$pod_network" = true ]; then

@@ -35,7 +35,7 @@ ensure_service containerd.service "$restart"
 limited 60 systemctl is-enabled --quiet kubelet.service 2>/dev/null || limited 60 systemctl enable --quiet kubelet.service
 for unit in "${units[@]}"; do ensure_service "$unit"; done
 if is_changed /usr/local/lib/quorate/cni && [ -e /run/flannel/subnet.env ]; then limited 60 systemctl restart quorate-cni.service; fi
-wait_for 120 "containerd to answer" ctr version
+wait_for 120 "containerd to respond" ctr version
 
 # has_image REFERENCE [DIGEST]: whether it is here, as this and nothing else.
 has_image() {
@@ -49,7 +49,7 @@ import_image() { # import_image NAME REFERENCE
     [ "$(sha256sum <"$archive" | cut -d' ' -f1)" = "$expected" ] ||
         refuse "$archive does not have the sha256 that SHA256SUMS says; copy the bundle again"
     limited 900 ctr -n k8s.io images import --snapshotter overlayfs "$archive"
-    has_image "$2" || refuse "$archive does not hold $2; make the bundle for the configured versions"
+    has_image "$2" || refuse "$archive does not contain $2; build the bundle for the configured versions"
 }
 
 # pull_image REFERENCE DIGEST: by digest, which containerd checks; then it gets the name that manifests use.

@@ -13,7 +13,7 @@ fi
 # Its holder passes every authorization. kubeadm needs it once, to give admin.conf its rights; upgrades and renewals do
 # without, as on control planes that joined. A new one: kubeadm init phase kubeconfig super-admin.
 if [ -e super-admin.conf ]; then
-    wait_for 60 "admin.conf to have its rights" admin_has_rights
+    wait_for 60 "admin.conf to have its RBAC permissions" admin_has_rights
     changed "super-admin.conf removed"
     rm -f super-admin.conf
 fi

@@ -11,7 +11,7 @@ if [ ! -e /etc/kubernetes/quorate/member ]; then
         refuse "this host has the CA of another cluster in /etc/kubernetes/pki; reset it first: /usr/local/lib/quorate/reset"
     fi
     [ "$(date +%s)" -ge "$(date -d "$(openssl x509 -in "$unpacked/@AUTHORITY@" -noout -startdate | cut -d= -f2)" +%s)" ] ||
-        refuse "this host's clock, $(date -u +%FT%TZ), is before the cluster's CA was made; set the clock (NTP)"
+        refuse "this host's clock, $(date -u +%FT%TZ), is before the cluster's CA was created; set the clock (NTP)"
     for file in $(cd "$unpacked" && find . -type f -printf '%P\n' | sort); do put_file 0600 "/etc/kubernetes/$file" <"$unpacked/$file"; done
     printf '%s' "$founding" | put_file 0600 /etc/kubernetes/quorate/founding
     printf '%s' "$etcd_token" | put_file 0600 /etc/kubernetes/quorate/etcd-token

@@ -27,13 +27,13 @@ make_admin() {
 clear_own_member() {
     local own why=" of this host's earlier installation"
     own=$(members own ".*")
-    [ -n "$(members own silent)" ] || why=", left by a broken join,"
+    [ -n "$(members own silent)" ] || why=", left by an interrupted join,"
     if [ -n "$own" ] && [ -d /var/lib/etcd/member ] && [ -e $kubernetes/manifests/etcd.yaml ]; then return; fi
     [ -z "$own" ] || remove_member "$own" "$why"
     [ -d /var/lib/etcd/member ] || return 0
     changed "data of a member that is none any more removed"
     rm -f $kubernetes/manifests/etcd.yaml
-    wait_for 60 "the etcd of a broken join to end" etcd_ended
+    wait_for 60 "the etcd of an interrupted join to exit" etcd_ended
     rm -rf /var/lib/etcd/member
 }
 etcd_ended() { ! pgrep -x etcd; }
@@ -42,12 +42,12 @@ etcd_ended() { ! pgrep -x etcd; }
 clear_old_node() {
     local known
     [ ! -e $kubernetes/kubelet.conf ] || return 0
-    wait_for 60 "the API to tell of node $name" find_old_node
+    wait_for 60 "the API to report on node $name" find_old_node
     known=$(<"$private/node")
     case $known in
         "") return ;;
         "$name $address" | "$name ") ;;
-        *) refuse "node $name is at ${known#* }, this host at $address: another machine has the name; give this host another one" ;;
+        *) refuse "node $name is at ${known#* }, this host at $address: another machine has the name; rename this host" ;;
     esac
     changed "node $name of this host's earlier installation deleted"
     as_admin kubectl delete node "$name" --ignore-not-found --wait=false
@@ -61,9 +61,9 @@ forget_token() { as_admin kubeadm token delete "${token%%.*}" || :; }
 
 join() {
     founding=$(cat $kubernetes/quorate/founding 2>/dev/null) || refuse "the cluster's identity is not on this host; run pulumi up again without --target"
-    [ "$founding" = none ] || refuse "the cluster is not formed yet and $name is not one of its founding members ($founding); finish the first up without $name, then add it"
+    [ "$founding" = none ] || refuse "the cluster is not bootstrapped yet and $name is not one of its initial members ($founding); finish the first up without $name, then add it"
     limited 60 kubeadm init phase certs etcd-healthcheck-client --config $kubernetes/quorate/cluster.yaml
-    wait_for "$settling" "etcd's members to be whole" others_whole
+    wait_for "$settling" "the etcd members to be healthy" others_whole
     changed "control plane joined"
     remove_the_departed
     clear_own_member
@@ -92,10 +92,10 @@ was_written() { awk -v component="$1" -v now="$(manifest_sum "$1")" '$1 == compo
 # runs_as_written COMPONENT: when its newest process began, its manifest was what it is now.
 runs_as_written() {
     local pid began from
-    pid=$(pgrep -n -f "^$1 ") || { echo "$1 does not run"; return 1; }
+    pid=$(pgrep -n -f "^$1 ") || { echo "$1 is not running"; return 1; }
     began=$(($(date +%s) - $(ps -o etimes= -p "$pid")))
     from=$(awk -v component="$1" -v began="$began" '$1 == component && $2 > began { print $3; exit }' "$applying")
-    [ "${from:-$(manifest_sum "$1")}" = "$(manifest_sum "$1")" ] || { echo "$1 still runs as before"; return 1; }
+    [ "${from:-$(manifest_sum "$1")}" = "$(manifest_sum "$1")" ] || { echo "$1 still runs with the previous settings"; return 1; }
 }
 
 apply_settings() {
@@ -121,7 +121,7 @@ founded_at() { sed -n 's,^ *server: https://,,p' $kubernetes/admin.conf 2>/dev/n
 if [ ! -e $kubernetes/quorate/member ]; then
     join
 elif [ ! -e $kubernetes/quorate/formed ] && [ -e $kubernetes/admin.conf ] && [ "$(founded_at)" != "$endpoint" ]; then
-    refuse "an earlier pulumi up founded this cluster at $(founded_at), and broke off; write that endpoint again, or begin anew at $endpoint: pulumi state unprotect --all, pulumi destroy, then pulumi up"
+    refuse "an earlier pulumi up bootstrapped this cluster at $(founded_at), and was interrupted; revert to that endpoint, or start over at $endpoint: pulumi state unprotect --all, pulumi destroy, then pulumi up"
 elif [ -e $kubernetes/quorate/formed ]; then
     # Without quorum nobody tells who the members are; then there is nothing to take out.
     ! look_at_members || remove_the_departed

@@ -19,7 +19,7 @@ member_list() {
         fi
         said+="; $other: $(tail -n 1 "$private/said")"
     done
-    echo "no member tells who the members are${said}"
+    echo "no etcd member returned the member list${said}"
     return 1
 }
 
@@ -62,9 +62,9 @@ others_whole() {
     awk -F'|' -v name="$name" '
         $2 != "configured" || $3 == "healthy" { next }
         { bad = 1; host = $5; sub(/ .*/, "", host) }
-        $3 == "silent" { printf "etcd member %s does not answer: bring it back, or take it out of hosts. ", $5; next }
-        { printf "etcd member %s %s: its own turn ends or undoes its broken join, so put %s before %s in hosts, or take it out of hosts. ", $5,
-            $3 == "learner" ? "is a learner still" : "was added and has never started", host, name }
+        $3 == "silent" { printf "etcd member %s is unreachable: bring it back, or remove it from hosts. ", $5; next }
+        { printf "etcd member %s %s: its own step completes or rolls back its interrupted join, so put %s before %s in hosts, or remove it from hosts. ", $5,
+            $3 == "learner" ? "is still a learner" : "was added and has never started", host, name }
         END { exit bad }' "$private/members"
 }
 
@@ -76,7 +76,7 @@ remove_member() {
     healthy=$(awk -F'|' -v id="$1" '$3 == "healthy" && $1 != id' "$private/members" | wc -l)
     needed=$((voters / 2 + 1))
     [ "$healthy" -ge "$needed" ] ||
-        refuse "etcd member $who$2 cannot be removed: $healthy of $voters voters stay and answer, quorum needs $needed; bring other members back first"
+        refuse "etcd member $who$2 cannot be removed: $healthy of $voters voting members would remain healthy, quorum needs $needed; bring other members back first"
     clients=$(awk -F'|' -v id="$1" '$3 == "healthy" && $1 != id { print $6 }' "$private/members" | paste -sd,)
     changed "etcd member $who$2 removed"
     etcdctl_at "$clients" member remove "$1"

@@ -20,7 +20,7 @@ may_be_made() {
     [ ! -e kubelet.conf ] && [ ! -e quorate/formed ] || refuse "this host is a node without the cluster's $1; put a control plane that has it first in hosts"
     for other in "${others[@]}"; do
         serves_kubernetes "$other" || continue
-        refuse "this host has no $1, but $other serves a cluster already, which another identity would break; put a control plane that is a member first in hosts, or reset the hosts of a cluster that is given up"
+        refuse "this host has no $1, but $other already serves a cluster, which a new identity would break; put a control plane that is a member first in hosts, or reset the hosts if that cluster is abandoned"
     done
 }
 
@@ -33,7 +33,7 @@ make_keys() {
     elif [ -s "$2" ] && [ -s "$3" ]; then
         return
     elif [ -e "$2" ] || [ -e "$3" ]; then
-        refuse "of /etc/kubernetes/$2 and /etc/kubernetes/$3 one is missing or empty, and this step did not begin them; bring it back, or remove the other on a host that is in no cluster"
+        refuse "one of /etc/kubernetes/$2 and /etc/kubernetes/$3 is missing or empty, and this step did not create them; restore it, or remove the other if the host is not in a cluster"
     fi
     may_be_made "$3"
     : >"$making"

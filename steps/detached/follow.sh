@@ -25,7 +25,7 @@ begin() {
         [ -e "$run/claimed" ] && return
         sleep 0.02
     done
-    echo "its unit was started and does not begin" >&2
+    echo "its unit was started, but does not run the step" >&2
     return 1
 }
 

@@ -15,7 +15,7 @@ begin_anew() {
     limited 180 systemctl stop quorate-etcd
     rm -rf /var/lib/etcd/member
     # After another one has got its vote, etcd wants all voters to have been connected for 5 s (its HealthInterval).
-    wait_for 30 "etcd to take member $name" add_learner
+    wait_for 30 "etcd to add member $name" add_learner
     grep -E '^ETCD_INITIAL_CLUSTER(_STATE)?=' "$private/added" | begin_member
 }
 
@@ -25,7 +25,7 @@ is_voter() {
     look_at_members || return 1
     [ -z "$(members own healthy)" ] || return 0
     learner=$(members own learner)
-    [ -n "$learner" ] || { echo "it is no member that runs: $(timeout 10 systemctl is-active quorate-etcd)"; return 1; }
+    [ -n "$learner" ] || { echo "it is not a running member: $(timeout 10 systemctl is-active quorate-etcd)"; return 1; }
     etcdctl_at "$(healthy_clients)" member promote "$learner"
     return 1
 }
@@ -33,20 +33,20 @@ is_voter() {
 join() {
     local founding
     founding=$(cat $quorate/founding 2>/dev/null) || refuse "the cluster's identity is not on this host; run pulumi up again without --target"
-    [ "$founding" = none ] || refuse "the cluster is not formed yet and $name is not one of etcd's founding members ($founding); finish the first up without $name, then add it"
+    [ "$founding" = none ] || refuse "the cluster is not bootstrapped yet and $name is not one of etcd's initial members ($founding); finish the first up without $name, then add it"
     make_etcd_certificates etcd-healthcheck-client
-    wait_for "$settling" "etcd's members to be whole" others_whole
+    wait_for "$settling" "the etcd members to be healthy" others_whole
     changed "etcd member joined"
     remove_the_departed
     # A join that broke off goes on with the member that it has added.
     if [ -n "$(members own ".*")" ] && [ -s "$beginning" ]; then begin_member <"$beginning"; else begin_anew; fi
-    wait_for 900 "etcd member $name to be in sync and a voter" is_voter
+    wait_for 900 "etcd member $name to be in sync and voting" is_voter
     touch $quorate/member
 }
 
 own_answers() { etcdctl_at https://127.0.0.1:2379 endpoint health; }
 
 [ -e $quorate/member ] || join
-wait_for 300 "this member of etcd to answer" own_answers
+wait_for 300 "this etcd member to respond" own_answers
 rm -f "$beginning" $quorate/etcd-token
 ! look_at_members || remove_the_departed

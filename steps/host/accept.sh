@@ -11,7 +11,7 @@ say() { printf '%s (%s): %s\n' "$name" "$HOSTNAME" "$1" >&2; }
 # refuse: ends with all that was found; the host is as it was.
 refuse() {
     [ ${#objections[@]} -gt 0 ] || return 0
-    say "not taken as $role of cluster $cluster, and nothing was changed here. What speaks against it:"
+    say "preflight checks failed for $role of cluster $cluster, and nothing was changed here:"
     printf '  - %s\n' "${objections[@]}" >&2
     exit 1
 }
@@ -48,7 +48,7 @@ take() {
     (umask 077 && : >>/run/quorate.lock)
     exec 200>>/run/quorate.lock
     flock -w 60 200 || { object "another step of quorate has been running here for a minute; run pulumi up again"; refuse; }
-    [ "${1:-}" = anew ] || [ ! -e "$mark" ] || is_ours || { object "somebody else has taken it meanwhile ($(marked cluster)); run pulumi up again"; refuse; }
+    [ "${1:-}" = anew ] || [ ! -e "$mark" ] || is_ours || { object "another cluster has taken ownership of it in the meantime ($(marked cluster)); run pulumi up again"; refuse; }
     mkdir -p /var/lib/quorate
     printf 'cluster=%s\nhost=%s\nfounding=%s\n' "$cluster" "$name" "$founding" >"$mark.new"
     chmod 0644 "$mark.new"
@@ -72,15 +72,15 @@ whose() {
     owner=$(marked cluster)
     host=$(marked host)
     if [ -z "$owner" ]; then
-        object "$mark names no cluster; remove it when the host belongs to nobody"
+        object "$mark names no cluster; remove it if the host is not in a cluster"
     elif [ "$owner" != "$cluster" ]; then
-        object "it belongs to cluster $owner, as host $host ($mark): take it out there first, or correct the address; if that cluster is gone, run /usr/local/lib/quorate/reset on it"
+        object "it belongs to cluster $owner, as host $host ($mark): remove it from that cluster first, or correct the address; if that cluster is gone, run /usr/local/lib/quorate/reset on it"
     elif [ "$host" != "$name" ]; then
-        object "it is in this cluster already, as $host ($mark): take $host out with a pulumi up of its own before it comes back as $name, or correct the address"
+        object "it is already in this cluster, as $host ($mark): remove $host with a separate pulumi up before you add it as $name, or correct the address"
     elif is_known; then
         take anew
     else
-        object "it belongs to another cluster of the name $cluster, or an earlier one ($mark says founding=$(marked founding)): correct the address, or take it out there; only when that one is given up, run /usr/local/lib/quorate/reset on it; if the stack has lost its state and this is its host, write founding=$founding there"
+        object "it belongs to another cluster named $cluster, or an earlier one ($mark says founding=$(marked founding)): correct the address, or remove it from that cluster; only if that cluster is abandoned, run /usr/local/lib/quorate/reset on it; if the stack has lost its state and this is its host, write founding=$founding there"
     fi
 }
 
@@ -90,11 +90,11 @@ missing_programs() {
     for program in "${programs[@]}"; do command -v "$program" >/dev/null || printf ' %s' "$program"; done
 }
 
-[ "$(id -u)" = 0 ] || object "not root; give ssh.user root, or a user with passwordless sudo"
-[ -d /run/systemd/system ] || object "systemd does not run here; quorate manages hosts with systemd"
+[ "$(id -u)" = 0 ] || object "not root; set ssh.user to root, or to a user with passwordless sudo"
+[ -d /run/systemd/system ] || object "systemd is not running; quorate manages hosts with systemd"
 missing=$(missing_programs)
 [ -z "$missing" ] || object "these programs are missing:$missing; install them"
-[ -n "$founding" ] || object "the cluster has no id yet; run pulumi up without --target"
+[ -n "$founding" ] || object "the cluster has no ID yet; run pulumi up without --target"
 # Without these nothing else can be asked.
 refuse
 

@@ -19,9 +19,9 @@ check_space() {
         object "$folder has $((available * size / 1048576)) MiB free; a $role needs $needed_mib MiB"
     [ "$is_node" = true ] || return 0
     [ $((available * 100)) -gt $((blocks * 15)) ] ||
-        object "$folder is $(((blocks - available) * 100 / blocks)) % full; kubelet evicts pods where less than 15 % is free: make room"
+        object "$folder is $(((blocks - available) * 100 / blocks)) % full; kubelet evicts pods where less than 15 % is free: free up disk space"
     [ "$inodes" = 0 ] || [ $((free_inodes * 100)) -gt $((inodes * 5)) ] ||
-        object "$folder has $free_inodes of $inodes inodes free; kubelet evicts pods where less than 5 % are: make room"
+        object "$folder has $free_inodes of $inodes inodes free; kubelet evicts pods where less than 5 % are free: delete files"
 }
 
 look_at_space() {
@@ -37,7 +37,7 @@ look_at_space() {
 
 look_at_system() {
     if command -v getenforce >/dev/null && [ "$(getenforce)" = Enforcing ]; then
-        object "SELinux is enforcing, and quorate's programs have no contexts: write SELINUX=permissive into /etc/selinux/config and run setenforce 0"
+        object "SELinux is enforcing, and quorate's binaries have no SELinux contexts: write SELINUX=permissive into /etc/selinux/config and run setenforce 0"
     fi
     command -v apt-get >/dev/null || command -v dnf >/dev/null ||
         object "neither apt-get nor dnf is here to install packages"
@@ -51,11 +51,11 @@ look_at_clock() {
     local year
     year=$(date +%Y)
     { [ "$year" -ge "$earliest_year" ] && [ "$year" -lt $((earliest_year + 50)) ]; } ||
-        object "its clock says $(date -u +%FT%TZ); set it, and keep it set with chrony or systemd-timesyncd"
+        object "its clock says $(date -u +%FT%TZ); set it, and synchronise it with chrony or systemd-timesyncd"
     # A container has its machine's clock.
     ! systemd-detect-virt -q --container 2>/dev/null || return 0
     [ "$(timeout 5 timedatectl show -p NTPSynchronized --value 2>/dev/null || true)" != no ] ||
-        caution "its clock is not synchronised; keep it set with chrony or systemd-timesyncd"
+        caution "its clock is not synchronised; synchronise it with chrony or systemd-timesyncd"
 }
 
 # kube-proxy uses nftables.
@@ -85,10 +85,10 @@ look_at_filters() {
     [ ${#served_ports[@]} = 0 ] || served="; clients of the cluster need ${served_ports[*]} as well"
     if timeout 20 systemctl is-active --quiet firewalld; then
         closed=$(untrusted firewalld_trusts)
-        [ -z "$closed" ] || object "firewalld filters here and does not trust $closed: run firewall-cmd --permanent --zone=trusted$(printf ' --add-source=%s' $closed) and firewall-cmd --reload$served; or systemctl disable --now firewalld"
+        [ -z "$closed" ] || object "firewalld is active and does not trust $closed: run firewall-cmd --permanent --zone=trusted$(printf ' --add-source=%s' $closed) and firewall-cmd --reload$served; or systemctl disable --now firewalld"
     fi
     if command -v ufw >/dev/null && [[ $(timeout 20 ufw status) == "Status: active"* ]]; then
         closed=$(untrusted ufw_allows)
-        [ -z "$closed" ] || object "ufw filters here and does not let $closed in: run$(printf ' ufw allow from %s;' $closed) ufw default allow routed$served; or ufw disable"
+        [ -z "$closed" ] || object "ufw is active and does not allow $closed: run$(printf ' ufw allow from %s;' $closed) ufw default allow routed$served; or ufw disable"
     fi
 }

@@ -35,17 +35,17 @@ look_for_a_node() {
     local found server file
     if is_there /etc/kubernetes/kubelet.conf; then
         server=$(sed -n '/^ *server: /{s/^ *server: *//p;q}' /etc/kubernetes/kubelet.conf 2>/dev/null) || server=
-        object "/etc/kubernetes/kubelet.conf is there: it is a node of a cluster at ${server:-an unknown address}; take it out there, or correct the address"
+        object "/etc/kubernetes/kubelet.conf exists: the host is a node of a cluster at ${server:-an unknown address}; remove it from that cluster, or correct the address"
     fi
     found=$(listed /etc/kubernetes/manifests/*)
-    [ -z "$found" ] || object "/etc/kubernetes/manifests holds $found: kubelet would run them; remove them"
+    [ -z "$found" ] || object "/etc/kubernetes/manifests contains $found: kubelet would run them; remove them"
     found=$(listed /etc/kubernetes/pki/ca.key /etc/kubernetes/pki/ca.crt)
-    [ -z "$found" ] || object "/etc/kubernetes/pki holds $found of another cluster; move them away"
+    [ -z "$found" ] || object "/etc/kubernetes/pki contains $found of another cluster; move them away"
     found=
     for file in /etc/cni/net.d/*.conflist /etc/cni/net.d/*.conf /etc/cni/net.d/*.json; do
         [ ! -e "$file" ] || [ "${file##*/}" = 10-quorate.conflist ] || found+=" ${file##*/}"
     done
-    [ -z "$found" ] || [ "$is_node" = false ] || object "/etc/cni/net.d holds$found: pods would get a network that is not the cluster's; move it away"
+    [ -z "$found" ] || [ "$is_node" = false ] || object "/etc/cni/net.d contains$found: pods would get a network that is not the cluster's; move it away"
 }
 
 # Everything that a reset deletes with its folder, but for what look_for_a_node has named. Not what is in /var/lib/containerd,
@@ -55,9 +55,9 @@ look_for_data() {
     kubernetes=$(real /etc/kubernetes)
     found=$(found_in "$kubernetes" ! -type d ! -path "$kubernetes/kubelet.conf" ! -path "$kubernetes/manifests/[!.]*" \
         ! -path "$kubernetes/pki/ca.key" ! -path "$kubernetes/pki/ca.crt")
-    [ -z "$found" ] || object "/etc/kubernetes holds $found: it would be used and emptied as the cluster's own; move that away"
+    [ -z "$found" ] || object "/etc/kubernetes contains $found: it would be used and emptied as the cluster's own; move that away"
     data=$(real /var/lib/etcd)
-    ! is_there "$data/member" || object "$data/member is there: data of an etcd that is not this cluster's; move it away"
+    ! is_there "$data/member" || object "$data/member exists: it is the data of another etcd cluster; move it away"
     for data in /var/lib/etcd /var/lib/kubelet /var/lib/containerd; do
         other=(-maxdepth 1 ! -name lost+found)
         [ "$data" != /var/lib/etcd ] || other+=(! -name member)
@@ -65,9 +65,9 @@ look_for_data() {
         if [ -z "$found" ]; then
             continue
         elif [ -L "$data" ]; then
-            object "$data is a link to $(real "$data"), which holds $found: the folder would be used and emptied as the cluster's own; link to an empty one"
+            object "$data is a link to $(real "$data"), which contains $found: the directory would be used and emptied as the cluster's own; link to an empty one"
         elif [ "$data" != /var/lib/containerd ]; then
-            object "$data holds $found: it would be used and emptied as the cluster's own; move that away"
+            object "$data contains $found: it would be used and emptied as the cluster's own; move that away"
         fi
     done
 }
@@ -79,13 +79,13 @@ look_for_containers() {
         BEGIN { count = split(wanted, names, " ") }
         { for (i = 1; i <= count; i++) if (index($1, names[i]) == 1) running[names[i]]++ }
         END { for (i = 1; i <= count; i++) if (running[names[i]]) printf "%s%s (%d)", n++ ? ", " : "", names[i], running[names[i]] }')
-    [ -z "$found" ] || object "somebody's programs run here: $found; stop them and see that they do not come back, or correct the address"
+    [ -z "$found" ] || object "conflicting processes are running: $found; stop and disable them, or correct the address"
 }
 
 look_for_ports() {
     local port program
     while read -r port program; do
-        object "port $port is taken by $program; stop it, a $role listens there"
+        object "port $port is in use by $program; stop it, a $role listens there"
     done < <(ss -Hltnp | awk -v wanted=" ${ports[*]} " '{
         port = $4
         sub(/.*:/, "", port)
@@ -107,5 +107,5 @@ look_for_a_balancer() {
         seen[port] = 1
         printf "%s%s", n++ ? " " : "", port
     }')
-    [ -z "$served" ] || object "HAProxy serves somebody here, on $served: its configuration would be replaced; move that elsewhere and stop it, or correct the address"
+    [ -z "$served" ] || object "HAProxy is already in use, on $served: its configuration would be replaced; move that elsewhere and stop it, or correct the address"
 }

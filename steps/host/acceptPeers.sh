@@ -18,7 +18,7 @@ meaning() {
     case $1 in
         open | *refused*) meant=answers ;;
         *route* | *nreachable* | *rohibited*) meant="no route" ;;
-        *) meant="no answer within 2 s" ;;
+        *) meant="no response within 2 s" ;;
     esac
 }
 
@@ -51,11 +51,11 @@ look_at_peers() {
         if [ -z "$there" ]; then
             closed+=("${words[0]} (${words[1]})")
         elif [ ${#silent[@]} -gt 0 ]; then
-            object "${words[0]} (${words[1]}) is there, but does not answer on $(in_words "${silent[@]}"): a packet filter on it or on the way drops that; open these ports between the hosts"
+            object "${words[0]} (${words[1]}) is up, but unreachable on $(in_words "${silent[@]}"): a firewall on it or in between drops the packets; open these ports between the hosts"
         fi
     done
     [ ${#closed[@]} = 0 ] ||
-        caution "no answer on any port from $(in_words "${closed[@]}"): off, still booting, or behind a packet filter; ports to them were not checked"
+        caution "no response on any port from $(in_words "${closed[@]}"): off, still booting, or behind a firewall; ports to them were not checked"
 }
 
 # With host-gw, nodes send pods' packets straight to each other; a router in between knows no way to pods.
@@ -64,7 +64,7 @@ look_at_neighbours() {
     for node in "${neighbours[@]}"; do
         [[ $(timeout 5 ip -4 route get "$node" 2>/dev/null) != *" via "* ]] || routed+=("$node")
     done
-    [ ${#routed[@]} = 0 ] || object "a router stands between it and $(in_words "${routed[@]}"), where pods could not reach each other; write network.mode: vxlan"
+    [ ${#routed[@]} = 0 ] || object "there is a router between it and $(in_words "${routed[@]}"), so pods could not reach each other; set network.mode: vxlan"
 }
 
 # Whoever has the virtual address already must be a balancer of this cluster, which then answers for the API.
@@ -72,5 +72,5 @@ look_at_address() {
     local said
     [ -n "$virtual_address" ] || return 0
     said=$(timeout 2 bash -c "$knock" knock "$virtual_address" </dev/null 2>/dev/null) || true
-    [[ $said != *refused* ]] || object "another machine has ${virtual_address% *}, which is to be the virtual address; write a free one into endpoint.address"
+    [[ $said != *refused* ]] || object "another machine has ${virtual_address% *}, which is configured as the virtual IP; set endpoint.address to an unused address"
 }

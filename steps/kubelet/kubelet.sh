@@ -7,6 +7,6 @@ if is_changed "$folder/" || is_changed "$drop_in_folder/"; then
     if [ -e /etc/kubernetes/kubelet.conf ] && limited 60 systemctl is-active --quiet kubelet.service; then
         changed "kubelet.service restart"
         limited 180 systemctl restart kubelet.service
-        wait_for 60 "kubelet to be well" is_well
+        wait_for 60 "kubelet to be healthy" is_well
     fi
 fi

@@ -31,6 +31,6 @@ dial() { # dial SERVER [NAME]
     if is_changed "$kubeconfig" && limited 60 systemctl is-active --quiet kubelet.service; then
         changed "kubelet.service restart"
         limited 180 systemctl restart kubelet.service
-        wait_for 60 "kubelet to be well" is_well
+        wait_for 60 "kubelet to be healthy" is_well
     fi
 }

@@ -3,12 +3,12 @@
 
 nobody_dials() {
     local clients
-    clients=$(timeout 10 ss -Htnp state established "dst ${server#https://}") || { echo "ss does not tell who does"; return 1; }
+    clients=$(timeout 10 ss -Htnp state established "dst ${server#https://}") || { echo "ss could not list the connections"; return 1; }
     [ -z "$clients" ] || { echo "$clients"; return 1; }
 }
 if [ -e "$unit_file" ]; then
     # kube-proxy is told already, and begins anew on a few nodes at a time.
-    wait_for 500 "everybody on this node to dial another server than $server" nobody_dials
+    wait_for 500 "all clients on this node to disconnect from $server" nobody_dials
     changed "${unit_file##*/} ended"
     limited 60 systemctl disable --quiet --now "${unit_file##*/}"
     rm -f "$config" "$rendered" "$unit_file"

@@ -8,7 +8,7 @@ ask_pod() {
     case $said in
         *refused*) ;;
         *route*) echo "no route to pod $1 at $2" ;;
-        *) echo "pod $1 at $2 does not answer on port $3" ;;
+        *) echo "pod $1 at $2 does not respond on port $3" ;;
     esac
 }
 

@@ -8,10 +8,10 @@ prove() {
         code=$(ask "$url" "$through")
         if [ -n "$expected" ]; then
             [ "$code" = "$expected" ] && continue
-            echo "failed $url through $through says $code, through $reference $expected"
+            echo "failed $url through $through returns $code, through $reference $expected"
         else
             [ "$code" -ge 100 ] && [ "$code" -lt 400 ] && continue
-            echo "failed $url through $through says $code"
+            echo "failed $url through $through returns $code"
         fi
         exit 0
     done

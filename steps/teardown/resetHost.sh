@@ -13,7 +13,7 @@ may_reset() {
 }
 
 if [ -x $reset ]; then
-    may_reset || { echo "not reset: $reset of an earlier version looks at no mark, and there is none; if the host was this cluster's, run it there" >&2; exit 1; }
+    may_reset || { echo "not reset: $reset is from an earlier version that checks no ownership marker, and the host has none; if the host belonged to this cluster, run it there" >&2; exit 1; }
     $reset "${cluster[@]}" >&2
     exit
 fi
@@ -21,5 +21,5 @@ fi
 # Nothing but the mark was ever put here, or a reset ended right before that.
 left=()
 for path in "${traces[@]}"; do [ ! -e "$path" ] || left+=("$path"); done
-[ ${#left[@]} = 0 ] || { echo "there is no $reset, so this stays: ${left[*]}; install the host anew before it is used again" >&2; exit 1; }
+[ ${#left[@]} = 0 ] || { echo "there is no $reset, so these remain: ${left[*]}; reinstall the host before it is used again" >&2; exit 1; }
 rm -rf --one-file-system /var/lib/quorate /usr/local/lib/quorate

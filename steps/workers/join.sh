@@ -8,7 +8,7 @@ ask_api() { # ask_api PATH ARGUMENTS...
 accepts_joins() {
     local said
     said=$(ask_api /api/v1/namespaces/kube-system/configmaps/kubelet-config --fail --output /dev/null 2>&1) && return
-    case $said in *"error: 401"*) said+="; the token has expired, two hours after it was made, or was withdrawn; run pulumi up again" ;; esac
+    case $said in *"error: 401"*) said+="; the token has expired, two hours after it was created, or was revoked; run pulumi up again" ;; esac
     echo "$said"
     return 1
 }

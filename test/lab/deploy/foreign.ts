@@ -52,5 +52,5 @@ export class Offer {
 /** What a host's refusal says, line by line among what other steps say; nothing when it was not refused. */
 function refusalOf(name: string, said: string): string {
     const lines = said.split("\n").filter((line) => line.includes(`${name}-accept`));
-    return lines.some((line) => line.includes(`${name} (${name}): not taken`)) ? lines.join("\n") : "";
+    return lines.some((line) => line.includes(`${name} (${name}): preflight checks failed`)) ? lines.join("\n") : "";
 }

@@ -29,7 +29,7 @@ describe("the lock of a host", function () {
     for (const [change, script] of Object.entries(CHANGES)) {
         it(`keeps ${change} out of a step of pulumi up`, () => {
             const { code, stderr } = holding("--exclusive", script.replace(/--wait \d+/, "--wait 0"));
-            assert.match(stderr, /^a step of `pulumi up` is at work here/);
+            assert.match(stderr, /^a step of `pulumi up` is in progress on this host/);
             assert.deepEqual([code, host().calls()], [1, []]);
         });
     }

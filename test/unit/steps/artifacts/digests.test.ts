@@ -80,7 +80,7 @@ describe("an image from a registry", () => {
         const config = configWith((input) => (input.artifacts = { source: "release", digests: given }));
         const problems = digestProblems(config);
         assert.equal(problems.length, NAMES.length);
-        assert.match(problems[0]?.message ?? "", /is no image of this cluster; write one of registry\.k8s\.io/);
+        assert.match(problems[0]?.message ?? "", /is not an image of this cluster; write one of registry\.k8s\.io/);
     });
 
     it("from a bundle has none, whatever its version", () => {

@@ -54,7 +54,10 @@ describe("programs from a bundle", () => {
     it("are refused when SHA256SUMS is not the configured one", () => {
         bundle(host());
         assert.equal(host().step({ ...fromBundle("a".repeat(64)) }).code, 1);
-        assert.match(host().read("/var/log/quorate/artifacts.log"), /configured is a{64}; put the right bundle there/);
+        assert.match(
+            host().read("/var/log/quorate/artifacts.log"),
+            /but a{64} is configured; copy the right bundle there/,
+        );
         assert.equal(host().exists("/usr/local/bin/kubeadm"), false);
     });
 
@@ -84,7 +87,7 @@ describe("programs from a bundle", () => {
         assert.equal(host().step({ ...step }).code, 1);
         assert.match(
             host().read("/var/log/quorate/artifacts.log"),
-            /kubelet of this node is another version than configured/,
+            /kubelet on this node is damaged or not the configured version/,
         );
         assert.equal(host().read("/usr/local/bin/kubelet"), "older\n");
     });
@@ -187,7 +190,7 @@ describe("a program out of an archive", () => {
         fullDisk();
         const { code, stderr } = host().step({ body });
         assert.equal(code, 1);
-        assert.match(stderr, /could not unpack bin\/tool from \S+; see whether the disk is full: df \/var\/cache/);
+        assert.match(stderr, /could not unpack bin\/tool from \S+; check whether the disk is full: df \/var\/cache/);
         rmSync(host().at("/fakes/tar"));
         host().changes({ body });
         assert.equal(host().read("/usr/local/bin/tool"), content);
@@ -197,7 +200,7 @@ describe("a program out of an archive", () => {
         host().fake("install", 'head -c 5000 "$3" >"$4"; exit 1');
         const { code, stderr } = host().step({ body });
         assert.equal(code, 1);
-        assert.match(stderr, /could not write \S+; see whether the disk is full: df \/usr\/local\/bin/);
+        assert.match(stderr, /could not write \S+; check whether the disk is full: df \/usr\/local\/bin/);
         assert.equal(host().exists("/usr/local/bin/tool"), false);
         rmSync(host().at("/fakes/install"));
         host().changes({ body });
@@ -220,10 +223,7 @@ describe("a program out of an archive", () => {
         host().write("/etc/kubernetes/kubelet.conf", "");
         const { code, stderr } = host().step({ body });
         assert.equal(code, 1);
-        assert.match(
-            stderr,
-            /\/usr\/local\/bin\/tool of this node is another version than configured, or damaged \(sha256/,
-        );
+        assert.match(stderr, /\/usr\/local\/bin\/tool on this node is damaged or not the configured version \(sha256/);
         assert.equal(host().read("/usr/local/bin/tool"), "half");
     });
 

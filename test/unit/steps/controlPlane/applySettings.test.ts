@@ -74,7 +74,7 @@ describe("changed settings of a member", () => {
         admin("10.89.0.9:6443");
         assert.match(
             apply(host()).stderr,
-            /founded this cluster at 10\.89\.0\.9:6443, and broke off; .* anew at 10\.89\.0\.10:6443/,
+            /bootstrapped this cluster at 10\.89\.0\.9:6443, and was interrupted; .* start over at 10\.89\.0\.10:6443/,
         );
         admin("10.89.0.10:6443");
         assert.equal(apply(host()).code, 0);

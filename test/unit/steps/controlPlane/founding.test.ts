@@ -73,7 +73,7 @@ describe("giving a control plane the cluster's identity", () => {
         host().fake("openssl", 'echo "notBefore=Jan  1 00:00:00 2099 GMT"');
         const { code, stderr } = give(secret);
         assert.equal(code, 1);
-        assert.match(stderr, /clock, \S+, is before the cluster's CA was made; set/);
+        assert.match(stderr, /clock, \S+, is before the cluster's CA was created; set/);
     });
 
     it("refuses when nothing came", () => {
@@ -206,7 +206,10 @@ describe("the last touch on a control plane", () => {
         host().fake("kubectl", "echo no; exit 1");
         const [script] = [renderFinalize(configWith())];
         const hasty = { ...script, body: script.body.replace("wait_for 60", "wait_for 1") };
-        assert.match(run(host(), hasty).stderr, /timed out waiting for admin\.conf to have its rights; last seen: no/);
+        assert.match(
+            run(host(), hasty).stderr,
+            /timed out waiting for admin\.conf to have its RBAC permissions; last seen: no/,
+        );
         assert.equal(host().exists("/etc/kubernetes/super-admin.conf"), true);
     });
 

@@ -94,7 +94,7 @@ describe("the turn of a control plane that joins", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3, { dead: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 1);
-        assert.match(stderr, /cp3 \(10\.89\.0\.23\) does not answer.*bring it back, or take it out of hosts/);
+        assert.match(stderr, /cp3 \(10\.89\.0\.23\) is unreachable: bring it back, or remove it from hosts/);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3"]);
     });
 
@@ -123,7 +123,7 @@ describe("the turn of a control plane that joins", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3, { dead: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 4, 5);
         assert.equal(code, 1);
-        assert.match(stderr, /no member tells/);
+        assert.match(stderr, /no etcd member returned/);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3"]);
     });
 });
@@ -158,7 +158,10 @@ describe("the removal of a member", () => {
         ]) {
             const { code, stderr } = removal(...states);
             assert.equal(code, 1, String(states));
-            assert.match(stderr, /etcd member cp1 \(10\.89\.0\.21\), gone, cannot be removed: 1 of \d voters stay/);
+            assert.match(
+                stderr,
+                /etcd member cp1 \(10\.89\.0\.21\), gone, cannot be removed: 1 of \d voting members would remain/,
+            );
             assert.equal(Object.keys(membersOf(host())).length, states.length);
         }
     });
@@ -196,7 +199,7 @@ describe("the administrator of a turn", () => {
             exec "${kubectl}" "$@"`,
         );
         const hasty = turn("cp2", 1, 2, 3);
-        const body = hasty.body.replace('wait_for 60 "the API to tell', 'wait_for 3 "the API to tell');
+        const body = hasty.body.replace('wait_for 60 "the API to report on', 'wait_for 3 "the API to report on');
         const { code, stderr } = host().step({ ...hasty, body, bringsLibrary: true });
         assert.equal(code, 0, stderr);
         assert.ok(host().exists("/cluster/broke-off"));
@@ -232,7 +235,7 @@ describe("the turn of a control plane that was installed anew under its old name
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3), cp(4, { dead: true })] });
         const { code, stderr } = joinTurn(host(), "cp2", 1, 2, 3);
         assert.equal(code, 1);
-        assert.match(stderr, /no member tells/);
+        assert.match(stderr, /no etcd member returned/);
     });
 });
 

@@ -56,7 +56,7 @@ describe("the identity of a cluster", () => {
         host().write("/etc/kubernetes/pki/ca.crt", "somebody's\n");
         const { code, stderr } = runPki(host());
         assert.equal(code, 1);
-        assert.match(stderr, /of \/etc\/kubernetes\/pki\/ca\.crt and \/etc\/kubernetes\/pki\/ca\.key one is missing/);
+        assert.match(stderr, /of \/etc\/kubernetes\/pki\/ca\.crt and \/etc\/kubernetes\/pki\/ca\.key is missing/);
         assert.equal(host().read("/etc/kubernetes/pki/ca.crt"), "somebody's\n");
     });
 
@@ -68,7 +68,7 @@ describe("the identity of a cluster", () => {
         assert.deepEqual([code, stdout], [1, ""]);
         assert.match(
             stderr,
-            /this host has no pki\/ca\.key, but 10\.89\.0\.23 serves a cluster already.*put a control plane/,
+            /this host has no pki\/ca\.key, but 10\.89\.0\.23 already serves a cluster.*put a control plane/,
         );
         assert.equal(host().exists("/etc/kubernetes/pki"), false);
     });

@@ -62,14 +62,14 @@ describe("a host of somebody else", () => {
         host().write("/var/lib/etcd/member/snap/db", "data");
         host().write("/etc/cni/net.d/10-flannel.conflist", "{}");
         assertRefused(host(), [
-            /kubelet\.conf is there: it is a node of a cluster at https:\/\/10\.1\.1\.1:6443/,
-            /manifests holds etcd\.yaml kube-apiserver\.yaml/,
-            /pki holds ca\.key ca\.crt/,
-            /\/var\/lib\/etcd\/member is there: data of an etcd/,
-            /net\.d holds 10-flannel\.conflist/,
+            /kubelet\.conf exists: the host is a node of a cluster at https:\/\/10\.1\.1\.1:6443/,
+            /manifests contains etcd\.yaml kube-apiserver\.yaml/,
+            /pki contains ca\.key ca\.crt/,
+            /\/var\/lib\/etcd\/member exists: it is the data of another etcd/,
+            /net\.d contains 10-flannel\.conflist/,
             /containerd-shim \(2\), dockerd \(1\)/,
-            /port 10248 is taken by kubelet/,
-            /port 10250 is taken by kubelet/,
+            /port 10248 is in use by kubelet/,
+            /port 10250 is in use by kubelet/,
         ]);
     });
 
@@ -92,30 +92,34 @@ describe("a host of somebody else", () => {
     it("is refused with the data of etcd behind a link", () => {
         acceptable(host()).write("/var/data/etcd/member/snap/db", "data");
         host().run(`ln -s ${host().at("/var/data/etcd")} ${host().at("/var/lib/etcd")}`);
-        assertRefused(host(), [/\/var\/data\/etcd\/member is there/], { name: "cp1" });
+        assertRefused(host(), [/\/var\/data\/etcd\/member exists/], { name: "cp1" });
     });
 
     it("is refused when a folder of the cluster would be a link to somebody's files", () => {
         acceptable(host()).write("/var/data/photos/1.jpg", "x");
         host().run(`ln -s ${host().at("/var/data")} ${host().at("/var/lib/kubelet")}`);
-        assertRefused(host(), [/\/var\/lib\/kubelet is a link to \/var\/data, which holds photos: the folder/]);
+        assertRefused(host(), [/\/var\/lib\/kubelet is a link to \/var\/data, which contains photos: the directory/]);
     });
 
     const emptied: readonly (readonly [what: string, path: string, objection: RegExp])[] = [
-        ["etcd's folder", "/var/lib/etcd/backup/db", /\/var\/lib\/etcd holds backup: /],
-        ["kubelet's folder", "/var/lib/kubelet/.theirs", /\/var\/lib\/kubelet holds \.theirs: /],
+        ["etcd's folder", "/var/lib/etcd/backup/db", /\/var\/lib\/etcd contains backup: /],
+        ["kubelet's folder", "/var/lib/kubelet/.theirs", /\/var\/lib\/kubelet contains \.theirs: /],
         [
             "a folder of kubelet's of the name of etcd's",
             "/var/lib/kubelet/member/x",
-            /\/var\/lib\/kubelet holds member: /,
+            /\/var\/lib\/kubelet contains member: /,
         ],
         [
             "the folder of Kubernetes",
             "/etc/kubernetes/theirs/admin.conf",
-            /\/etc\/kubernetes holds theirs\/admin\.conf: /,
+            /\/etc\/kubernetes contains theirs\/admin\.conf: /,
         ],
-        ["the folder of keys", "/etc/kubernetes/pki/sa.key", /\/etc\/kubernetes holds pki\/sa\.key: /],
-        ["a hidden file among manifests", "/etc/kubernetes/manifests/.x", /\/etc\/kubernetes holds manifests\/\.x: /],
+        ["the folder of keys", "/etc/kubernetes/pki/sa.key", /\/etc\/kubernetes contains pki\/sa\.key: /],
+        [
+            "a hidden file among manifests",
+            "/etc/kubernetes/manifests/.x",
+            /\/etc\/kubernetes contains manifests\/\.x: /,
+        ],
     ];
     for (const [index, [what, path, objection]] of emptied.entries()) {
         const name = ["cp1", "lb1", "w1"][index % 3] ?? "";
@@ -130,13 +134,13 @@ describe("a host of somebody else", () => {
         host().run(
             "rm /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/kubelet.conf",
         );
-        assertRefused(host(), [/\/etc\/kubernetes holds pki\/x: /, /kubelet\.conf is there/]);
+        assertRefused(host(), [/\/etc\/kubernetes contains pki\/x: /, /kubelet\.conf exists/]);
     });
 
     it("is told the first three of many files, and that there are more", () => {
         acceptable(host());
         for (const name of ["a", "b", "c", "d"]) host().write(`/var/lib/kubelet/${name}`, "x");
-        assertRefused(host(), [/\/var\/lib\/kubelet holds (\w ){3}and more: /]);
+        assertRefused(host(), [/\/var\/lib\/kubelet contains (\w ){3}and more: /]);
     });
 
     it("may have empty folders, a file system's own, and images prepared for containerd", () => {
@@ -160,7 +164,7 @@ describe("a host of somebody else", () => {
         it(`is refused for every port that ${name} listens on and somebody else has, ${ports.join(", ")}`, () => {
             const lines = ports.map((port) => `echo 'LISTEN 0 128 *:${port} *:* users:(("nginx",pid=7,fd=3))'`);
             acceptable(host(), { ss: lines.join("\n") });
-            const objections = ports.map((port) => new RegExp(`port ${port} is taken by nginx`));
+            const objections = ports.map((port) => new RegExp(`port ${port} is in use by nginx`));
             assertRefused(host(), objections, { name });
         });
     }
@@ -172,7 +176,7 @@ describe("a host of somebody else", () => {
                  echo 'LISTEN 0 128 *:5432 *:* users:(("haproxy",pid=7,fd=5))'
                  echo 'LISTEN 0 128 *:22 *:* users:(("sshd",pid=8,fd=3))'`,
         });
-        assertRefused(host(), [/HAProxy serves somebody here, on 3306 5432: its configuration would be replaced/], {
+        assertRefused(host(), [/HAProxy is already in use, on 3306 5432: its configuration would be replaced/], {
             name: "lb1",
         });
     });
@@ -203,13 +207,13 @@ describe("the mark of a host", () => {
 
     it("of this cluster under another name is named: the old one leaves first", () => {
         acceptable(host()).write(MARK, `cluster=sample\nhost=w2\nfounding=${FOUNDING}\n`);
-        assertRefused(host(), [/in this cluster already, as w2/]);
+        assertRefused(host(), [/in this cluster, as w2/]);
     });
 
     it("of another cluster of the same name, or an earlier one, is named, and its reset is no first advice", () => {
         acceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         assertRefused(host(), [
-            /another cluster of the name sample, or an earlier one .*only when that one is given up, run \/usr\/local\/lib\/quorate\/reset/,
+            /another cluster named sample, or an earlier one .*only if that cluster is abandoned, run \/usr\/local\/lib\/quorate\/reset/,
         ]);
     });
 
@@ -239,7 +243,7 @@ describe("the mark of a host", () => {
         acceptable(host()).write("/etc/kubernetes/pki/x", "");
         certificate(host(), host().at("/etc/kubernetes/pki/ca.crt"));
         host().run("rm /etc/kubernetes/pki/x");
-        assertRefused(host(), [/pki holds ca\.crt/], { recorded: { caHash: "sha256:0a", servers: [] } });
+        assertRefused(host(), [/pki contains ca\.crt/], { recorded: { caHash: "sha256:0a", servers: [] } });
     });
 
     it("is written on a balancer that an earlier version made, when it has the recorded servers", () => {

@@ -13,7 +13,7 @@ describe("the ground of a host", () => {
         answers: Readonly<Record<string, string>>,
         objection: RegExp,
     ])[] = [
-        ["not as root", "w1", { id: "echo 1000" }, /not root; give ssh\.user root/],
+        ["not as root", "w1", { id: "echo 1000" }, /not root; set ssh\.user to root/],
         [
             "with little space",
             "lb1",
@@ -54,19 +54,19 @@ describe("the ground of a host", () => {
             "with ufw",
             "w1",
             { ufw: "echo 'Status: active'; echo 'Anywhere ALLOW 10.89.0.0/24'" },
-            /ufw .*does not let 10\.244\.0\.0\/16 in: run ufw allow from 10\.244\.0\.0\/16;/,
+            /ufw .*does not allow 10\.244\.0\.0\/16: run ufw allow from 10\.244\.0\.0\/16;/,
         ],
         [
             "behind a router",
             "w1",
             { ip: 'case $4 in *.22) echo "$4 via 10.89.0.1 dev eth0" ;; *) echo "$4 dev eth0" ;; esac' },
-            /a router stands between it and 10\.89\.0\.22, .*write network\.mode: vxlan/,
+            /there is a router between it and 10\.89\.0\.22, .*set network\.mode: vxlan/,
         ],
         [
             "where another machine has the virtual address",
             "lb1",
             { timeout: doors('"10.89.0.10 6443") echo "$door bash: connect: Connection refused" ;;') },
-            /another machine has 10\.89\.0\.10, which is to be the virtual address; write a free one/,
+            /another machine has 10\.89\.0\.10, which is configured as the virtual IP; set/,
         ],
     ];
     for (const [what, name, answers, objection] of refusals) {
@@ -117,7 +117,7 @@ describe("the other hosts, as a host sees them", () => {
         acceptable(host(), { timeout: doors('"10.89.0.22 2379" | "10.89.0.22 2380") ;;') });
         assertRefused(
             host(),
-            [/cp2 \(10\.89\.0\.22\) is there, but does not answer on 2379 \(no answer within 2 s\), 2380 \(no answer/],
+            [/cp2 \(10\.89\.0\.22\) is up, but unreachable on 2379 \(no response within 2 s\), 2380 \(no response/],
             { name: "cp1" },
         );
     });
@@ -126,7 +126,7 @@ describe("the other hosts, as a host sees them", () => {
         acceptable(host(), {
             timeout: doors('"10.89.0.21 6443") echo "$door bash: connect: No route to host" ;;'),
         });
-        assertRefused(host(), [/cp1 \(10\.89\.0\.21\) is there, but does not answer on 6443 \(no route\)/]);
+        assertRefused(host(), [/cp1 \(10\.89\.0\.21\) is up, but unreachable on 6443 \(no route\)/]);
     });
 
     it("may be off: all in one line, and the host is taken", () => {
@@ -135,7 +135,7 @@ describe("the other hosts, as a host sees them", () => {
         assert.equal(code, 0, stderr);
         assert.match(
             stderr,
-            /warning: no answer on any port from cp1 \(10\.89\.0\.21\), cp2 \(10\.89\.0\.22\): off, still/,
+            /warning: no response on any port from cp1 \(10\.89\.0\.21\), cp2 \(10\.89\.0\.22\): off, still/,
         );
         assert.equal(stderr.trim().split("\n").length, 1);
     });

@@ -80,7 +80,10 @@ describe("new certificates of a load balancer that ends TLS", () => {
 
     it("are not made where an outside authority signs", async () => {
         host().run(`rm ${PKI}/front-proxy-ca.key`);
-        await assert.rejects(open().prepare("lb1"), /no \/etc\/kubernetes\/pki\/front-proxy-ca\.key: an outside/);
+        await assert.rejects(
+            open().prepare("lb1"),
+            /no \/etc\/kubernetes\/pki\/front-proxy-ca\.key: this cluster uses an external CA/,
+        );
         assert.deepEqual(files(), ["old endpoint", "old client"]);
     });
 });

@@ -165,7 +165,10 @@ describe("certificates that an outside authority signs", () => {
         const remote = bashRemote(host);
         const options = { inventory: sampleInventory(), api: new Signer().api, clock: fakeClock() };
         const certificates = openCertificateControl(remote, options);
-        await assert.rejects(certificates.prepare("cp1"), /no \/etc\/kubernetes\/pki\/ca\.key: an outside authority/);
+        await assert.rejects(
+            certificates.prepare("cp1"),
+            /no \/etc\/kubernetes\/pki\/ca\.key: this cluster uses an external CA/,
+        );
     });
 });
 
@@ -191,7 +194,7 @@ describe("a control plane's new certificates", () => {
     it("are not made while kubelet runs, which would start servers with half of them", async () => {
         host().fake("systemctl");
         host().fake("kubeadm");
-        await assert.rejects(renew(), /kubelet runs; expected it to be stopped/);
+        await assert.rejects(renew(), /kubelet is running; expected it to be stopped/);
         assert.deepEqual(host().calls(), ["systemctl is-active --quiet kubelet"]);
     });
 });
@@ -265,7 +268,10 @@ describe("new certificates of an etcd member that has a host of its own", () => 
         });
 
     it("are refused where etcd's authority has no key here", async () => {
-        await assert.rejects(open().prepare("e1"), /no \/etc\/kubernetes\/pki\/etcd\/ca\.key: an outside authority/);
+        await assert.rejects(
+            open().prepare("e1"),
+            /no \/etc\/kubernetes\/pki\/etcd\/ca\.key: this cluster uses an external CA/,
+        );
         assert.deepEqual(host().calls(), []);
     });
 });

@@ -79,7 +79,7 @@ describe("what quorate leave finds and does on a host", () => {
         for (const cluster of [CLUSTER, undefined])
             await assert.rejects(
                 teardown().reset(w3, cluster),
-                /\/usr\/local\/lib\/quorate\/reset .* looks at no mark, and there is none/,
+                /\/usr\/local\/lib\/quorate\/reset .* that checks no ownership marker, and the host has none/,
             );
         assert.ok(host().exists("/etc/kubernetes/kubelet.conf"));
     });
@@ -87,7 +87,7 @@ describe("what quorate leave finds and does on a host", () => {
     it("is no such reset for a cluster that knows marks, even where quorate has made a member once", async () => {
         oldReset();
         host().write("/etc/kubernetes/quorate/member", "");
-        await assert.rejects(teardown().reset(w3, CLUSTER), /looks at no mark/);
+        await assert.rejects(teardown().reset(w3, CLUSTER), /that checks no ownership marker/);
         assert.ok(host().exists("/etc/kubernetes/quorate/member"));
     });
 
@@ -122,7 +122,7 @@ describe("what quorate leave finds and does on a host", () => {
         host().write("/var/lib/etcd/member/db", "data");
         await assert.rejects(
             teardown().reset(w3, CLUSTER),
-            /there is no \/usr\/local\/lib\/quorate\/reset, so this stays: \/etc\/kubernetes\/pki\/ca\.key \/var\/lib\/etcd\/member; install/,
+            /there is no \/usr\/local\/lib\/quorate\/reset, so these remain: \/etc\/kubernetes\/pki\/ca\.key \/var\/lib\/etcd\/member; reinstall/,
         );
         assert.ok(host().exists(MARK));
     });
