@@ -11,7 +11,7 @@ config:
     name: shop
 
     versions:
-      # The only version that must be said. To change it later is refused here: all nodes would change at once.
+      # The only required version. Cannot be changed here later: all nodes would change at once.
       kubernetes: v1.36.3
 
     hosts:
@@ -66,7 +66,7 @@ config:
     network:
       # The network that all hosts and the endpoint are in.
       hosts: 192.0.2.0/24
-      # Must overlap with nothing that pods have to reach. Choose once: they cannot be changed on a running cluster.
+      # Must not overlap anything that pods need to reach. Choose once: they cannot be changed on a running cluster.
       pods: 10.244.0.0/16
       services: 10.96.0.0/12
 

@@ -44,7 +44,7 @@ type Seen = { readonly bootId: string } | { readonly silent: string };
 
 async function newBoot(host: string, before: string, { hosts, patientClock }: HandPorts): Promise<string> {
     const seen = await until<Seen>({
-        what: `${host} to answer with a new boot id`,
+        what: `${host} to respond with a new boot ID`,
         deadline: DEADLINE,
         interval: INTERVAL,
         clock: patientClock,

@@ -41,7 +41,7 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
         look("gate before a host is touched", () => gate("gate").run(scope)),
         look("wait for evicted pods to end", async () => (evicted = await ports.pods.evictable([full]))),
         look("wait for their replacements", () => ports.pods.unsettled(evicted)),
-        look("wait for volumes to leave", () => volumesDetached.run(scope)),
+        look("wait for volumes to detach from", () => volumesDetached.run(scope)),
         look("gate after the drain", () => gate("gate-again", { afterDrain: true }).run(scope)),
         look("wait for the node's own pods", () => nodeBack.run(scope)),
     ];

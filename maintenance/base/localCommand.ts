@@ -33,8 +33,8 @@ export function runLocally(say: (line: string) => void): LocalCommand {
                     (name) => name === signal || code === SIGNALLED + constants.signals[name],
                 );
                 if (code === 0) resolve();
-                else if (by !== undefined) reject(new InterruptedError(`the command was ended by ${by}`));
-                else reject(new Error(`the command ended with ${signal ?? `exit status ${code}`}; expected 0`));
+                else if (by !== undefined) reject(new InterruptedError(`the command was terminated by ${by}`));
+                else reject(new Error(`the command exited with ${signal ?? `exit status ${code}`}; expected 0`));
             });
         });
 }

@@ -23,7 +23,9 @@ export function operatorHome(users: UserDatabase = database): string {
     throw new ConfigError("environment", [
         {
             path: "$HOME",
-            message: `is empty and user ${process.getuid?.()} has no home; set XDG_STATE_HOME to a folder that stays`,
+            message:
+                `is empty and user ${process.getuid?.()} has no home directory; set XDG_STATE_HOME to a ` +
+                "persistent directory",
         },
     ]);
 }

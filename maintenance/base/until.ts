@@ -24,7 +24,7 @@ export class DeadlineError extends Error {
         readonly lastObservation: string,
         deadline: Duration,
     ) {
-        super(`waited ${deadline} for ${what}; last seen: ${lastObservation}`);
+        super(`timed out after ${deadline} waiting for ${what}; last seen: ${lastObservation}`);
         this.name = "DeadlineError";
     }
 }

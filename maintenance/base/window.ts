@@ -38,7 +38,7 @@ export function parseWindow(text: string): Window {
     if (opens === closes) throw fail("it opens and closes at the same time");
     const parsed = parseDays(days.toLowerCase());
     if (parsed === undefined) throw fail(`"${days}" names no days`);
-    if (resolveZone(zone) === undefined) throw fail(`"${zone}" is no time zone; ${zoneAdvice(zone)}`);
+    if (resolveZone(zone) === undefined) throw fail(`"${zone}" is not a time zone; ${zoneAdvice(zone)}`);
     return { text, days: parsed, opens, closes, zone };
 }
 

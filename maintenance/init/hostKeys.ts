@@ -19,9 +19,11 @@ export interface KeyedHost extends NamedHost {
     readonly known: boolean;
 }
 
-const IF_SILENT = "correct wrong addresses, start hosts that are off, and write --ssh-port if SSH has another port";
-const IF_CHANGED = "for a host that was installed anew run `ssh-keygen -R ADDRESS`, else find out who has its address";
-const IF_SHARED = "on each copy run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A` and start sshd again";
+const IF_SILENT =
+    "correct wrong addresses, start hosts that are off, and use --ssh-port if SSH listens on another port";
+const IF_CHANGED =
+    "if a host was reinstalled, run `ssh-keygen -R ADDRESS`; otherwise find out which machine has its address";
+const IF_SHARED = "on each clone run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A` and restart sshd";
 const IF_REVOKED = "replace the revoked key on the host, and find out why it is still in use";
 
 /** A refusal lists at most this many findings. */
@@ -67,7 +69,7 @@ export async function withKeys(
             try {
                 const hostKey = await scan(address, port);
                 const judged = acquaintance(knownHosts, address, port, hostKey);
-                if (judged === "changed") found("another SSH key than the known hosts have", IF_CHANGED);
+                if (judged === "changed") found("an SSH key that differs from the one in known_hosts", IF_CHANGED);
                 if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
                 return { ...host, hostKey, known: judged === "known" };
             } catch (error) {
@@ -91,13 +93,16 @@ function sharedKeys(hosts: readonly KeyedHost[]): Finding[] {
         .filter((group) => group.length > 1)
         .map((group) => {
             const names = group.map(({ name, address }) => `${name} (${address})`).join(", ");
-            const seen = `${names} show the same SSH key: either these addresses are one machine, which can be one host only, or it was copied with its keys`;
+            const seen =
+                `${names} show the same SSH key: either these addresses belong to one machine, which can be ` +
+                "listed only once, or a machine was cloned with its keys";
             return { hosts: group, seen, next: IF_SHARED };
         });
 }
 
-const COMPARE = `Compare new ones with what the host says itself, on its console or where you trust the network:
-  for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done`;
+const COMPARE =
+    "Verify new fingerprints on each host, at its console or over a trusted network:\n" +
+    "  for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done";
 
 /** The fingerprints for a person to compare. */
 export function keysText(hosts: readonly KeyedHost[]): string {

@@ -35,7 +35,7 @@ export function problemsOf(answers: Answers): readonly AnswerProblem[] {
     const found: AnswerProblem[] = [];
     const isStack = STACK.test(answers.stack);
     if (!isStack) {
-        const message = `"${answers.stack}" is not the name of a stack; write letters, digits, "-", "_" and "."`;
+        const message = `"${answers.stack}" is not a valid stack name; use letters, digits, "-", "_" and "."`;
         found.push({ path: "--stack", message, keys: ["stack"] });
     }
     try {
@@ -70,13 +70,15 @@ function keysOf({ path, message }: ConfigProblem, answers: Answers, hosts: reado
 
 /** Nobody has seen the list yet in which the configuration counts hosts, and a port was written as text. */
 function messageFor({ path, message }: ConfigProblem, answers: Answers, hosts: readonly NamedHost[]): string {
-    if (path === "ssh.port") return `"${answers.sshPort}" is no port; write a number up to 65535, usually 22`;
+    if (path === "ssh.port") return `"${answers.sshPort}" is not a valid port; use a number up to 65535, usually 22`;
     const named = message.replace(/\bhosts\[\d+\]/g, (place) => hostIn(place, hosts)?.name ?? place);
     const inBothRoles =
         path.endsWith(".address") &&
         hostIn(path, hosts)?.role === "control-plane" &&
         hostIn(message, hosts)?.role === "load-balancer";
-    return inBothRoles ? `${named}, or with few hosts write \`${ON_CONTROL_PLANES}\` for the load balancers` : named;
+    return inBothRoles
+        ? `${named}, or enter \`${ON_CONTROL_PLANES}\` as the load balancers if you have few hosts`
+        : named;
 }
 
 /** The first host that a text names by its place, as in `hosts[2]`. */

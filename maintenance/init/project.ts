@@ -42,10 +42,12 @@ export function missingProject(folder: string, packageFolder: string): Readonly<
     if (PROJECT_FILES.some(has)) return {};
     const problem = (message: string) => new ConfigError("command line", [{ path: `--cwd ${folder}`, message }]);
     if (!has("node_modules/quorate")) {
-        throw problem("is no Pulumi project, and quorate is not installed there; install it, or write another folder");
+        throw problem(
+            "is not a Pulumi project, and quorate is not installed there; install it, or choose another directory",
+        );
     }
     if (has("index.js") || has("index.ts")) {
-        throw problem("has a program but no Pulumi.yaml; write one, or take an empty folder");
+        throw problem("has a program but no Pulumi.yaml; create one, or choose an empty directory");
     }
     return {
         "Pulumi.yaml": readFileSync(join(packageFolder, "Pulumi.yaml"), "utf8"),

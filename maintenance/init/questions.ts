@@ -12,37 +12,43 @@ interface Question {
 
 /** What is to be known for a cluster, in this order. */
 const QUESTIONS: readonly Question[] = [
-    { key: "stack", text: () => "Name of Pulumi's stack; its file is called after it", otherwise: () => "prod" },
-    { key: "name", text: () => "Name of the cluster", otherwise: ({ stack }) => stack },
+    { key: "stack", text: () => "Pulumi stack name (also names the stack file)", otherwise: () => "prod" },
+    { key: "name", text: () => "Cluster name", otherwise: ({ stack }) => stack },
     {
         key: "loadBalancers",
         text: () =>
-            `\nWrite hosts as addresses with blanks between, or as NAME=ADDRESS.\nLoad balancers: two hosts that keep one address reachable and pass requests on. With few hosts write \`${ON_CONTROL_PLANES}\` instead of addresses: those do it, too. Write nothing if you have a load balancer of your own`,
+            "\n" +
+            "Enter hosts as space-separated addresses, or as NAME=ADDRESS.\n" +
+            "Load balancers: two hosts that hold the virtual IP and forward requests. If you have few hosts, " +
+            `enter \`${ON_CONTROL_PLANES}\` to run them on the control planes. Leave empty if you have an ` +
+            "external load balancer",
     },
     {
         key: "controlPlanes",
         text: () =>
-            "Control planes: three, five or seven hosts that run Kubernetes itself, each with a member of its database etcd",
+            "Control planes: three, five or seven hosts that each run the Kubernetes control plane and an etcd member",
     },
     { key: "workers", text: () => "Workers: hosts for your pods. Without any, pods run on the control planes" },
     {
         key: "endpoint",
         text: ({ loadBalancers }) =>
             loadBalancers === ""
-                ? "\nAddress of your own load balancer, which passes port 6443 on to the control planes"
-                : "\nVirtual address: a free one in the hosts' network that no host has. The load balancers keep it, and clients dial it",
+                ? "\nAddress of your external load balancer, which forwards port 6443 to the control planes"
+                : "\n" +
+                  "Virtual IP (VIP): an unused address in the hosts' network. The load balancers hold it, and " +
+                  "clients connect to it",
     },
     {
         key: "network",
-        text: () => "Network that all hosts are in",
+        text: () => "Network that contains all hosts",
         otherwise: (soFar) => commonNetwork(hostsOf(soFar).map(({ address }) => address)),
     },
     {
         key: "sshUser",
-        text: () => "Who logs in over SSH: root, or a user whose sudo asks for no password",
+        text: () => "SSH user: root, or a user with passwordless sudo",
         otherwise: () => "root",
     },
-    { key: "sshPort", text: () => "Port of SSH", otherwise: () => "22" },
+    { key: "sshPort", text: () => "SSH port of all hosts", otherwise: () => "22" },
 ];
 
 /** Said to take back an earlier answer; only where nothing may be said, too. */

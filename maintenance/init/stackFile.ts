@@ -7,21 +7,25 @@ import { withYamlValue } from "./yamlEdit";
 const KEY = "quorate:cluster";
 
 const APART =
-    "The default one overlaps the hosts'. Must overlap with nothing that pods have to reach; a cluster keeps it.";
+    "The default overlaps the hosts' network. Must not overlap anything that pods need to reach; cannot be " +
+    "changed later.";
 
 /** What stands above keys of a new cluster, for whoever edits it later. */
 const COMMENTS: readonly (readonly [path: readonly string[], comment: string])[] = [
-    [["versions"], "To change it later is refused here: all nodes would change at once."],
-    [["hosts"], "Workers may come and go here. A host that shows another key than its own here is not talked to."],
-    [["endpoint"], "What clients dial; a cluster keeps it."],
+    [["versions"], "Cannot be changed here later: all nodes would change at once."],
+    [
+        ["hosts"],
+        "You can add and remove workers here. quorate does not connect to a host whose key differs from its hostKey.",
+    ],
+    [["endpoint"], "The address that clients connect to; cannot be changed later."],
     [
         ["endpoint", "ingress"],
-        "Goes to the ingress proxy of quorate's stack of workloads. Without any of your own, write [].",
+        "Forwarded to the ingress controller of quorate's workloads stack. If you run no ingress controller, use [].",
     ],
-    [["network"], "The network that all hosts are in."],
+    [["network"], "The network that contains all hosts."],
     [["network", "pods"], APART],
     [["network", "services"], APART],
-    [["schedulePodsOnControlPlanes"], "There are no workers. Take it out when there are."],
+    [["schedulePodsOnControlPlanes"], "There are no workers. Remove this when you add some."],
 ];
 
 /** The configuration of a stack, in the text of its file `Pulumi.<stack>.yaml`. */
@@ -45,7 +49,7 @@ export class StackFile {
         const { contents } = this.document;
         const isEmpty = contents === null || (isScalar(contents) && contents.source === "");
         if (problems.length === 0 && !isEmpty && !isMap(contents))
-            problems.push({ path: "(top level)", message: "is no map; expected the stack file of a Pulumi project" });
+            problems.push({ path: "(top level)", message: "is not a map; expected a Pulumi stack file" });
         if (problems.length > 0) throw new ConfigError(name, problems);
     }
 

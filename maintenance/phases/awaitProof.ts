@@ -14,5 +14,5 @@ export async function awaitProof(scope: HostScope, what: string, prove: () => Pr
             return proof.passed ? [] : [proof.seen];
         },
     });
-    if (doubt !== undefined) scope.progress.warn(`${what} came, but prove little: ${doubt}`);
+    if (doubt !== undefined) scope.progress.warn(`the check for ${what} passed, but is inconclusive: ${doubt}`);
 }

@@ -20,7 +20,7 @@ export async function apiSession(access: ClusterAccess, server = access.server):
     const url = new URL(server);
     if (url.protocol !== "https:") {
         throw new ConfigError("kubeconfig", [
-            { path: "clusters[].cluster.server", message: `${server} is no https:// address; write the endpoint's` },
+            { path: "clusters[].cluster.server", message: `${server} is not an https:// URL; use the endpoint's URL` },
         ]);
     }
     const options = await requestOptions(access, server);

@@ -19,10 +19,10 @@ export function exceeded(targets: readonly TargetReport[], budget: Budget): stri
     const counted = targets.filter((target) => target.counted);
     const failed = counted.reduce((sum, target) => sum + target.failed, 0);
     const found: string[] = [];
-    if (failed > budget.failed) found.push(`${failed} failed requests; the budget is ${budget.failed}`);
+    if (failed > budget.failed) found.push(`${failed} failed requests; the error budget is ${budget.failed}`);
     for (const { name, longestOutage } of counted) {
         if (budget.outage === undefined || longestOutage <= budget.outage.milliseconds) continue;
-        found.push(`outage of ${Math.round(longestOutage)} ms at ${name}; the budget is ${budget.outage}`);
+        found.push(`outage of ${Math.round(longestOutage)} ms at ${name}; the error budget is ${budget.outage}`);
     }
     return found;
 }
@@ -41,7 +41,7 @@ function unmeasured(targets: readonly TargetReport[]): string[] {
         .map(({ name }) => `nothing was measured at ${name}; let the run last longer`);
 }
 
-const REMEDY = "run the prober where it gets its share of the processor";
+const REMEDY = "run the prober where it gets enough CPU time";
 
 function tooLittle({ samples }: Measurement, targets: readonly TargetReport[], { minRate }: Budget): string[] {
     return targets
@@ -50,15 +50,18 @@ function tooLittle({ samples }: Measurement, targets: readonly TargetReport[], {
             const own = samples.find(
                 ({ target, error }) => target === name && OWN_TROUBLE.some((one) => one === error),
             );
-            const remedy = own === undefined ? REMEDY : `mend the prober's machine (${own.detail})`;
-            return `only ${planned - notJudged} of ${planned} planned requests tell about ${name}; expected a share of at least ${minRate}: ${remedy}, or lower the rates`;
+            const remedy = own === undefined ? REMEDY : `fix the prober's machine (${own.detail})`;
+            return (
+                `only ${planned - notJudged} of ${planned} planned requests to ${name} are conclusive; expected ` +
+                `a share of at least ${minRate}: ${remedy}, or lower the rates`
+            );
         });
 }
 
 function crowded({ dispatch }: Measurement): string[] {
     const total = [...dispatch.values()].reduce((sum, target) => sum + target.crowded, 0);
     if (total === 0) return [];
-    return [`${total} requests could not be sent: too many were under way; lower the rates or raise --max-in-flight`];
+    return [`${total} requests could not be sent: too many were in flight; lower the rates or raise --max-in-flight`];
 }
 
 /**
@@ -73,6 +76,7 @@ function tooLong(run: Measurement, { maxStall }: Budget): string[] {
     if (longest <= allowed.milliseconds) return [];
     const length = longest >= 1000 ? Duration.seconds(Math.round(longest / 1000)) : Duration.milliseconds(longest);
     return [
-        `the prober itself stood still for ${length}, in which nothing was measured; expected at most ${allowed}: ${REMEDY} and its machine is not suspended`,
+        `the prober itself stalled for ${length}, during which nothing was measured; expected at most ` +
+            `${allowed}: ${REMEDY} and its machine is not suspended`,
     ];
 }

@@ -51,7 +51,9 @@ export async function makeCanary(session: ApiSession, namespace: string): Promis
     if (refused === undefined) return { selector: `${INSTANCE}=${instance}`, collection, nameAt, remove };
     await remove();
     throw new Error(
-        `the probe's ConfigMap ${namespace}/${refused.name} could not be made at ${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and the kubeconfig's rights, or leave the API out with --no-api`,
+        `cannot create the probe's ConfigMap ${namespace}/${refused.name} at ` +
+            `${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and the kubeconfig's ` +
+            "RBAC permissions, or skip the API with --no-api",
     );
 }
 

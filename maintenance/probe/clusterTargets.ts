@@ -80,7 +80,7 @@ function questionOf(text: string, host: string | undefined): Question {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url === undefined || !/^https?:$/.test(url.protocol)) {
         throw new ConfigError("command line", [
-            { path: "--ingress-url", message: `${text} is no address; write for example http://10.89.0.10/` },
+            { path: "--ingress-url", message: `${text} is not a valid URL; use for example http://10.89.0.10/` },
         ]);
     }
     const secure = url.protocol === "https:";

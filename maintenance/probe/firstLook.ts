@@ -22,14 +22,17 @@ export async function firstLook(target: HttpTarget, patience: number): Promise<s
         const sample = toSample(target, request, await caller.call({ ...target.question, method: "GET" }, 0, patience));
         if (sample.ok) return undefined;
         if (sample.status === null || sample.status >= 500) {
-            return `${target.name} fails before anything was done: ${words(sample)}`;
+            return `${target.name} fails before the measurement starts: ${words(sample)}`;
         }
         if (looks === LOOKS) throw refusal(target, sample);
     }
 }
 
 function refusal({ question, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
-    const message = `${question.host} answers ${words(sample)}, which does not count as served; expected ${served.text}: write the address that serves, or the statuses that you expect with --expect-status (beside a run: --probe-expect-status)`;
+    const message =
+        `${question.host} responds with ${words(sample)}, which does not count as success; expected ` +
+        `${served.text}: use a URL that the application serves, or list the expected statuses with ` +
+        "--expect-status (during a run: --probe-expect-status)";
     return new ConfigError("command line", [{ path: "--ingress-url", message }]);
 }
 

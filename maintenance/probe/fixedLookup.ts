@@ -22,7 +22,7 @@ function addressesOf(host: string): Promise<LookupAddress[]> {
     return new Promise((resolve, reject) => {
         dns.lookup(host, { all: true }, (error, addresses) => {
             if (error === null) return resolve(addresses);
-            const message = `is unknown to this machine's resolver (${error.code}); expected addresses: mend the resolver, or write an address`;
+            const message = `cannot be resolved on this machine (${error.code}); fix DNS resolution, or use an IP address`;
             reject(new ConfigError("names to probe", [{ path: host, message }]));
         });
     });

@@ -65,7 +65,7 @@ export function exchange(
             const { at, awake } = moment();
             const left = patience - (awake - start.awake);
             if (left > 0) return void (timer = setTimeout(giveUpOrWaitOn, left));
-            settle("timeout", `no complete answer within ${Math.round(at - start.at)} ms`);
+            settle("timeout", `no complete response within ${Math.round(at - start.at)} ms`);
             request.destroy();
         };
         let timer: NodeJS.Timeout = setTimeout(giveUpOrWaitOn, patience);
@@ -80,7 +80,7 @@ export function exchange(
             response.on("data", (chunk: Buffer) => {
                 if (seen.body.length < BODY_LIMIT) seen.body += chunk.toString("latin1", 0, BODY_LIMIT);
             });
-            response.on("error", () => settle("cut", "the answer ended too early"));
+            response.on("error", () => settle("cut", "the response was truncated"));
             response.on("end", () => settle(null, ""));
         });
         request.end(ask.body);

@@ -91,13 +91,13 @@ function lane(target: Target, { moment }: Recorder, secure: boolean, ask: (call:
 function flawOf({ body, start }: Call, name: string, { kept, canary }: Api): Partial<Sample> {
     const state = stateIn(body, name);
     if (state === undefined) {
-        return { ok: false, judged: true, error: "protocol", detail: `the answer is not ConfigMap ${name}` };
+        return { ok: false, judged: true, error: "protocol", detail: `the response is not ConfigMap ${name}` };
     }
     const missing = kept.missing(state, start.at, (sequence) => canary.nameAt(sequence) === name);
     if (missing === undefined) return {};
     const { sequence, acknowledged } = missing;
     const when = new Date(acknowledged).toISOString();
-    return { ok: false, judged: true, error: "lost", detail: `acknowledged write ${sequence} is gone, of ${when}` };
+    return { ok: false, judged: true, error: "lost", detail: `acknowledged write ${sequence} was lost (${when})` };
 }
 
 function stateIn(body: string, name: string): State | undefined {

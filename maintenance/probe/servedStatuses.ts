@@ -13,7 +13,7 @@ export function servedStatuses(text: string): ServedStatuses {
     const wrong = parts.find((part) => !PART.test(part));
     if (wrong !== undefined) {
         throw new Error(
-            `"${wrong}" is no HTTP status; write statuses or classes with commas, for example 200,308 or 2xx`,
+            `"${wrong}" is not an HTTP status; use comma-separated statuses or classes, for example 200,308 or 2xx`,
         );
     }
     return {

@@ -70,7 +70,7 @@ function sampleOf({ name, kind }: Target, write: SettledWrite, deadline: number)
         ...outcome,
         judged: isJudged(outcome, deadline),
         status: null,
-        detail: seen ? "" : `the watch did not tell of write ${sequence} within ${deadline} ms`,
+        detail: seen ? "" : `the watch did not deliver write ${sequence} within ${deadline} ms`,
         connection: "reused",
         retriedOnFreshConnection: false,
         pod: null,

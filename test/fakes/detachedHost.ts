@@ -73,7 +73,7 @@ export class DetachedHost implements Remote {
         const fault = this.faults.shift();
         if (fault === "away") await this.clock.pause(AWAY_MS);
         if (fault === "unreachable" || fault === "away")
-            throw new UnreachableError(host.name, "no SSH at 10.89.0.21:22");
+            throw new UnreachableError(host.name, "cannot connect to SSH at 10.89.0.21:22");
         if (fault === "before") throw broken(host);
         if (asked.bootId !== `boot-${this.boots}`) return answer("rebooted\n");
         if (this.options.says !== undefined) return answer(this.options.says);
@@ -133,5 +133,5 @@ function answer(stdout: string): ExecResult {
 }
 
 function broken(host: RemoteHost): BrokenConnectionError {
-    return new BrokenConnectionError(host.name, "the connection broke");
+    return new BrokenConnectionError(host.name, "the connection was lost");
 }

@@ -22,7 +22,8 @@ export class FakeRemote implements Remote {
 
     async exec(host: RemoteHost, command: string, options: ExecOptions = {}): Promise<ExecResult> {
         this.asked.push({ host: host.name, command, stdin: options.stdin });
-        if (this.unreachable.includes(host.name)) throw new UnreachableError(host.name, `no SSH at ${host.address}:22`);
+        if (this.unreachable.includes(host.name))
+            throw new UnreachableError(host.name, `cannot connect to SSH at ${host.address}:22`);
         const text = `${command}\n${options.stdin ?? ""}`;
         const answer = Object.entries(this.script).find(([part]) => text.includes(part))?.[1];
         if (answer === undefined) throw new RemoteError(host.name, `no answer is scripted for: ${command}`);

@@ -110,8 +110,9 @@ export class LeaveCluster {
     }
 
     private dial(host: RemoteHost): void {
-        if (this.unreachable.has(host.name)) throw new UnreachableError(host.name, `no SSH at ${host.address}:22`);
-        if (this.otherKey.has(host.name)) throw new HostKeyError(host.name, `another host key at ${host.address}:22`);
+        if (this.unreachable.has(host.name))
+            throw new UnreachableError(host.name, `cannot connect to SSH at ${host.address}:22`);
+        if (this.otherKey.has(host.name)) throw new HostKeyError(host.name, `host key mismatch at ${host.address}:22`);
     }
 
     private change(host: RemoteHost, what: string): void {

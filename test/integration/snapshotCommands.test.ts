@@ -156,7 +156,7 @@ describe("quorate snapshot", function () {
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(
             said((io) => createSnapshot(cluster, OPTIONS, io)),
-            /^[^\n]*cp1: snapshot create ended with exit status 1:\n.*make room/,
+            /^[^\n]*cp1: snapshot create failed with exit status 1:\n.*make room/,
         );
     });
 });

@@ -131,7 +131,7 @@ describe("examples", () => {
         const cluster = clusterInventory(example("Pulumi.site.yaml"), "");
         assert.throws(
             () => proxyWarnings(workloadsExample(), cluster),
-            /ingress\.port: 80, but the balancers send to port 8080/,
+            /ingress\.port: 80, but the load balancers forward to port 8080/,
         );
     });
 });

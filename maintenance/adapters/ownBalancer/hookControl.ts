@@ -66,12 +66,12 @@ async function awaitEnd(look: () => Promise<ServerView[]>, host: string, clock: 
     let left = 0;
     try {
         return await until({
-            what: `the API connections to ${host} to end`,
+            what: `the API connections to ${host} to close`,
             deadline: API_CONNECTIONS,
             clock,
             observe: async () => (left = (await look()).reduce((sum, { sessions }) => sum + sessions, 0)),
             satisfied: (count) => count === 0,
-            describe: (count) => `${count} are left`,
+            describe: (count) => `${count} still open`,
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
@@ -81,5 +81,8 @@ async function awaitEnd(look: () => Promise<ServerView[]>, host: string, clock: 
 
 function notTaken({ program }: InventoryBalancerHook, others: readonly ServerView[], state: string): string {
     const found = others.map((server) => `${label({ ...server, name: server.host })} ${server.administrative}`);
-    return `the balancer hook shows ${found.join(", ")} after it was told ${state}; expected ${state}; see what ${program} does, and who else sets the balancer`;
+    return (
+        `the balancer hook reports ${found.join(", ")} after it was called with ${state}; expected ${state}; ` +
+        `check ${program}, and whether anything else configures the load balancer`
+    );
 }

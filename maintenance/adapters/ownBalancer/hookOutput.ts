@@ -21,7 +21,7 @@ export function parseStates(output: string, asked: readonly Server[]): BalancerS
     return asked.map((server) => {
         const state = told.get(label(server));
         if (state === undefined)
-            throw new Error(`the balancer hook says nothing of ${label(server)}; expected its state`);
+            throw new Error(`the balancer hook printed no line for ${label(server)}; expected its state`);
         return { ...server, ...state };
     });
 }
@@ -37,7 +37,8 @@ function parseLine(line: string): readonly [string, State] {
     const [, backend = "", name = "", administrative, operational, sessions] = LINE.exec(line.trim()) ?? [];
     if (sessions === undefined)
         throw new Error(
-            `the balancer hook says ${JSON.stringify(line.slice(0, 200))}; expected FRONTEND HOST ready|drain up|down CONNECTIONS`,
+            `the balancer hook printed ${JSON.stringify(line.slice(0, 200))}; expected FRONTEND HOST ` +
+                "ready|drain up|down CONNECTIONS",
         );
     const state = {
         administrative: administrative === "ready" ? "ready" : "drain",

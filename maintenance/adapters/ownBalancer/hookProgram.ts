@@ -40,7 +40,7 @@ export function callHook({ program }: Pick<InventoryBalancerHook, "program">, li
             const end = () => endGroup(child.pid);
             const endTimeout = patientTimeout(() => {
                 end();
-                fail(`did not end within ${limits[verb]}; expected an answer by then`);
+                fail(`timed out after ${limits[verb]}`);
             }, limits[verb].milliseconds);
             process.once("exit", end);
             child.on("exit", () => {
@@ -55,7 +55,7 @@ export function callHook({ program }: Pick<InventoryBalancerHook, "program">, li
             child.on("close", (code, signal) => {
                 endTimeout();
                 if (code === 0) return resolve(said.stdout);
-                fail(`ended with ${signal ?? `exit status ${code}`}${lastWords(said.stderr)}; expected 0`);
+                fail(`exited with ${signal ?? `exit status ${code}`}${lastWords(said.stderr)}; expected 0`);
             });
             // It need not read what it does not want to know.
             child.stdin.on("error", () => undefined);
@@ -71,7 +71,7 @@ function lastWords(stderr: string): string {
 /** Why the program cannot be run on this machine; empty when it can. */
 export function whyNotRunnable({ program }: Pick<InventoryBalancerHook, "program">): string {
     try {
-        if (!statSync(program).isFile()) return "is no file";
+        if (!statSync(program).isFile()) return "is not a file";
         accessSync(program, constants.X_OK);
         return "";
     } catch (error) {

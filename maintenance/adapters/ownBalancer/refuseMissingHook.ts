@@ -9,6 +9,6 @@ export function refuseMissingHook(command: string, { balancerHook }: Pick<Cluste
     throw new RefusedError(
         command,
         [`the balancer hook ${balancerHook.program} ${why} on this machine`],
-        "put an executable program there, or take endpoint.balancerHook out and run `pulumi up`",
+        "install an executable there, or remove endpoint.balancerHook and run `pulumi up`",
     );
 }

@@ -39,12 +39,15 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
     const proven = said("proven");
     const good = [...proven, ...said("alike")];
     if (good.length < targets.length) {
-        return { passed: false, seen: said("failed")[0] ?? `no answer of the script for ${host}: ${output.trim()}` };
+        return {
+            passed: false,
+            seen: said("failed")[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`,
+        };
     }
-    const answered = `${good.join(" and ")} answered ${ANSWERS} times in a row`;
+    const answered = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: answered };
     const doubt = doubtOf(targets);
-    return { passed: true, seen: `${answered}, which proves no route: ${doubt}`, doubt };
+    return { passed: true, seen: `${answered}, but no route was verified: ${doubt}`, doubt };
 }
 
 /** Why the proof would pass with a doubt, as the cluster is now; empty when it would not. */
@@ -96,7 +99,11 @@ function ingressBackends(inventory: ClusterInventory) {
 
 function doubtOf(targets: readonly IngressTarget[]): string {
     const asked = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
-    return `a proxy without routes could not be told from one that serves: through ${asked}, no route of an Ingress gets an answer other than 400, 404 or that for a name which nobody has; give --ingress-path, and --ingress-host, of an application that answers below 400`;
+    return (
+        `cannot verify that the ingress controller has loaded its routes: through ${asked}, every Ingress route ` +
+        "returns 400, 404 or the same response as an unknown host name; set --ingress-path and --ingress-host to " +
+        "an application that returns a status below 400"
+    );
 }
 
 /** Balancers, or control planes where the balancer is none of the hosts; the one in question last. */
@@ -113,12 +120,12 @@ async function askedBy(hosts: readonly InventoryHost[], remote: Remote, script: 
     const failures: string[] = [];
     for (const host of hosts) {
         try {
-            return await execOk(remote, host, script, { timeout: TIMEOUT, what: `asking ${whom}` });
+            return await execOk(remote, host, script, { timeout: TIMEOUT, what: `probing ${whom}` });
         } catch (error) {
             if (!(error instanceof RemoteError)) throw error;
             failures.push(errorLine(error));
         }
     }
     const role = hosts[0]?.role.replace("-", " ");
-    throw new Error(`no ${role} can ask ${whom}: ${failures.join("; ")}`);
+    throw new Error(`no ${role} can probe ${whom}: ${failures.join("; ")}`);
 }

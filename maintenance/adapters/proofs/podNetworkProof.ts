@@ -40,7 +40,7 @@ export async function podNetworkProof(
     const script = networkScript(targets, resolver, inventory.network.domain);
     const output = await execOk(remote, inventoryHost(inventory, host), script, {
         timeout: TIMEOUT,
-        what: "asking pods on other nodes",
+        what: "probing pods on other nodes",
     });
     const failed = output.trim();
     if (failed !== "") return { passed: false, seen: failed };
@@ -48,13 +48,13 @@ export async function podNetworkProof(
         ...(targets.length === 0 ? [] : [`${targets.length} pods on other nodes`]),
         ...(resolver === undefined ? [] : ["DNS"]),
     ];
-    return { passed: true, seen: `${asked.join(" and ")} answered ${ROUNDS} times in a row` };
+    return { passed: true, seen: `${asked.join(" and ")} responded ${ROUNDS} times in a row` };
 }
 
 function nothingToAsk(host: string): string {
     return (
-        `no pod of the pod network is ready on another node than ${host}, and there is no Service kube-system/kube-dns: ` +
-        "nothing can answer; bring one of them up"
+        `nothing to probe: no node other than ${host} has a ready pod on the pod network, and there is no ` +
+        "Service kube-system/kube-dns; start one of them"
     );
 }
 

@@ -73,7 +73,7 @@ export async function runDetached(
 /** Nothing has begun yet: a connection of before that turns out to be broken is made again, a host that is down is told. */
 async function bootId(remote: Remote, host: RemoteHost): Promise<string> {
     const command = "cat /proc/sys/kernel/random/boot_id";
-    const ask = () => execOk(remote, host, command, { timeout: SHORT, what: "reading its boot id" });
+    const ask = () => execOk(remote, host, command, { timeout: SHORT, what: "reading the boot ID" });
     const text = await ask().catch((error: unknown) => {
         if (error instanceof BrokenConnectionError) return ask();
         throw error;
@@ -112,23 +112,23 @@ async function follow(
                 throw unfinished(host, step, error.what);
             broken = error.what;
         }
-        if (left <= 0) throw unfinished(host, step, `no end within ${step.deadline}; last seen: ${broken}`);
-        if (broken !== before) report(`${step.what}: ${broken}; asking again`);
+        if (left <= 0) throw unfinished(host, step, `timed out after ${step.deadline}; last seen: ${broken}`);
+        if (broken !== before) report(`${step.what}: ${broken}; retrying`);
         await clock.pause(REDIAL_PAUSE_MILLISECONDS);
     }
 }
 
 function unfinished(host: RemoteHost, { what, unit }: DetachedStep, why: string): RemoteError {
-    const look = `it may still run on the host; look there with: systemctl status ${unit}`;
+    const look = `it may still be running on the host; check there with: systemctl status ${unit}`;
     return new RemoteError(host.name, `${what}: ${why}; ${look}`);
 }
 
 const INTERRUPTED: Readonly<Record<Exclude<RunState["kind"], "ended" | "running">, (what: string) => string>> = {
     killed: (what) => `${what} left no exit status: its unit was stopped or killed; run again`,
-    stopping: (what) => `the host began to shut down while ${what}; run again when it is back`,
+    stopping: (what) => `the host started to shut down while ${what}; run again when it is back`,
     rebooted: (what) => `the host rebooted while ${what}; run again`,
     "not begun": (what) =>
-        `${what} was not begun: the connection broke before, and was not made again within ${BEGIN_WITHIN}; run again`,
+        `${what} was not started: the connection was lost and not restored within ${BEGIN_WITHIN}; run again`,
 };
 
 function conclude(host: RemoteHost, step: DetachedStep, { code, stdout, stderr }: ExecResult): string {
@@ -137,9 +137,9 @@ function conclude(host: RemoteHost, step: DetachedStep, { code, stdout, stderr }
         const what = `${step.what} as unit ${step.unit} failed with exit status ${code}`;
         throw new RemoteError(host.name, what, code, tail(stderr || stdout));
     }
-    if (state.kind === "running") throw unfinished(host, step, `no end within ${step.deadline}`);
+    if (state.kind === "running") throw unfinished(host, step, `timed out after ${step.deadline}`);
     if (state.kind !== "ended") throw new RemoteError(host.name, INTERRUPTED[state.kind](step.what));
     if (state.status === 0) return state.stdout;
-    const what = `${step.what} ended with exit status ${state.status}`;
+    const what = `${step.what} failed with exit status ${state.status}`;
     throw new RemoteError(host.name, what, state.status, tail(stderr || state.stdout));
 }

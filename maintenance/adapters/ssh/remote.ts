@@ -102,7 +102,7 @@ export async function execOk(
 ): Promise<string> {
     const result = await remote.exec(host, command, options);
     if (result.code === 0) return result.stdout;
-    const what = `${options?.what ?? command.slice(0, 100)} ended with exit status ${result.code}`;
+    const what = `${options?.what ?? command.slice(0, 100)} failed with exit status ${result.code}`;
     throw new RemoteError(host.name, what, result.code, tail(result.stderr || result.stdout));
 }
 

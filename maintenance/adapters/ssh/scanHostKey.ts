@@ -23,11 +23,11 @@ export function scanHostKey(address: string, port: number, timeout: Duration): P
             client.destroy();
             reject(new Error(why));
         };
-        const timer = setTimeout(() => fail(`no answer within ${timeout}`), timeout.milliseconds);
+        const timer = setTimeout(() => fail(`no response within ${timeout}`), timeout.milliseconds);
         client.on("error", (error) => fail(error.message));
         client.on("close", () => {
             clearTimeout(timer);
-            fail("the connection was closed before a key came");
+            fail("the connection closed before the host sent a key");
         });
         client.connect({
             host: address,

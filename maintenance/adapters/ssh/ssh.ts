@@ -79,14 +79,14 @@ class SshRemote implements Remote, Tunnels {
         const { client } = await this.connection(host, this.transport(host));
         return new Promise((resolve, reject) => {
             const fail = (why: string) =>
-                reject(new RemoteError(host.name, `no connection to its port ${port} through SSH: ${why}`));
+                reject(new RemoteError(host.name, `cannot connect to port ${port} through SSH: ${why}`));
             try {
                 client.forwardOut("127.0.0.1", 0, "127.0.0.1", port, (error, stream) => {
                     if (error === undefined) resolve(stream);
-                    else fail(`${error.message}; let its sshd forward connections (AllowTcpForwarding)`);
+                    else fail(`${error.message}; enable AllowTcpForwarding in its sshd`);
                 });
             } catch {
-                fail("its SSH connection has ended");
+                fail("its SSH connection has closed");
             }
         });
     }
@@ -125,7 +125,7 @@ class SshRemote implements Remote, Tunnels {
             return (await this.connection(bastion)).client;
         } catch (error) {
             if (error instanceof UnreachableError)
-                throw new BrokenConnectionError(bastion.name, `${error.what}; no host can be asked`);
+                throw new BrokenConnectionError(bastion.name, `${error.what}; no host is reachable`);
             throw error;
         }
     }
@@ -161,8 +161,8 @@ function execute(client: Client, host: RemoteHost, command: string, options: Exe
             reject(error);
         };
         const lost = () =>
-            fail(new BrokenConnectionError(host.name, `the connection broke during: ${summary(command)}`));
-        const late = () => fail(new RemoteError(host.name, `no end within ${timeout} of: ${summary(command)}`));
+            fail(new BrokenConnectionError(host.name, `the connection was lost during: ${summary(command)}`));
+        const late = () => fail(new RemoteError(host.name, `timed out after ${timeout} running: ${summary(command)}`));
         const endTimeout = patientTimeout(late, timeout.milliseconds);
         client.on("close", lost);
         const started = (error: Error | undefined, opened: ClientChannel) => {
@@ -200,12 +200,12 @@ function answered(host: RemoteHost, { code, stdout, stderr }: ExecResult): ExecR
     const { kind, text } = readAnswer(stdout);
     const errors = errorsOf(stderr);
     if (kind === "none" && code < SIGNALLED) {
-        const why = code === 0 ? "; look whether sshd forces another command upon this user" : "";
-        const what = `the login shell of ${host.ssh.user} ended with exit status ${code} before it began a command${why}`;
+        const why = code === 0 ? "; check whether sshd forces a command for this user (ForceCommand)" : "";
+        const what = `the login shell of ${host.ssh.user} exited with status ${code} before it started a command${why}`;
         throw new RemoteError(host.name, what, code, tail(stderr.trim() === "" ? stdout : stderr));
     }
     if (kind !== "whole" && code === 0)
-        throw new RemoteError(host.name, "only a part of the answer came", code, tail(errors));
+        throw new RemoteError(host.name, "the output was truncated", code, tail(errors));
     return { code, stdout: text, stderr: errors };
 }
 

@@ -59,9 +59,10 @@ async function dialOnce(
             client.destroy();
             reject(error);
         };
-        const unreachable = (why: string) => fail(new UnreachableError(host.name, `no SSH at ${where}: ${why}`));
+        const unreachable = (why: string) =>
+            fail(new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${why}`));
         const timer = setTimeout(
-            () => unreachable(`no answer within ${Duration.milliseconds(milliseconds)}`),
+            () => unreachable(`no response within ${Duration.milliseconds(milliseconds)}`),
             milliseconds,
         );
         client.on("ready", () => {
@@ -76,7 +77,7 @@ async function dialOnce(
         try {
             client.connect(connectConfig(host, identity, pin, milliseconds, sock));
         } catch (error) {
-            fail(new RemoteError(host.name, `cannot dial ${where}: ${(error as Error).message}`));
+            fail(new RemoteError(host.name, `cannot connect to ${where}: ${(error as Error).message}`));
         }
     });
 }
@@ -137,14 +138,16 @@ function translate(error: Error & { level?: string }, host: RemoteHost, pin: Hos
         const found = refused ?? "a host without a key of that type";
         return new HostKeyError(
             host.name,
-            `another host key at ${where}: expected ${pin.expected}, found ${found}; if the host was installed anew, pin its new key in the configuration`,
+            `host key mismatch at ${where}: expected ${pin.expected}, found ${found}; if the host was ` +
+                "reinstalled, pin its new key in the configuration",
         );
     }
     if (error.level === "client-authentication" || error.level === "agent") {
         return new RemoteError(
             host.name,
-            `login as ${host.ssh.user} at ${where} refused: ${error.message}; give the right key with --identity or load it into the SSH agent`,
+            `login as ${host.ssh.user} at ${where} refused: ${error.message}; pass the right key with ` +
+                "--identity or load it into the SSH agent",
         );
     }
-    return new UnreachableError(host.name, `no SSH at ${where}: ${error.message}`);
+    return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${error.message}`);
 }

@@ -22,19 +22,19 @@ export function forward(
     return new Promise((resolve, reject) => {
         const unreachable = (why: string) => {
             const where = `${host.address}:${host.ssh.port} through ${through.name}`;
-            reject(new UnreachableError(host.name, `no SSH at ${where}: ${why}`));
+            reject(new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${why}`));
         };
         const broken = (what: string) =>
-            reject(new BrokenConnectionError(through.name, `${what}; no host can be asked`));
+            reject(new BrokenConnectionError(through.name, `${what}; no host is reachable`));
         let isLate = false;
         const late = async () => {
             isLate = true;
-            if (await isAnswering(bastion)) unreachable(`no answer within ${Duration.milliseconds(milliseconds)}`);
-            else broken("it answers nothing any more");
+            if (await isAnswering(bastion)) unreachable(`no response within ${Duration.milliseconds(milliseconds)}`);
+            else broken("it has stopped responding");
         };
         const timer = setTimeout(() => void late(), milliseconds);
         // Said before the requests that are open fail, which are no word about the host.
-        const lost = () => broken("its connection broke");
+        const lost = () => broken("its connection was lost");
         bastion.once("close", lost);
         const forwarded = (error: Error | undefined, stream: ClientChannel) => {
             clearTimeout(timer);

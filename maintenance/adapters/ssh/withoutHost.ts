@@ -5,7 +5,12 @@ export function withoutHost(remote: Remote, left: RemoteHost): Remote {
     return {
         exec: (host, ...command) =>
             host.address === left.address
-                ? Promise.reject(new UnreachableError(host.name, "it is not asked: it is gone, or not this cluster's"))
+                ? Promise.reject(
+                      new UnreachableError(
+                          host.name,
+                          "not contacted: it is permanently lost, or does not belong to this cluster",
+                      ),
+                  )
                 : remote.exec(host, ...command),
         close: () => remote.close(),
     };

@@ -17,10 +17,10 @@ export function initCommand(io: Io): Command {
         .summary("create the stack file for a new cluster")
         .description(
             "Prompts for hosts and their roles, fetches the SSH host keys, shows their fingerprints, and " +
-"writes the stack file that `pulumi up` reads, usually Pulumi.<stack>.yaml. The rest of that " +
-"file is preserved.\n" +
-"It does not log in to any host. Values given as options are not prompted for. All errors are " +
-"reported at once, and nothing is written if there are any (exit status 2).",
+                "writes the stack file that `pulumi up` reads, usually Pulumi.<stack>.yaml. The rest of that " +
+                "file is preserved.\n" +
+                "It does not log in to any host. Values given as options are not prompted for. All errors are " +
+                "reported at once, and nothing is written if there are any (exit status 2).",
         );
     inGroup("The cluster:", [
         new Option("--stack <name>", "name of the stack and of its file (default: prod)").env("QUORATE_STACK"),
@@ -28,16 +28,19 @@ export function initCommand(io: Io): Command {
         hostsOption(
             "--load-balancers",
             "two hosts that hold the virtual IP; `control-planes` to use the control planes; none for an " +
-"external load balancer",
+                "external load balancer",
         ),
         hostsOption("--control-planes", "three, five or seven hosts for the control plane and etcd"),
         hostsOption("--workers", "hosts for pods; without any, pods run on the control planes"),
         new Option(
             "--endpoint <address>",
             "address that clients connect to: an unused address for the virtual IP (VIP), or that of your " +
-"external load balancer",
+                "external load balancer",
         ),
-        new Option("--network <cidr>", "network that contains all hosts (default: the smallest that fits, at least a /24)"),
+        new Option(
+            "--network <cidr>",
+            "network that contains all hosts (default: the smallest that fits, at least a /24)",
+        ),
         new Option("--ssh-user <name>", "root, or a user with passwordless sudo (default: root)"),
         new Option("--ssh-port <port>", "SSH port of all hosts (default: 22)"),
     ]).forEach((option) => command.addOption(option));

@@ -31,17 +31,20 @@ export function probeCommand(io: Io): Command {
         .summary("measure availability, for example during maintenance")
         .description(
             "Sends requests through the endpoint on a fixed schedule, without waiting for earlier responses, " +
-"and counts failures.\n" +
-"Stops after --duration, or on SIGINT or SIGTERM, and prints a report.\n" +
-"Exits with 0 within the error budget, 1 over the budget, and 2 if the measurement is " +
-"inconclusive or the usage is wrong.",
+                "and counts failures.\n" +
+                "Stops after --duration, or on SIGINT or SIGTERM, and prints a report.\n" +
+                "Exits with 0 within the error budget, 1 over the budget, and 2 if the measurement is " +
+                "inconclusive or the usage is wrong.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "5s" });
     inGroup("The measurement:", OPTIONS).forEach((option) => command.addOption(option));
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod --ingress-url http://shop.example.org/ --out probe", "probe until Ctrl-C, and write an HTML report"],
+            [
+                "--stack prod --ingress-url http://shop.example.org/ --out probe",
+                "probe until Ctrl-C, and write an HTML report",
+            ],
             ["--stack prod --duration 1m --budget-failed 3", "probe only the API, for one minute"],
         ]),
     );
@@ -52,7 +55,10 @@ export function probeCommand(io: Io): Command {
 }
 
 const OPTIONS: readonly Option[] = [
-    new Option("--ingress-url <url>", "URL of an application behind the ingress, at the endpoint, e.g. http://10.89.0.10/"),
+    new Option(
+        "--ingress-url <url>",
+        "URL of an application behind the ingress, at the endpoint, e.g. http://10.89.0.10/",
+    ),
     new Option("--ingress-host-header <name>", "Host header to send, if it differs from the URL's host"),
     new Option("--expect-status <list>", "HTTP status codes that count as success, e.g. 200,308")
         .argParser((text) => orUsageError(() => servedStatuses(text)))
@@ -61,7 +67,9 @@ const OPTIONS: readonly Option[] = [
     new Option("--no-api", "do not probe the API; needs no kubeconfig"),
     rateOption("--api-rate <number>", "API reads and writes per second", 8),
     rateOption("--backend-rate <number>", "direct requests per second to each backend server", 1),
-    new Option("--namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default("default"),
+    new Option("--namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default(
+        "default",
+    ),
     limitOption("--duration <duration>", "how long to probe (default: until stopped)"),
     ...budgetOptions(),
     numberOption(
@@ -72,8 +80,9 @@ const OPTIONS: readonly Option[] = [
     ),
     numberOption("--seed <number>", "random seed, to repeat the same request schedule", { whole: true }),
     new Option("--events <file>", "NDJSON file of maintenance events, to correlate with failures"),
-    new Option("--until-input-ends", "stop when standard input closes, for example when the parent process dies").default(
-        false,
-    ),
+    new Option(
+        "--until-input-ends",
+        "stop when standard input closes, for example when the parent process dies",
+    ).default(false),
     new Option("--out <dir>", "write samples.ndjson, report.json and report.html to this directory"),
 ];

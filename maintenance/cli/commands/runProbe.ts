@@ -98,7 +98,10 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
     };
     if (ingressTargets(inventory, plan).length === 0 && !options.api) {
         throw new ConfigError("command line", [
-            { path: "--ingress-url", message: "is missing and --no-api is set, so there is nothing to probe; specify a URL" },
+            {
+                path: "--ingress-url",
+                message: "is missing and --no-api is set, so there is nothing to probe; specify a URL",
+            },
         ]);
     }
     return plan;

@@ -21,7 +21,7 @@ const SETTLE = Duration.seconds(20);
 export const handOverAddress: Phase<HostScope> = {
     name: "hand-over-address",
     purpose: "traffic",
-    title: ({ host }) => `see that ${host.name} does not have the virtual address`,
+    title: ({ host }) => `move the virtual IP away from ${host.name}`,
     shouldRun: (scope) => scope.inventory.endpoint.kind !== "external" && runsBalancer(scope),
     deadline: () => HAND_OVER_DEADLINE,
 
@@ -47,16 +47,16 @@ async function knownOwner(scope: HostScope): Promise<string | undefined> {
     let owner: string | undefined;
     try {
         await awaitNothingLeft(scope, {
-            what: "one load balancer to have the virtual address",
+            what: "exactly one load balancer to hold the virtual IP",
             deadline: SETTLE,
             missing: async () => {
                 owner = onlyOwner(await scope.ports.virtualAddress.owners());
-                return owner === undefined ? ["nobody has it, or several have"] : [];
+                return owner === undefined ? ["no load balancer holds it, or several do"] : [];
             },
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        const next = "see `systemctl status keepalived` on the load balancers, then run again";
+        const next = "check `systemctl status keepalived` on the load balancers, then run again";
         throw new RefusedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
     }
     return owner;

@@ -7,7 +7,7 @@ import { HAD_ADDRESS, mayHaveAddress } from "./handOverAddress";
 export const releaseAddress: Phase<HostScope> = {
     name: "release-address",
     purpose: "traffic",
-    title: ({ host }) => `let ${host.name} have the virtual address again when another balancer fails`,
+    title: ({ host }) => `allow the virtual IP to fail over to ${host.name} again`,
     shouldRun: ({ notes }) => notes.read(HAD_ADDRESS) !== undefined,
     deadline: () => HAND_OVER_DEADLINE,
     run: mayHaveAddress,

@@ -7,7 +7,7 @@ import { HAD_ADDRESS } from "./handOverAddress";
 export const takeAddressBack: Phase<HostScope> = {
     name: "take-address-back",
     purpose: "traffic",
-    title: ({ host }) => `give ${host.name} the virtual address back`,
+    title: ({ host }) => `move the virtual IP back to ${host.name}`,
     shouldRun: ({ settings, notes }) => settings.takeAddressBack && notes.read(HAD_ADDRESS) !== undefined,
     deadline: () => HAND_OVER_DEADLINE,
     run: ({ host, ports, progress }) =>

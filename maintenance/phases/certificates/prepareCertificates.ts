@@ -12,8 +12,8 @@ export const prepareCertificates: Phase<HostScope> = {
     purpose: "check",
     title: ({ host }) =>
         isNode(host)
-            ? `have a new certificate signed for the kubelet of ${host.name}`
-            : `see that the certificates of ${host.name} can be renewed`,
+            ? `request a new kubelet certificate for ${host.name}`
+            : `check that the certificates of ${host.name} can be renewed`,
     // A second key would stay on the host, signed and never used.
     shouldRun: (scope) => !isKubeletRenewed(scope),
 
@@ -22,7 +22,7 @@ export const prepareCertificates: Phase<HostScope> = {
             await ports.certificates.prepare(host.name);
         } catch (error) {
             if (error instanceof LockLostError) throw error;
-            const next = `its certificates are those of before; run \`${action.command}\` again when this is mended`;
+            const next = `its certificates are unchanged; fix this, then run \`${action.command}\` again`;
             throw new RefusedError(`${action.noun} of ${host.name}`, [errorLine(error)], next);
         }
     },

@@ -7,11 +7,11 @@ import { unrenewed } from "./renewedNotes";
 export const proveCertificates: Phase<HostScope> = {
     name: "certificates-proof",
     purpose: "proof",
-    title: ({ host }) => `see that every certificate of ${host.name} is new`,
+    title: ({ host }) => `verify that every certificate of ${host.name} was renewed`,
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
         awaitNothingLeft(scope, {
-            what: `the certificates of ${scope.host.name} to be new`,
+            what: `the certificates of ${scope.host.name} to be renewed`,
             deadline: scope.settings.deadlines.ready,
             missing: async () => unrenewed(scope, await scope.ports.certificates.onHost(scope.host.name)),
         }),

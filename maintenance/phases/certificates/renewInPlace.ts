@@ -7,7 +7,7 @@ import { isRenewed, renewOnce } from "./renewedNotes";
 export const renewInPlace: Phase<HostScope> = {
     name: "renew-in-place",
     purpose: "change",
-    title: ({ host }) => `renew the certificates of ${host.name} and start its servers again`,
+    title: ({ host }) => `renew the certificates of ${host.name} and restart its servers`,
     deadline: () => IN_PLACE_DEADLINE,
     pending: (scope) => Promise.resolve(!isRenewed(scope)),
     run: (scope) => renewOnce(scope, (report) => scope.ports.certificates.renewInPlace(scope.host.name, report)),

@@ -20,7 +20,7 @@ export function unrenewed({ notes }: HostScope, now: readonly CertificateFacts[]
     return Object.entries(before).flatMap(([path, serial]) => {
         const found = now.find((certificate) => certificate.path === path);
         if (found === undefined) return [`${path} is missing`];
-        return found.serial === serial ? [`${path} is the old one`] : [];
+        return found.serial === serial ? [`${path} was not renewed`] : [];
     });
 }
 

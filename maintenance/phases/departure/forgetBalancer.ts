@@ -5,6 +5,6 @@ import type { HostScope } from "../hostScope";
 export const forgetBalancer: Phase<HostScope> = {
     name: "forget-balancer",
     purpose: "traffic",
-    title: ({ host }) => `have the other load balancers forget ${host.name}`,
+    title: ({ host }) => `remove ${host.name} from the other load balancers' peers`,
     run: ({ host, ports }) => ports.virtualAddress.forget(host.name),
 };

@@ -19,7 +19,7 @@ export function gateMembership(name: string): Phase<HostScope> {
     return {
         name,
         purpose: "check",
-        title: ({ host }) => `check that etcd can do without ${host.name}`,
+        title: ({ host }) => `check that etcd tolerates the removal of ${host.name}`,
         deadline: () => SETTLE,
 
         async run(scope) {
@@ -27,7 +27,7 @@ export function gateMembership(name: string): Phase<HostScope> {
             const leaving = { inventory, going: [host.name], runId, forGood: true };
             try {
                 const { asked } = await until({
-                    what: "etcd to be whole without this member",
+                    what: "etcd to be healthy without this member",
                     deadline: SETTLE,
                     clock: ports.clock,
                     observe: async () => ({

@@ -22,7 +22,7 @@ const INTERVAL = Duration.seconds(5);
 export const gatePods: Phase<HostScope> = {
     name: "gate-pods",
     purpose: "check",
-    title: ({ host }) => `check that the pods of ${host.name} have another place`,
+    title: ({ host }) => `check that the pods of ${host.name} can run elsewhere`,
 
     async run(scope) {
         const { host, action, settings } = scope;
@@ -30,14 +30,14 @@ export const gatePods: Phase<HostScope> = {
         const ask = async (kind: keyof Against) => (against = await look(scope))[kind];
         try {
             await awaitNothingLeft(scope, {
-                what: `the pods of ${host.name} to have another place`,
+                what: `the pods of ${host.name} to fit on other nodes`,
                 deadline: SETTLE,
                 interval: INTERVAL,
                 missing: () => ask("place"),
             });
             if (against.all.length === 0) return;
             await awaitNothingLeft(scope, {
-                what: `the pods of ${host.name} to be spared`,
+                what: `the pods of ${host.name} to be safe to evict`,
                 // A budget may allow more in a while, and the drain would ask for as long.
                 deadline: settings.deadlines.drain,
                 interval: INTERVAL,
@@ -45,7 +45,9 @@ export const gatePods: Phase<HostScope> = {
             });
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            const next = `mend this, or drain the node yourself (\`kubectl drain ${host.name}\`) where its pods may be away; then run \`${action.command}\` again`;
+            const next =
+                `fix this, or drain the node yourself (\`kubectl drain ${host.name}\`) if its pods can be ` +
+                `unavailable; then run \`${action.command}\` again`;
             throw new RefusedError(`${action.noun} of ${host.name}`, [error.lastObservation], next);
         }
     },

@@ -17,12 +17,12 @@ const MARGIN = Duration.seconds(30);
 export const moveLeasesAway: Phase<HostScope> = {
     name: "move-leases",
     purpose: "control-plane",
-    title: ({ host }) => `see that ${host.name} leads neither scheduling nor controllers`,
+    title: ({ host }) => `move scheduler and controller-manager leadership away from ${host.name}`,
 
     async run({ host, ports, progress }) {
         const leases = () => ports.leaders.leases();
         await until({
-            what: `scheduler and controller-manager to be led from another host than ${host.name}`,
+            what: `scheduler and controller-manager leadership to move away from ${host.name}`,
             deadline: longest(await leases()).plus(MARGIN),
             clock: ports.clock,
             observe: () => leases().then((seen) => whyHere(seen, host.name), errorLine),
@@ -36,7 +36,7 @@ export const moveLeasesAway: Phase<HostScope> = {
 function whyHere(leases: readonly LeaseFacts[], host: string): string {
     return leases
         .filter((lease) => lease.holder === "" || holderHost(lease) === host)
-        .map(({ name, holder }) => (holder === "" ? `nobody holds ${name}` : `${holder} holds ${name}`))
+        .map(({ name, holder }) => (holder === "" ? `${name} has no holder` : `${holder} holds ${name}`))
         .join("; ");
 }
 

@@ -11,7 +11,7 @@ export const memberBack: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
         awaitNothingLeft(scope, {
-            what: `the etcd member of ${scope.host.name} to answer`,
+            what: `the etcd member of ${scope.host.name} to respond`,
             deadline: scope.settings.deadlines.ready,
             missing: () => memberMissing(scope),
         }),

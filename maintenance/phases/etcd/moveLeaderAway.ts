@@ -12,7 +12,7 @@ const DEADLINE = Duration.seconds(15);
 export const moveLeaderAway: Phase<HostScope> = {
     name: "move-leader",
     purpose: "control-plane",
-    title: ({ host }) => `see that ${host.name} does not lead etcd`,
+    title: ({ host }) => `transfer etcd leadership away from ${host.name}`,
     deadline: () => DEADLINE,
     shouldRun: runsMember,
 
@@ -21,7 +21,7 @@ export const moveLeaderAway: Phase<HostScope> = {
             await seeLeaderElsewhere(scope);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            const next = "see `quorate etcd members` and the disks of its members, then run again";
+            const next = "check `quorate etcd members` and the members' disks, then run again";
             throw new RefusedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
         }
     },
@@ -36,7 +36,7 @@ export function runsMember({ host, inventory }: HostScope): boolean {
 export function seeLeaderElsewhere(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     return awaitNothingLeft(scope, {
-        what: `etcd to be led by another member than ${host.name}`,
+        what: `etcd leadership to move away from ${host.name}`,
         deadline: DEADLINE,
         missing: async () => {
             await ports.etcd.moveLeaderAway(host.name);

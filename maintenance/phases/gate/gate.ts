@@ -48,14 +48,14 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
     return {
         name,
         purpose: "check",
-        title: ({ host }) => `check that the cluster can do without ${host.name}`,
+        title: ({ host }) => `check that the cluster tolerates the loss of ${host.name}`,
         deadline: () => SETTLE,
         async run(scope) {
             const isForced = scope.settings.policy === "force";
             let last: Found = { objections: [], pods: [] };
             try {
                 const { asked } = await until({
-                    what: `the cluster to be whole without ${scope.host.name}`,
+                    what: `the cluster to be healthy without ${scope.host.name}`,
                     deadline: SETTLE,
                     interval: LOOK_INTERVAL,
                     clock: scope.ports.clock,
@@ -70,7 +70,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
                 throw refusal(scope, last);
             }
             if (last.ownWork !== undefined) await noteOwnWork(scope, last.ownWork);
-            if (last.pods.length > 0) scope.progress.warn(`goes on, although ${last.pods.join("; ")}`);
+            if (last.pods.length > 0) scope.progress.warn(`continuing although ${last.pods.join("; ")}`);
         },
     };
 }
@@ -80,7 +80,7 @@ function refusal({ host, action }: HostScope, { objections, pods }: Found): Refu
     return new Refusal(
         `${action.noun} of ${host.name}`,
         [...objections, ...pods],
-        `the host was put back as it was; run \`${action.command}\` again when this is mended`,
+        `the changes to the host were rolled back; fix this, then run \`${action.command}\` again`,
     );
 }
 
@@ -103,7 +103,7 @@ async function look(scope: HostScope, options: GateOptions): Promise<Found> {
         ]);
         return { objections: [...objections, ...steps], pods, ownWork };
     } catch (error) {
-        return { objections: [`it cannot be asked (${errorLine(error)})`], pods: [] };
+        return { objections: [`it is unreachable (${errorLine(error)})`], pods: [] };
     }
 }
 
@@ -123,12 +123,15 @@ async function found({ inventory, ports, host, together, runId }: HostScope, opt
 /** `pulumi up` may begin beside a run that has stopped, and changes workers beside any run. */
 async function stepsOfUp({ inventory, ports, host }: HostScope): Promise<string[]> {
     const { step } = await upAtWork(ports.hosts, [...new Set([host.name, ...sharedHosts(inventory)])]);
-    return step === undefined ? [] : [`${step} is at work: wait until it has ended`];
+    return step === undefined ? [] : [`${step} is in progress: wait until it finishes`];
 }
 
 /** Whoever has cordoned it, this run or a person before (F55). */
 function opened({ nodes }: TakeOutFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && !cordoned)
-        .map(({ name }) => `node ${name} was uncordoned after its drain had begun: ask who wants it, and why`);
+        .map(
+            ({ name }) =>
+                `node ${name} was uncordoned after its drain had started: find out who uncordoned it, and why`,
+        );
 }

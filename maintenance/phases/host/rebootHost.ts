@@ -83,13 +83,13 @@ async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
     let last: Seen = { bootId: before };
     try {
         await until({
-            what: `${host.name} to answer with a new boot id`,
+            what: `${host.name} to respond with a new boot ID`,
             deadline: settings.deadlines.boot,
             interval: INTERVAL,
             clock: ports.clock,
             observe: async () => (last = await look(scope)),
             satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
-            describe: (seen) => ("bootId" in seen ? `it answers, and has not rebooted yet` : seen.silent),
+            describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.silent),
             report: (line) => progress.report(line),
         });
     } catch (error) {
@@ -120,22 +120,29 @@ async function look({ host, ports }: HostScope): Promise<Seen> {
 }
 
 function unasked(host: string, why: string): string {
-    return `${host} does not say its boot id within ${ANSWER} (${why}), so it was not told to reboot; mend this, then run \`quorate resume\``;
+    return (
+        `${host} did not report its boot ID within ${ANSWER} (${why}), so no reboot was requested; fix this, ` +
+        "then run `quorate resume`"
+    );
 }
 
 function untold(host: string): string {
-    return `${host} was not told to reboot: this run has stood still, and the host has not said the same boot id since; run \`quorate resume\``;
+    return (
+        `no reboot of ${host} was requested: this run was suspended, and the host has not confirmed its boot ID ` +
+        "since; run `quorate resume`"
+    );
 }
 
 function explain(host: string, last: Seen, before: string, deadline: Duration): string {
     if ("bootId" in last) {
         return (
-            `${host} has still boot id ${before}, ${deadline} after it was told to reboot; expected a new one; ` +
-            "look at `journalctl -b` and `systemctl list-jobs` on it, reboot it by hand, then run `quorate resume`"
+            `${host} still has boot ID ${before}, ${deadline} after the reboot was requested; expected a new ` +
+            "one; check `journalctl -b` and `systemctl list-jobs` on the host, reboot it manually, then run " +
+            "`quorate resume`"
         );
     }
     return (
-        `${host} does not come back: no answer with a new boot id within ${deadline} of the reboot (${last.silent}); ` +
-        "look at its console, bring it up, then run `quorate resume`"
+        `${host} did not come back: no response with a new boot ID within ${deadline} of the reboot ` +
+        `(${last.silent}); check its console, start it, then run \`quorate resume\``
     );
 }

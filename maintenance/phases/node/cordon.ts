@@ -21,7 +21,8 @@ export const cordon: Phase<HostScope> = {
             await untilTaken(scope, wait, () => ports.nodes.cordon(host.name, runId));
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            const next = "see that these credentials may patch nodes, and that admission lets them, then run again";
+            const next =
+                "check that these credentials can patch nodes and that admission control allows it, then run again";
             throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
         }
     },

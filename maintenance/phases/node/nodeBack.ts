@@ -13,7 +13,7 @@ import { notedOwnWork } from "./ownWorkNote";
 export const nodeBack: Phase<HostScope> = {
     name: "node-back",
     purpose: "proof",
-    title: ({ host }) => `wait for the pods of node ${host.name} itself`,
+    title: ({ host }) => `wait for the DaemonSet and static pods of ${host.name}`,
     deadline: ({ settings }) => settings.deadlines.ready,
 
     async run(scope) {
@@ -49,7 +49,7 @@ function watchAbsentWork(scope: HostScope): () => Promise<readonly string[]> {
     return async () => {
         const absent = before === undefined ? [] : await ports.nodes.absentWork(host.name, before);
         if (absent.length === 0 || ports.clock.monotonic() - begun < patience) return absent;
-        if (!hasWarned) progress.warn(`${host.name} goes on without what ran there before: ${absent.join("; ")}`);
+        if (!hasWarned) progress.warn(`continuing without pods that ran on ${host.name} before: ${absent.join("; ")}`);
         hasWarned = true;
         return [];
     };
@@ -59,7 +59,7 @@ function watchAbsentWork(scope: HostScope): () => Promise<readonly string[]> {
 async function removeEnded({ host, ports, progress }: HostScope): Promise<void> {
     const removed = await ports.nodes.removeEnded(host.name);
     if (removed.length === 0) return;
-    progress.report(`the shutdown has ended ${removed.join(", ")}; removed, to be made anew`);
+    progress.report(`the shutdown terminated ${removed.join(", ")}; deleted, to be recreated`);
 }
 
 function unreadyWork(scope: HostScope): Promise<readonly string[]> {

@@ -6,7 +6,7 @@ import { awaitProof } from "../awaitProof";
 export const proveNetwork: Phase<HostScope> = {
     name: "network-proof",
     purpose: "proof",
-    title: ({ host }) => `prove that the pod network reaches from ${host.name} to other nodes`,
+    title: ({ host }) => `verify pod network connectivity from ${host.name} to other nodes`,
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
         awaitProof(scope, `the pod network of ${scope.host.name}`, () =>

@@ -31,7 +31,8 @@ export async function askForEviction(
         const result = await evict(pod);
         if (result.kind === "forbidden") {
             const next =
-                "the host was put back as it was; give a kubeconfig that may create pods/eviction, then run again";
+                "the changes to the host were rolled back; use a kubeconfig that can create pods/eviction, " +
+                "then run again";
             throw new RefusedError(`${action.noun} of ${host.name}`, [result.reason], next);
         }
         if (result.kind !== "blocked") return undefined;
@@ -59,6 +60,6 @@ export async function tryEviction({ ports }: HostScope, pod: EvictablePod): Prom
 }
 
 function describe({ namespace, name }: EvictablePod, { budget, reason }: Blocked): string {
-    const holder = budget === "" ? "cannot be evicted" : `is held by PodDisruptionBudget ${budget}`;
+    const holder = budget === "" ? "cannot be evicted" : `is blocked by PodDisruptionBudget ${budget}`;
     return `pod ${namespace}/${name} ${holder} (${reason})`;
 }

@@ -68,7 +68,7 @@ class Evictions {
         // Nobody can say when an owner of another kind is whole: its pods at least do not end together.
         const isKnown = kindToAwait(pod.owner) !== undefined;
         const short = await this.waitFor(pod, () => (isKnown ? ports.pods.lacking(pod) : this.endingSiblings(pod)));
-        const why = `${inWords(pod)} cannot be spared (${short})`;
+        const why = `${inWords(pod)} is not safe to evict (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
         else if (short !== "") this.held.push({ pod, why });
         if (this.isOver()) return;
@@ -105,7 +105,7 @@ class Evictions {
     /** @returns what was still missing when the time was over; empty when nothing is */
     private async waitFor(pod: EvictablePod, missing: () => Promise<readonly string[]>): Promise<string> {
         try {
-            const what = `${pod.owner} to do without ${inWords(pod)}`;
+            const what = `${pod.owner} to tolerate the eviction of ${inWords(pod)}`;
             await awaitNothingLeft(this.scope, { what, deadline: this.patience("whole", pod), missing });
             return "";
         } catch (error) {
@@ -124,7 +124,7 @@ class Evictions {
             .flat()
             .filter((other) => other.uid !== pod.uid && ownerKey(other) === ownerKey(pod))
             .filter(({ uid, ending }) => ending || left.has(uid))
-            .map((other) => `${inWords(other)} is ending`);
+            .map((other) => `${inWords(other)} is terminating`);
     }
 
     private patience(kind: "whole" | "granted", pod: EvictablePod): Duration {

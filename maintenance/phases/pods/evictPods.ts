@@ -52,7 +52,7 @@ export async function podsThere(scope: HostScope): Promise<readonly EvictablePod
     const { host, ports, settings } = scope;
     let pods: readonly EvictablePod[] = [];
     await awaitNothingLeft(scope, {
-        what: `an API server to say which pods are on ${host.name}`,
+        what: `an API server to list the pods on ${host.name}`,
         deadline: settings.deadlines.drain,
         missing: async () => {
             pods = await ports.pods.evictable([host.name]);
@@ -79,13 +79,13 @@ function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
     const known = new Set(evictedBefore(scope).map(({ uid }) => uid));
     const came = pods
         .filter(({ uid }) => !known.has(uid))
-        .map(({ namespace, name }) => `pod ${namespace}/${name} came to ${host.name} after it was cordoned`);
+        .map(({ namespace, name }) => `pod ${namespace}/${name} arrived on ${host.name} after it was cordoned`);
     if (came.length === 0) return;
     if (settings.policy !== "force") {
-        const next = "look what puts it there (a node name in its template, `kubectl uncordon`), then run again";
+        const next = "check what places it there (a nodeName in its template, `kubectl uncordon`), then run again";
         throw new BlockedError(`${action.noun} of ${host.name}`, came, next);
     }
-    progress.warn(`goes on, although ${came.join("; ")}`);
+    progress.warn(`continuing although ${came.join("; ")}`);
 }
 
 async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
@@ -94,20 +94,21 @@ async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promis
     throw new BlockedError(
         `${scope.action.noun} of ${scope.host.name}`,
         held.map(({ why }) => why),
-        "scale the workload up, loosen its budget, mend what else holds it or delete the pod, then run again",
+        "scale the workload up, relax its PodDisruptionBudget, fix what else blocks the eviction, or delete " +
+            "the pod; then run again",
     );
 }
 
 async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
     const { host, ports } = scope;
     const uids = new Set(pods.map(({ uid }) => uid));
-    await orBlocked(scope, "look why they do not end (`kubectl describe pod`), then run again", () =>
+    await orBlocked(scope, "check why they do not terminate (`kubectl describe pod`), then run again", () =>
         awaitNothingLeft(scope, {
             what: `the evicted pods to leave ${host.name}`,
             deadline: timeToEnd(scope, pods),
             missing: async () => {
                 const left = (await ports.pods.evictable([host.name])).filter(({ uid }) => uids.has(uid));
-                return left.map(({ namespace, name }) => `pod ${namespace}/${name} is ending`);
+                return left.map(({ namespace, name }) => `pod ${namespace}/${name} is terminating`);
             },
         }),
     );

@@ -22,7 +22,7 @@ export const evictRest: Phase<HostScope> = {
         for (const pod of back) progress.warn(stays(pod));
         const evicted = evictedBefore(scope);
         if (evicted.length === 0) return;
-        const next = "look why the replacements are not ready (`kubectl get pods -A -o wide`), then run again";
+        const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), then run again";
         await orBlocked(scope, next, () =>
             awaitNothingLeft(scope, {
                 what: `the pods evicted from ${host.name} to be replaced`,
@@ -35,7 +35,7 @@ export const evictRest: Phase<HostScope> = {
 
 function stays({ namespace, name, node, owner }: EvictablePod): string {
     return (
-        `pod ${namespace}/${name} is back on ${node}: it tolerates the cordon, so it goes through the reboot there, ` +
-        `as a DaemonSet's pod does; take that toleration from ${owner} if it should move`
+        `pod ${namespace}/${name} is back on ${node}: it tolerates the cordon, so it stays there during the ` +
+        `reboot, like a DaemonSet pod; remove that toleration from ${owner} if it should move`
     );
 }

@@ -13,5 +13,5 @@ export async function podsSinceDrain(scope: HostScope): Promise<string[]> {
     const pods = await ports.pods.evictable([host.name]);
     return pods
         .filter((pod) => pod.started && !known.has(pod.uid) && !isBack(scope, pod))
-        .map(({ namespace, name }) => `pod ${namespace}/${name} came to ${host.name} after its drain`);
+        .map(({ namespace, name }) => `pod ${namespace}/${name} arrived on ${host.name} after the drain`);
 }

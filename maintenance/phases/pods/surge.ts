@@ -29,14 +29,14 @@ type Surged = Omit<SinglePod, "obstacle"> & {
 export const surge: Phase<HostScope> = {
     name: "surge",
     purpose: "pods",
-    title: ({ host }) => `have new pods made before the only ones on ${host.name} end`,
+    title: ({ host }) => `start replacements for the single-replica pods on ${host.name}`,
     shouldRun: ({ settings }) => settings.surge,
 
     async run(scope) {
         const before = await surgingPods(scope);
         if (before.length + surgedBefore(scope).length === 0) return;
         await awaitOthersCordoned(scope);
-        const next = "look why the new pod does not come (`kubectl rollout status`), then run again";
+        const next = "check why the new pod does not start (`kubectl rollout status`), then run again";
         await orBlocked(scope, next, async () => {
             await awaitRollouts(scope, [...before, ...surgedBefore(scope)]);
             const pods = await remember(scope, await surgingPods(scope));
@@ -68,7 +68,7 @@ async function remember(scope: HostScope, pods: readonly SinglePod[]): Promise<r
 
 function order(scope: HostScope, pod: Surged): Promise<void> {
     const wait = {
-        what: `${ownerLabel(pod)} to be told to make its pod anew`,
+        what: `the rollout restart of ${ownerLabel(pod)} to be accepted`,
         deadline: scope.settings.deadlines.drain,
     };
     return untilTaken(scope, wait, () => scope.ports.rollouts.restart(pod, pod.at));
@@ -85,7 +85,7 @@ async function awaitOthersCordoned(scope: HostScope): Promise<void> {
             deadline: OTHERS_CORDONED,
             missing: async () => {
                 const nodes = await Promise.all(others.map((name) => ports.nodes.node(name)));
-                return nodes.flatMap((node) => (node?.cordoned === false ? [`${node.name} is open`] : []));
+                return nodes.flatMap((node) => (node?.cordoned === false ? [`${node.name} is not cordoned`] : []));
             },
         });
     } catch (error) {
@@ -106,6 +106,6 @@ async function awaitRollouts(scope: HostScope, pods: readonly (SinglePod | Surge
         if (left.length === 0) return ports.pods.unsettled(pods);
         return left.map(({ namespace, name, owner }) => `pod ${namespace}/${name} of ${owner} is still there`);
     };
-    const what = `new pods elsewhere for the only ones on ${host.name}`;
+    const what = `replacements for the single-replica pods on ${host.name}`;
     await awaitNothingLeft(scope, { what, deadline, missing });
 }

@@ -11,10 +11,10 @@ import { orBlocked } from "./evictPods";
 export const volumesDetached: Phase<HostScope> = {
     name: "volumes-detached",
     purpose: "pods",
-    title: ({ host }) => `wait for volumes to leave ${host.name}`,
+    title: ({ host }) => `wait for volumes to detach from ${host.name}`,
     deadline: ({ settings }) => settings.deadlines.volumes,
     run: (scope) =>
-        orBlocked(scope, "look at `kubectl get volumeattachments` and the storage driver, then run again", () =>
+        orBlocked(scope, "check `kubectl get volumeattachments` and the storage driver, then run again", () =>
             awaitNothingLeft(scope, {
                 what: `volumes to be detached from ${scope.host.name}`,
                 deadline: scope.settings.deadlines.volumes,

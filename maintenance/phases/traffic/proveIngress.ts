@@ -7,11 +7,11 @@ import { behindBalancers } from "./behindBalancers";
 export const proveIngress: Phase<HostScope> = {
     name: "ingress-proof",
     purpose: "proof",
-    title: ({ host }) => `prove that ingress through ${host.name} answers`,
+    title: ({ host }) => `verify ingress through ${host.name}`,
     shouldRun: behindBalancers,
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
-        awaitProof(scope, `good answers through the ingress of ${scope.host.name}`, () =>
+        awaitProof(scope, `successful responses through the ingress of ${scope.host.name}`, () =>
             scope.ports.hosts.ingressProof(scope.host.name),
         ),
 };

@@ -6,7 +6,7 @@ import { apiBehindBalancers } from "./behindBalancers";
 export const restoreApi: Phase<HostScope> = {
     name: "restore-api",
     purpose: "traffic",
-    title: ({ host }) => `put ${host.name} back into the API`,
+    title: ({ host }) => `return ${host.name} to API rotation`,
     shouldRun: apiBehindBalancers,
     run: ({ host, ports }) => ports.balancers.setApi(host.name, "ready"),
 };

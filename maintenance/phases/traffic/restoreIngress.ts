@@ -7,7 +7,7 @@ import { behindBalancers } from "./behindBalancers";
 export const restoreIngress: Phase<HostScope> = {
     name: "restore-ingress",
     purpose: "traffic",
-    title: ({ host }) => `put ${host.name} back into ingress`,
+    title: ({ host }) => `return ${host.name} to ingress rotation`,
     shouldRun: behindBalancers,
     deadline: ({ settings }) => settings.deadlines.ready,
 

@@ -10,15 +10,14 @@ import { apiBehindBalancers } from "./behindBalancers";
 export const withdrawApi: Phase<HostScope> = {
     name: "withdraw-api",
     purpose: "traffic",
-    title: ({ host }) => `take ${host.name} out of the API`,
+    title: ({ host }) => `take ${host.name} out of API rotation`,
     shouldRun: apiBehindBalancers,
     deadline: () => END_API_CONNECTIONS_DEADLINE,
 
     async run({ host, ports, progress }) {
         await ports.balancers.setApi(host.name, "drain");
         const left = await ports.balancers.endApiConnections(host.name);
-        if (left > 0)
-            progress.warn(`${left} API connections had no quiet moment; the stop of the API server ends them`);
+        if (left > 0) progress.warn(`${left} API connections were never idle; they close when the API server stops`);
     },
 
     undo: ({ host, ports }) => ports.balancers.setApi(host.name, "ready"),

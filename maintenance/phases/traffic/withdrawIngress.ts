@@ -13,7 +13,7 @@ import { behindBalancers } from "./behindBalancers";
 export const withdrawIngress: Phase<HostScope> = {
     name: "withdraw-ingress",
     purpose: "traffic",
-    title: ({ host }) => `take ${host.name} out of ingress`,
+    title: ({ host }) => `take ${host.name} out of ingress rotation`,
     shouldRun: behindBalancers,
     deadline: ({ settings }) => settings.deadlines.sessions,
 
@@ -22,25 +22,25 @@ export const withdrawIngress: Phase<HostScope> = {
         await ports.balancers.setIngress(host.name, "maint");
         try {
             await awaitNothingLeft(scope, {
-                what: `the sessions of ${host.name} to end`,
+                what: `the sessions of ${host.name} to close`,
                 deadline: settings.deadlines.sessions,
                 missing: () => sessions(scope),
             });
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            progress.warn(`${error.message}; they end with the ${action.noun}`);
+            progress.warn(`${error.message}; the ${action.noun} will close them`);
         }
     },
 
     async undo(scope) {
         const { host, ports, progress } = scope;
         try {
-            await awaitProof(scope, `good answers through the ingress of ${host.name}`, () =>
+            await awaitProof(scope, `successful responses through the ingress of ${host.name}`, () =>
                 ports.hosts.ingressProof(host.name),
             );
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            progress.warn(`${error.message}; it is put back into ingress all the same`);
+            progress.warn(`${error.message}; returning it to ingress rotation anyway`);
         }
         await ports.balancers.setIngress(host.name, "ready");
     },

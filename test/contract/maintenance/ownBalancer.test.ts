@@ -99,7 +99,7 @@ describe("the hook of a balancer of one's own", function () {
             const hook = { program: example() };
             writeFileSync(join(folder, "stuck"), "");
             const limits = { state: Duration.seconds(2), drain: Duration.seconds(2), ready: Duration.seconds(2) };
-            await assert.rejects(callHook(hook, limits)("drain", [cp1]), /own-balancer 1 drain did not end within 2s/);
+            await assert.rejects(callHook(hook, limits)("drain", [cp1]), /own-balancer 1 drain timed out after 2s/);
             assert.deepEqual(drained(), [true, false]);
             rmSync(join(folder, "stuck"));
             await callHook(hook)("drain", [cp1]);
@@ -152,7 +152,7 @@ describe("the hook of a balancer of one's own", function () {
             const failing = program("failing", "#!/bin/bash\necho first >&2; echo 'no such pool' >&2; exit 7");
             await assert.rejects(
                 callHook({ program: failing })("ready", [cp1]),
-                /failing 1 ready ended with exit status 7 \(no such pool\); expected 0/,
+                /failing 1 ready exited with exit status 7 \(no such pool\); expected 0/,
             );
             await assert.rejects(callHook({ program: join(folder, "none") })("state", []), /cannot be run: .*ENOENT/);
         });

@@ -59,7 +59,7 @@ describe("quorate probe", function () {
     it("leaves none of its objects behind when only some can be made", async () => {
         api.state.quota = 3;
         const { code, stderr } = await probe("--duration", "1s");
-        assert.match(stderr, /could not be made at .*exceeded quota/);
+        assert.match(stderr, /cannot create .*exceeded quota/);
         assert.deepEqual([code, api.state.objects.size], [2, 0]);
     });
 
@@ -71,7 +71,7 @@ describe("quorate probe", function () {
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", "--events", events);
         assert.equal(code, 1);
         assert.match(stdout, /ingress\/(new|reused): status no server, during drain on w1\n/);
-        assert.match(stdout, /: over budget\n {2}40 failed requests; the budget is 0\n$/);
+        assert.match(stdout, /: over budget\n {2}40 failed requests; the error budget is 0\n$/);
     });
 
     it("prints an application's escape sequences as text, and reads UTF-16 events", async () => {
@@ -112,14 +112,14 @@ describe("quorate probe", function () {
         const limits = ["--max-in-flight", "10", "--timeout", "2s"];
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", ...limits);
         assert.equal(code, 2);
-        assert.match(stdout, /: invalid\n(.*\n)* {2}\d+ requests could not be sent: too many were under way/);
+        assert.match(stdout, /: invalid\n(.*\n)* {2}\d+ requests could not be sent: too many were in flight/);
     });
 
     it("notices writes of which the watch does not tell, although they succeed", async () => {
         api.state.telling = false;
         const { code, stdout } = await probe("--duration", "1s", "--timeout", "3s");
         assert.equal(code, 1);
-        assert.match(stdout, /api-watch: unseen the watch did not tell of write \d+ within 3000 ms/);
+        assert.match(stdout, /api-watch: unseen the watch did not deliver write \d+ within 3000 ms/);
     });
 
     it("opens a watch that ended again, from the present when its version is gone, and counts the gap", async () => {
@@ -146,13 +146,16 @@ describe("quorate probe", function () {
         await cluster.api.close();
         const { code, stderr } = await probe("--duration", "1s");
         assert.equal(code, 2);
-        assert.match(stderr, /ConfigMap default\/quorate-probe-\w+-0 could not be made at 127\.0\.0\.1:\d+: refused: /);
+        assert.match(
+            stderr,
+            /cannot create the probe's ConfigMap default\/quorate-probe-\w+-0 at 127\.0\.0\.1:\d+: refused: /,
+        );
         cluster.api = await startProbeApi(authority);
     });
 
     for (const [what, args, message] of [
         ["nothing to probe", ["--no-api"], /--ingress-url: is missing and --no-api is set/],
-        ["an address that is none", ["--ingress-url", "10.89.0.10"], /--ingress-url: 10\.89\.0\.10 is no address/],
+        ["an address that is none", ["--ingress-url", "10.89.0.10"], /--ingress-url: 10\.89\.0\.10 is not a valid URL/],
         ["a rate of nothing", ["--rate", "0"], /expected a number, more than 0/],
         ["a share above 1", ["--min-rate", "2"], /expected a number, 0 or more and at most 1/],
         ["a budget that is no count", ["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
@@ -184,7 +187,7 @@ describe("quorate probe", function () {
         child.kill("SIGTERM");
         assert.equal(await ended, 2);
         const { invalid, failures } = cluster.report();
-        assert.match(invalid.join("\n"), /^only \d+ of \d+ planned requests tell about ingress\/new/);
+        assert.match(invalid.join("\n"), /^only \d+ of \d+ planned requests to ingress\/new/);
         assert.deepEqual(failures, []);
     });
 });

@@ -53,7 +53,7 @@ describe("quorate probe is not fooled", function () {
     it("by a suspended machine: the hour without requests was not measured", async () => {
         assert.equal(await endedAfterMore(await tricked("suspended", "--max-stall", "10s")), 2);
         const { invalid, stalls, start, end } = cluster.report();
-        assert.match(invalid.join("\n"), /stood still for 3[56]\d\ds, /);
+        assert.match(invalid.join("\n"), /stalled for 3[56]\d\ds, /);
         assert.ok(stalls.some(({ milliseconds }) => Math.abs(milliseconds - 3600e3) < 60e3));
         assert.ok(end - start > 3600e3);
     });
@@ -81,7 +81,7 @@ describe("quorate probe is not fooled", function () {
         assert.equal(code, 2, stderr);
         assert.match(
             stderr,
-            /answers HTTP 308 \(redirected to https:\/\/shop\.test\/\), which does not count as served/,
+            /responds with HTTP 308 \(redirected to https:\/\/shop\.test\/\), which does not count as success/,
         );
         assert.equal(cluster.web.requests, 5);
         assert.equal((await cluster.probe(...args, "--expect-status", "308")).code, 0);
@@ -96,7 +96,7 @@ describe("quorate probe is not fooled", function () {
         state.restore();
         const { code, stdout } = await running;
         assert.equal(code, 1, stdout);
-        assert.match(stdout, /lost acknowledged write \d+ is gone/);
+        assert.match(stdout, /lost acknowledged write \d+ was lost/);
     });
 
     it("by a last write that is gone when nobody asks any more", async () => {
@@ -108,7 +108,7 @@ describe("quorate probe is not fooled", function () {
         };
         const { code, stdout } = await cluster.probe("--duration", "2s");
         assert.equal(code, 1, stdout);
-        assert.match(stdout, /lost acknowledged write \d+ is gone/);
+        assert.match(stdout, /lost acknowledged write \d+ was lost/);
     });
 
     it("by its own resolver: names are looked up once", async () => {

@@ -50,7 +50,7 @@ export function controlled(lab: ClusterLab): void {
         const { status, stderr } = await lab.quorate(...W1, "--hook-before", hook);
         assert.equal(status, 4, stderr);
         assert.match(stderr, /^quorate: no ticket for w1$/m);
-        assert.match(stderr, /reboot of w1 refused: --hook-before: the command ended with exit status 3; expected 0/);
+        assert.match(stderr, /reboot of w1 refused: --hook-before: the command exited with exit status 3; expected 0/);
         await unchanged(lab, before);
     });
 

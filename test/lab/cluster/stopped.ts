@@ -17,7 +17,7 @@ export function stopped(lab: ClusterLab): void {
             const before = await traces(lab);
             const { status, stderr } = await lab.quorate(...budgetComesLater(lab), "--drain-timeout", "15s");
             assert.equal(status, 4, stderr);
-            assert.match(stderr, /pod default\/held is held by PodDisruptionBudget default\/idle \(.*\); scale the/);
+            assert.match(stderr, /pod default\/held is blocked by PodDisruptionBudget default\/idle \(.*\); scale the/);
             assert.deepEqual(undone(lab), ["cordon", "withdraw-ingress"]);
             await unchanged(lab, before);
         } finally {
@@ -41,7 +41,7 @@ export function stopped(lab: ClusterLab): void {
             assert.equal(await run.ended, 4, run.said);
             assert.match(
                 run.said,
-                /waited 35s for the evicted pods to leave cp3; last seen: pod default\/slow is ending;/,
+                /timed out after 35s waiting for the evicted pods to leave cp3; last seen: pod default\/slow is terminating;/,
             );
             assert.deepEqual(undone(lab), ["cordon", "withdraw-ingress"]);
             await unchanged(lab, before);
@@ -81,7 +81,7 @@ export function stopped(lab: ClusterLab): void {
             await startIdle(lab, [{ name: "held", node: "cp3" }]);
             const before = await traces(lab);
             const run = new Beside(lab.startQuorate(...budgetComesLater(lab)));
-            await run.untilSaid(/pod default\/held is held by/);
+            await run.untilSaid(/pod default\/held is blocked by/);
             run.signal("SIGKILL");
             await run.ended;
             await kubectlOk(lab, "cordon", "w2");
@@ -106,7 +106,7 @@ export function stopped(lab: ClusterLab): void {
         const words = ["--host", "w1", "w2", "--no-probe", "--boot-timeout", "45s"];
         const { status, stderr } = await lab.quorate("reboot", ...words);
         assert.equal(status, 1, stderr);
-        assert.match(stderr, /w1 does not come back: no answer with a new boot id within 45s .*; look at its console/);
+        assert.match(stderr, /w1 did not come back: no response with a new boot ID within 45s .*; check its console/);
         assert.match(
             stderr,
             /no other host was touched after it; the run keeps its lock: see to w1, then run `quorate/,

@@ -64,7 +64,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
         await seen(hosts, "begun");
         await hosts.lab("ssh", HOST, "systemctl reboot");
         const { error } = await outcome;
-        assert.match(error ?? "", /^w1: the host (rebooted|began to shut down) while testing; run again/);
+        assert.match(error ?? "", /^w1: the host (rebooted|started to shut down) while testing; run again/);
         await until({
             what: `${HOST} to answer`,
             deadlineMs: 60_000,

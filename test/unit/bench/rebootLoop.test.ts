@@ -91,7 +91,7 @@ describe("a loop by hand", () => {
         const hosts = new HandHosts({ bootSeconds: Infinity, readySeconds: 0 });
         await assert.rejects(
             handLoop(loop("c", ["w1"]), hosts, recordingLog(hosts.clock)),
-            /w1 to answer with a new boot id; last seen: no answer/,
+            /w1 to respond with a new boot ID; last seen: no answer/,
         );
     });
 

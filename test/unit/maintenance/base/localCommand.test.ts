@@ -12,10 +12,10 @@ describe("a command of the operator's own", () => {
 
     it("says how it ended, and does not repeat itself: it may hold a password", async () => {
         await assert.rejects(runIt("token=secret; exit 3", {}), {
-            message: "the command ended with exit status 3; expected 0",
+            message: "the command exited with exit status 3; expected 0",
         });
         await assert.rejects(runIt("kill -KILL $$", {}), {
-            message: "the command ended with SIGKILL; expected 0",
+            message: "the command exited with SIGKILL; expected 0",
         });
     });
 

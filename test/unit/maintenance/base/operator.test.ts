@@ -21,6 +21,9 @@ describe("who runs quorate", () => {
     });
 
     it("is told what to set when there is no home to keep runs in", () => {
-        assert.throws(() => operatorHome(nobody), /\$HOME: is empty and user \d+ has no home; set XDG_STATE_HOME/);
+        assert.throws(
+            () => operatorHome(nobody),
+            /\$HOME: is empty and user \d+ has no home directory; set XDG_STATE_HOME/,
+        );
     });
 });

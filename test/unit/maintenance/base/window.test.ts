@@ -58,7 +58,7 @@ describe("a maintenance window", () => {
         ["Mo-Fr 22:00-05:00 UTC", '"Mo-Fr" names no days'],
         ["Mon 22:00-25:00 UTC", "00:00 to 24:00"],
         ["Mon 22:00-22:00 UTC", "same time"],
-        ["Mon 22:00-23:00 Europe/Nowhere", "no time zone"],
+        ["Mon 22:00-23:00 Europe/Nowhere", "not a time zone"],
     ] as const) {
         it(`refuses "${text}" in words`, () => {
             assert.throws(

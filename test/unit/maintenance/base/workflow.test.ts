@@ -74,7 +74,7 @@ describe("waiting", () => {
     it("ends at the deadline with the last observation", async () => {
         await assert.rejects(wait([1, 2]), (error: Error) => {
             assert.ok(error instanceof DeadlineError);
-            assert.equal(error.message, "waited 5s for three; last seen: seen 2");
+            assert.equal(error.message, "timed out after 5s waiting for three; last seen: seen 2");
             return true;
         });
     });

@@ -57,9 +57,11 @@ export const hostCases: readonly Case[] = [
     {
         check: "hosts-reachable",
         when: "a host does not answer SSH",
-        change: ({ units }) => ({ units: { ...units, w2: unanswered("w2: no SSH at 10.89.0.32:22: timed out") } }),
+        change: ({ units }) => ({
+            units: { ...units, w2: unanswered("w2: cannot connect to SSH at 10.89.0.32:22: timed out") },
+        }),
         severity: "problem",
-        says: /^w2: no SSH at 10\.89\.0\.32:22: timed out; expected SSH as root/,
+        says: /^w2: cannot connect to SSH at 10\.89\.0\.32:22: timed out; expected SSH as root/,
     },
     {
         check: "host-services",

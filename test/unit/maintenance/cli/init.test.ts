@@ -89,7 +89,9 @@ describe("quorate init", () => {
             for (const loadBalancers of ["", "none", "control-planes", FIVE.loadBalancers]) {
                 const { io, printed } = fakeIo();
                 await runInit(options({ ...FIVE, loadBalancers, yes: true, replace: true }), io, keys);
-                const told = /No load balancer is made.* 10\.0\.0\.10:6443 .*\n.*cannot be changed/.test(printed().out);
+                const told = /No load balancer will be created.* 10\.0\.0\.10:6443 .*\n.*cannot be changed/.test(
+                    printed().out,
+                );
                 assert.equal(told, cluster().endpoint.kind === "external", loadBalancers);
             }
         });
@@ -103,7 +105,10 @@ describe("quorate init", () => {
             const { io, printed } = fakeIo();
             await assert.rejects(runInit(options(FIVE), io, keys), (error: Error) => {
                 assert.ok(error instanceof RefusedError);
-                assert.match(error.message, /: the host keys were not confirmed; verify the fingerprints, then rerun with --yes$/);
+                assert.match(
+                    error.message,
+                    /: the host keys were not confirmed; verify the fingerprints, then rerun with --yes$/,
+                );
                 return true;
             });
             assert.match(printed().out, /SHA256:/);
@@ -129,7 +134,7 @@ describe("quorate init", () => {
                 const run = runInit(options({ ...FIVE, sshPort, yes: true }), fakeIo().io, keys);
                 await assert.rejects(
                     run,
-                    new RegExp(`--ssh-port: "${sshPort}" is no port; write a number up to 65535`),
+                    new RegExp(`--ssh-port: "${sshPort}" is not a valid port; use a number up to 65535`),
                 );
             }
         });
@@ -170,7 +175,7 @@ describe("quorate init", () => {
             const knownHosts = `10.0.0.11 ${hostKeyOf("10.0.0.11")}\n10.0.0.21 ${OTHER_HOST_KEY}\n`;
             const { io, printed } = fakeIo();
             const run = runInit(options({ ...FIVE, yes: true }), io, { ...keys, knownHosts });
-            await assert.rejects(run, /cp1 \(10\.0\.0\.21\) shows another SSH key .*ssh-keygen -R ADDRESS/);
+            await assert.rejects(run, /cp1 \(10\.0\.0\.21\) shows an SSH key that differs .*ssh-keygen -R ADDRESS/);
             assert.equal(printed().out, "");
         });
 
@@ -208,7 +213,10 @@ describe("quorate init", () => {
         it("leaves a cluster that is in the file already, until it may replace it", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             const other = { ...FIVE, endpoint: "10.0.0.9", yes: true };
-            await assert.rejects(runInit(options(other), fakeIo().io, keys), /already defines a cluster; use --replace/);
+            await assert.rejects(
+                runInit(options(other), fakeIo().io, keys),
+                /already defines a cluster; use --replace/,
+            );
             assert.equal(cluster().endpoint.address, "10.0.0.10");
             await runInit(options({ ...other, replace: true }), fakeIo().io, keys);
             assert.equal(cluster().endpoint.address, "10.0.0.9");
@@ -242,7 +250,7 @@ describe("quorate init", () => {
             const given = { stack: "prod", name: "shop", loadBalancers: "", controlPlanes: "10.0.0.21", workers: "" };
             await runInit(options({ ...given, network: "10.0.0.0/24", sshUser: "root", sshPort: "22" }), io, keys);
             assert.equal(asked.length, 2);
-            assert.match(asked[0] ?? "", /your own load balancer/);
+            assert.match(asked[0] ?? "", /your external load balancer/);
             assert.equal(cluster().endpoint.kind, "external");
         });
 
@@ -340,11 +348,11 @@ describe("quorate init", () => {
         it("tells of `control-planes` in the question, and when hosts are named for both roles", async () => {
             const { io, asked } = person("", "", "10.0.0.21 10.0.0.22", FIVE.controlPlanes, "10.0.0.23", "10.0.0.10");
             await assert.rejects(runInit(options({}), io, keys), (error: Error) => {
-                assert.match(error.message, /is already lb1; .*with few hosts write `control-planes`/);
-                assert.match(error.message, /is already cp3; give each host its own$/m);
+                assert.match(error.message, /is already lb1; .*enter `control-planes`/);
+                assert.match(error.message, /is already cp3; each host needs its own$/m);
                 return true;
             });
-            assert.match(asked[2] ?? "", /With few hosts write `control-planes`/);
+            assert.match(asked[2] ?? "", /If you have few hosts, enter `control-planes`/);
         });
 
         it("ends when nothing else is said to what is wrong", async () => {
@@ -379,7 +387,7 @@ describe("quorate init", () => {
             it(`writes ${file}, which is what Pulumi reads beside ${name}`, async () => {
                 project(name, text);
                 const { out, err } = await init();
-                assert.ok(out.includes(`Written: ${file}\n`), out);
+                assert.ok(out.includes(`Wrote ${file}\n`), out);
                 assert.doesNotMatch(err, /warning/);
                 parseClusterConfig(
                     (read as typeof JSON.parse)(readFileSync(join(folder, file), "utf8")).config["quorate:cluster"],

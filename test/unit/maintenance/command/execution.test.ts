@@ -115,7 +115,7 @@ describe("a run with everything around it", () => {
         assert.equal(await carryOut(execution), 4);
         assert.match(
             printed().err,
-            /reboot of w1 refused: --hook-before: the command ended with exit status 3; expected 0; .*not rebooted: w1, lb1/,
+            /reboot of w1 refused: --hook-before: the command exited with exit status 3; expected 0; .*not rebooted: w1, lb1/,
         );
         assert.equal(world.lease?.holder, "");
         assertNothingLeft(world);

@@ -160,7 +160,7 @@ describe("a host that gets pods again after its drain", () => {
         });
         const outcome = await session.run(turn.plan);
         assert.ok(outcome.kind === "refused");
-        assert.match(outcome.why, /node w1 was uncordoned .*; pod default\/p came to w1 after its drain/);
+        assert.match(outcome.why, /node w1 was uncordoned .*; pod default\/p arrived on w1 after the drain/);
         assert.equal(turn.host.boots, 0);
         assertNothingBroken(turn.world);
         assertNothingLeft(turn.world);
@@ -193,7 +193,7 @@ describe("a host that cannot be put back", () => {
         session.ports.nodes.uncordon = () => Promise.reject(new Error("denied"));
         await assert.rejects(
             session.run(turn.plan),
-            /^TurnFailed: cp1 failed in phase undo-cordon: waited 60s for cp1 to be uncordoned; last seen: denied; it was to be put back, because .*Ctrl-C/,
+            /^TurnFailed: cp1 failed in phase undo-cordon: timed out after 60s waiting for cp1 to be uncordoned; last seen: denied; it was to be put back, because .*Ctrl-C/,
         );
     });
 });
@@ -242,7 +242,7 @@ describe("a host whose driver stands still for minutes between the last gate and
     it("is told to be resumed, not to be rebooted by hand, when it does not answer afterwards", async () => {
         const turn = new Turn("w1");
         const session = await pausing(turn, () => (turn.host.upAt = turn.world.now + 12_000));
-        await assert.rejects(session.run(turn.plan), /w1 was not told to reboot: .*; run `quorate resume`$/);
+        await assert.rejects(session.run(turn.plan), /no reboot of w1 was requested: .*; run `quorate resume`$/);
         await (await turn.session()).run(turn.plan);
         assertAllBooted(turn.world, turn.plan);
     });

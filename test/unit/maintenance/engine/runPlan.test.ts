@@ -74,7 +74,7 @@ describe("a run of a reboot plan", () => {
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         const outcome = await runPlan(run);
         assert.ok(outcome.kind === "refused");
-        assert.match(outcome.why, /default\/p is held by PodDisruptionBudget default\/app/);
+        assert.match(outcome.why, /default\/p is blocked by PodDisruptionBudget default\/app/);
         assert.deepEqual(outcome.left, ["w1", "w2"]);
         assertNothingLeft(world);
     });
@@ -188,12 +188,12 @@ describe("a run of a reboot plan", () => {
     it("puts a host back whose hook before it fails, and ends with the hook's name and its end", async () => {
         const world = smallWorld();
         const sequences = withHooks(REBOOT_SEQUENCES, { before: "out", after: undefined }, (_, { HOST }) =>
-            HOST === "w2" ? Promise.reject(new Error("the command ended with exit status 3")) : Promise.resolve(),
+            HOST === "w2" ? Promise.reject(new Error("the command exited with exit status 3")) : Promise.resolve(),
         );
         const { run } = runOf(world, { plan: plan("w1", "w2"), sequences });
         const outcome = await runPlan(run);
         assert.ok(outcome.kind === "refused");
-        assert.match(outcome.why, /^reboot of w2 refused: --hook-before: the command ended with exit status 3; /);
+        assert.match(outcome.why, /^reboot of w2 refused: --hook-before: the command exited with exit status 3; /);
         assert.deepEqual(outcome.left, ["w2"]);
         assert.deepEqual([world.hosts.get("w1")!.boots, world.hosts.get("w2")!.boots], [1, 0]);
         assertNothingLeft(world);
@@ -202,7 +202,7 @@ describe("a run of a reboot plan", () => {
     it("puts a host back when a person interrupts the hook before it", async () => {
         const world = smallWorld();
         const sequences = withHooks(REBOOT_SEQUENCES, { before: "out", after: undefined }, () =>
-            Promise.reject(new InterruptedError("the command was ended by SIGINT")),
+            Promise.reject(new InterruptedError("the command was terminated by SIGINT")),
         );
         const { run } = runOf(world, { plan: plan("w1"), sequences });
         assert.equal((await runPlan(run)).kind, "interrupted");
@@ -211,7 +211,7 @@ describe("a run of a reboot plan", () => {
 
     it("stops at a host whose hook after it fails: it is rebooted, and only resume can finish it", async () => {
         const sequences = withHooks(REBOOT_SEQUENCES, { before: undefined, after: "in" }, () =>
-            Promise.reject(new Error("the command ended with exit status 3")),
+            Promise.reject(new Error("the command exited with exit status 3")),
         );
         const { run } = runOf(smallWorld(), { plan: plan("w1", "w2"), sequences });
         await assert.rejects(

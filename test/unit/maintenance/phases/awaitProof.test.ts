@@ -9,13 +9,15 @@ describe("a proof that is waited for", () => {
             { passed: false, seen: "404", doubt: "of a moment ago" },
             { passed: true, seen: "404", doubt: "all say 404" },
         ];
-        await awaitProof(host.scope, "good answers", () => Promise.resolve(proofs.shift()!));
-        assert.deepEqual(host.warnings, ["good answers came, but prove little: all say 404"]);
+        await awaitProof(host.scope, "successful responses", () => Promise.resolve(proofs.shift()!));
+        assert.deepEqual(host.warnings, [
+            "the check for successful responses passed, but is inconclusive: all say 404",
+        ]);
     });
 
     it("warns of nothing when there is no doubt", async () => {
         const host = new RebootingHost("cp1");
-        await awaitProof(host.scope, "good answers", () => Promise.resolve({ passed: true, seen: "200" }));
+        await awaitProof(host.scope, "successful responses", () => Promise.resolve({ passed: true, seen: "200" }));
         assert.deepEqual(host.warnings, []);
     });
 });

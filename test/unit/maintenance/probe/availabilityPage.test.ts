@@ -41,7 +41,7 @@ describe("the availability page", () => {
         assert.match(pageOf(failing), /class="verdict bad"><strong>over budget/);
         const stalled = pageOf(every(100), { stalls: [{ at: 1, milliseconds: 9000 }] });
         assert.match(stalled, /class="verdict warn"><strong>invalid/);
-        assert.match(stalled, /<li>the prober itself stood still for 9s/);
+        assert.match(stalled, /<li>the prober itself stalled for 9s/);
     });
 
     it("loads nothing from anywhere", () => {
@@ -110,7 +110,7 @@ describe("the summary on the terminal", () => {
         assert.match(text, / {2}4\.0 s {2}ingress\/new: status no server, during reboot on cp2\n/);
         assert.match(
             text,
-            /cluster sample: 3 of 100 requests failed in 10 s: over budget\n {2}3 failed requests; the budget is 0$/,
+            /cluster sample: 3 of 100 requests failed in 10 s: over budget\n {2}3 failed requests; the error budget is 0$/,
         );
     });
 

@@ -66,7 +66,7 @@ describe("what is probed", () => {
         it(`is refused for the address "${text}"`, () => {
             assert.throws(
                 () => ingressTargets(INVENTORY, { ...PLAN, ingressUrl: text }),
-                /--ingress-url: .* is no address/,
+                /--ingress-url: .* is not a valid URL/,
             );
         });
     }
@@ -118,7 +118,7 @@ describe("the answers that count as served", () => {
     });
 
     for (const text of ["", "2xx,", "600", "20", "ok"]) {
-        it(`are refused as "${text}"`, () => assert.throws(() => servedStatuses(text), /is no HTTP status; write/));
+        it(`are refused as "${text}"`, () => assert.throws(() => servedStatuses(text), /is not an HTTP status; use/));
     }
 });
 

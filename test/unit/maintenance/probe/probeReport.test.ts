@@ -82,13 +82,15 @@ describe("the probe's report", () => {
         assert.equal(probeReport(run, { ...BUDGET, failed: 2 }).verdict, "within budget");
         const report = probeReport(run, { ...BUDGET, failed: 1 });
         assert.equal(report.verdict, "over budget");
-        assert.deepEqual(report.exceeded, ["2 failed requests; the budget is 1"]);
+        assert.deepEqual(report.exceeded, ["2 failed requests; the error budget is 1"]);
     });
 
     it("is over budget when an outage was too long, even if the failures were few enough", () => {
         const run = measurement(every(100, (planned) => ({ ok: planned < 5000 || planned >= 5300 })));
         const budget = { ...BUDGET, failed: 10, outage: Duration.milliseconds(200) };
-        assert.deepEqual(probeReport(run, budget).exceeded, ["outage of 300 ms at ingress/new; the budget is 200ms"]);
+        assert.deepEqual(probeReport(run, budget).exceeded, [
+            "outage of 300 ms at ingress/new; the error budget is 200ms",
+        ]);
     });
 
     it("does not count servers asked directly", () => {
@@ -133,7 +135,7 @@ describe("a run is invalid, whatever it found,", () => {
     it("when the prober stood still for so long that a long outage may have gone unseen", () => {
         assert.match(
             invalid({ stalls: [{ at: 100, milliseconds: 3600_000 }] }),
-            /stood still for 3600s, in which nothing was measured; expected at most 3s: /,
+            /stalled for 3600s, during which nothing was measured; expected at most 3s: /,
         );
     });
 
@@ -149,7 +151,7 @@ describe("a run is invalid, whatever it found,", () => {
 
     it("when too small a share tells about the cluster", () => {
         const dispatch = new Map([[INGRESS.name, { planned: 150, crowded: 0, missed: 50 }]]);
-        assert.match(invalid({ dispatch }), /only 100 of 150 planned requests tell about ingress\/new/);
+        assert.match(invalid({ dispatch }), /only 100 of 150 planned requests to ingress\/new/);
     });
 
     it("when a target was never asked", () => assert.match(invalid({}, []), /nothing was measured at ingress\/new/));
@@ -159,7 +161,7 @@ describe("a run is invalid, whatever it found,", () => {
         const samples = every(100, (planned) => (planned < 300 ? local : {}));
         assert.match(
             invalid({}, samples),
-            /only 97 of 100 .*: mend the prober's machine \(connect EADDRNOTAVAIL\), or lower the rates/,
+            /only 97 of 100 .*: fix the prober's machine \(connect EADDRNOTAVAIL\), or lower the rates/,
         );
     });
 });

@@ -9,7 +9,7 @@ import { NOW, observation, sampleBackups, sampleMember, sampleServer } from "../
 import { kubeconfig, kubernetes } from "../checks/changes";
 
 const withDeadHost = ({ units, etcd, apiServers }: ClusterFacts): Partial<ClusterFacts> => ({
-    units: { ...units, cp2: unanswered("cp2: no SSH at 10.89.0.22:22: timed out") },
+    units: { ...units, cp2: unanswered("cp2: cannot connect to SSH at 10.89.0.22:22: timed out") },
     etcd: {
         ...etcd,
         health: { ...etcd.health, cp2: unanswered("no SSH") },
@@ -83,7 +83,10 @@ describe("the status report", () => {
         const [finding] = statusReport(observation(withDeadHost)).findings;
         assert.equal(finding?.check, "hosts-reachable");
         assert.equal(finding?.severity, "problem");
-        assert.match(finding?.message ?? "", /^cp2: no SSH at .*; expected SSH as root at 10\.89\.0\.22:22; look at/);
+        assert.match(
+            finding?.message ?? "",
+            /^cp2: cannot connect to SSH at .*; expected SSH as root at 10\.89\.0\.22:22; look at/,
+        );
     });
 
     it("stays healthy with warnings alone", () => {
@@ -163,7 +166,7 @@ describe("the status tables", () => {
     it("name what is wrong, in the row and as a sentence", () => {
         const text = statusTable(statusReport(observation(withDeadHost)), noColours);
         assert.match(lineOf(text, "cp2   control-plane"), /no answer\s+-$/);
-        assert.match(text, /^PROBLEM cp2: no SSH/m);
+        assert.match(text, /^PROBLEM cp2: cannot connect to SSH/m);
         assert.match(text.split("\n").at(-1) ?? "", /^cluster sample is not healthy: 2 problems \(/);
     });
 

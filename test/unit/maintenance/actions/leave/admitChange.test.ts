@@ -173,7 +173,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         await cluster.admit(["lb1"]);
         assert.match(
             cluster.hosts.warnings.join(),
-            /waited 60s for an API server .*cp1: \/readyz says 500.*nobody tells whether .*; `pulumi up` goes on/,
+            /timed out after 60s waiting for an API server .*cp1: \/readyz says 500.*nobody tells whether .*; `pulumi up` goes on/,
         );
         assert.deepEqual(cluster.retired, []);
         const { clock } = cluster;

@@ -38,8 +38,8 @@ describe("destroying a cluster", () => {
         cluster.otherKey.add("lb2");
         await destroying(cluster);
         assert.deepEqual(cluster.warnings.sort(), [
-            "lb2: another host key at 10.89.0.12:22; skipped",
-            "w1: no SSH at 10.89.0.31:22; skipped",
+            "lb2: host key mismatch at 10.89.0.12:22; skipped",
+            "w1: cannot connect to SSH at 10.89.0.31:22; skipped",
         ]);
     });
 

@@ -69,7 +69,7 @@ describe("the phases of a departure", () => {
         assert.deepEqual(await leaving(cluster, "lb1"), []);
         assert.match(
             cluster.warnings[0] ?? "",
-            /^w3: no SSH at 10\.89\.0\.33:22; it goes without drain and reset; should it come back/,
+            /^w3: cannot connect to SSH at 10\.89\.0\.33:22; it goes without drain and reset; should it come back/,
         );
     });
 
@@ -142,7 +142,7 @@ describe("a host that leaves", () => {
         cluster.notServing.add("cp2");
         await leaving(cluster, "w3");
         assert.deepEqual(cluster.reached, { through: ["cp3"], isOurs: true });
-        await assert.rejects(leaving(cluster, "cp3"), /cp1: no SSH at .*; cp2: \/readyz says 500/);
+        await assert.rejects(leaving(cluster, "cp3"), /cp1: cannot connect to SSH at .*; cp2: \/readyz says 500/);
     });
 
     it("is refused while no API server is ready, with what each said", async () => {
@@ -154,7 +154,7 @@ describe("a host that leaves", () => {
                 assert.ok(error instanceof RefusedError);
                 assert.match(
                     error.message,
-                    /^departure of .* refused: cp1: \/readyz .*; cp3: no SSH.*; bring a control/,
+                    /^departure of .* refused: cp1: \/readyz .*; cp3: cannot connect to SSH.*; bring a control/,
                 );
                 return true;
             });
@@ -180,7 +180,7 @@ describe("a host that leaves", () => {
         cluster.unreachable.add("cp1");
         cluster.otherTraces.set("cp2", { mark: { cluster: "other", host: "cp2", founding: "1" } });
         const begin = cluster.clock.monotonic();
-        await assert.rejects(leaving(cluster, "cp3"), /cp1: no SSH.*cp2 .* is not this cluster's/);
+        await assert.rejects(leaving(cluster, "cp3"), /cp1: cannot connect to SSH.*cp2 .* is not this cluster's/);
         assert.equal(cluster.clock.monotonic(), begin);
     });
 

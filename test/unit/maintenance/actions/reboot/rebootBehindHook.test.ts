@@ -50,9 +50,9 @@ describe("a reboot behind a balancer of the user's own", () => {
 
     it("is refused before anything is changed when the hook is missing or not executable", async () => {
         for (const [program, why] of [
-            [join(folder, "nothing"), /nothing is missing on this machine; put an executable program there, or take/],
+            [join(folder, "nothing"), /nothing is missing on this machine; install an executable there, or remove/],
             [__filename, /is not executable on this machine/],
-            [folder, /is no file on this machine/],
+            [folder, /is not a file on this machine/],
         ] as const) {
             const { world, fake, reboot } = setUp(program);
             const error: unknown = await reboot().catch((thrown: unknown) => thrown);

@@ -32,7 +32,7 @@ describe("quorate reboot on the command line", () => {
         [["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
         [["--budget-outage", "short"], /"short" is not a duration/],
         [["--min-rate", "98"], /expected a number, 0 or more and at most 1/],
-        [["--probe-expect-status", "fine"], /"fine" is no HTTP status/],
+        [["--probe-expect-status", "fine"], /"fine" is not an HTTP status/],
         [["--max-stall", "never"], /"never" is not a duration/],
         [[], /--outputs or --stack: one is needed/],
     ] as const) {

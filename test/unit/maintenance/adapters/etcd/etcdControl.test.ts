@@ -104,7 +104,7 @@ describe("etcd as a whole", () => {
         await open(etcd).moveLeaderAway("cp2");
         await assert.rejects(
             open(etcd).moveLeaderAway("cp1"),
-            /waited 10s for etcd to be led by another member than cp1; last seen: etcdctl gives up/,
+            /timed out after 10s waiting for etcd to be led by another member than cp1; last seen: etcdctl gives up/,
         );
     });
 });

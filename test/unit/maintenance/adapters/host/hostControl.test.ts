@@ -60,7 +60,10 @@ describe("hosts over SSH", () => {
 
     it("takes a connection that breaks under the order for what may be the reboot, and nothing else", async () => {
         const failing = (error: Error): Remote => ({ exec: () => Promise.reject(error), close: () => undefined });
-        assert.equal(await open(failing(new RemoteError("w1", "the connection broke during: x"))).reboot("w1"), false);
+        assert.equal(
+            await open(failing(new RemoteError("w1", "the connection was lost during: x"))).reboot("w1"),
+            false,
+        );
         await assert.rejects(open(failing(new UnreachableError("w1", "no SSH"))).reboot("w1"), /no SSH/);
         await assert.rejects(open(failing(new HostKeyError("w1", "another key"))).reboot("w1"), /another key/);
         await assert.rejects(scripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);
@@ -83,8 +86,8 @@ describe("hosts over SSH", () => {
         await dying().stopApiServer("cp1", { withIngress: true, report });
         await dying().startApiServer("cp1", report);
         assert.deepEqual(reports, [
-            "stopping the API server: no SSH at 10.89.0.21:22; asking again",
-            "starting the API server: no SSH at 10.89.0.21:22; asking again",
+            "stopping the API server: cannot connect to SSH at 10.89.0.21:22; retrying",
+            "starting the API server: cannot connect to SSH at 10.89.0.21:22; retrying",
         ]);
     });
 

@@ -90,7 +90,7 @@ describe("etcd over SSH", () => {
         const options = { clientUrls: [], to: "b2", writers: [cp1, w3] };
         await assert.rejects(
             openEtcd(hosts).moveLeader(cp1, options),
-            /cp1: etcdctl move-leader ended with exit status 1/,
+            /cp1: etcdctl move-leader failed with exit status 1/,
         );
         assert.deepEqual([hosts.asked.at(-1)?.host, hosts.asked.at(-1)?.command], ["cp1", "kill -CONT 12"]);
         const none = remote({ pgrep: { code: 1 }, "move-leader": {} });
@@ -188,8 +188,8 @@ describe("the teardown over SSH", () => {
         await teardown.stopKubelet(w3);
         await teardown.reset(w3, { name: "sample", foundingId: "0f1e" });
         assert.deepEqual(reports, [
-            "w3: stopping kubelet: the connection broke; asking again",
-            "w3: stopping kubelet: no SSH at 10.89.0.21:22; asking again",
+            "w3: stopping kubelet: the connection was lost; retrying",
+            "w3: stopping kubelet: cannot connect to SSH at 10.89.0.21:22; retrying",
         ]);
     });
 });

@@ -13,6 +13,9 @@ describe("nodes that the snapshot does not know", () => {
         const told: string[] = [];
         await openRestoreControl(remote, options).restoreNodes("cp1", "0a", ["w1", "w2"], (line) => told.push(line));
         assert.match(remote.asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
-        assert.match(told.join("\n"), /^w1: no SSH.*\nw1 registers when its kubelet starts; .*had: zone=z1$/);
+        assert.match(
+            told.join("\n"),
+            /^w1: cannot connect to SSH.*\nw1 registers when its kubelet starts; .*had: zone=z1$/,
+        );
     });
 });

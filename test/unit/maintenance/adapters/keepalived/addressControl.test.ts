@@ -145,7 +145,7 @@ describe("the virtual address", () => {
         pair.isStuck = true;
         await assert.rejects(
             open(pair).handOver("lb1"),
-            /waited 20s for lb2 to have 10\.89\.0\.10; last seen: lb1 has it/,
+            /timed out after 20s waiting for lb2 to have 10\.89\.0\.10; last seen: lb1 has it/,
         );
         assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
         assertTidy(pair);
@@ -157,9 +157,12 @@ describe("the virtual address", () => {
         const pair = new FakePair();
         await open(pair, [], ["unreachable", "unreachable"]).handOver("lb1", report);
         pair.owner = undefined;
-        await assert.rejects(open(pair).release("lb1", { now: true, report }), /waited 20s for one load balancer/);
+        await assert.rejects(
+            open(pair).release("lb1", { now: true, report }),
+            /timed out after 20s waiting for one load balancer/,
+        );
         assert.deepEqual(reports, [
-            "letting its connections end: no SSH at 10.89.0.21:22; asking again",
+            "letting its connections end: cannot connect to SSH at 10.89.0.21:22; retrying",
             "nobody has it, or several have",
         ]);
     });

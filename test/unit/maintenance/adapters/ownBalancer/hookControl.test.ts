@@ -49,7 +49,7 @@ describe("control of the user's own balancer", () => {
         fake.isDeaf = true;
         await assert.rejects(
             open(fake).setApi("cp1", "drain"),
-            /the balancer hook shows k8s-api\/cp1 ready after it was told drain; expected drain; see what \/own-balancer does/,
+            /the balancer hook reports k8s-api\/cp1 ready after it was called with drain; expected drain; check \/own-balancer,/,
         );
     });
 
@@ -70,10 +70,10 @@ describe("control of the user's own balancer", () => {
             const [view] = await openHookControl(hook, { call: () => Promise.resolve(answer) }).observe();
             return view?.unreachable;
         };
-        assert.equal(await says(""), "the balancer hook says nothing of k8s-api/cp1; expected its state");
+        assert.equal(await says(""), "the balancer hook printed no line for k8s-api/cp1; expected its state");
         assert.equal(
             await says("k8s-api cp1 gone up 1"),
-            'the balancer hook says "k8s-api cp1 gone up 1"; expected FRONTEND HOST ready|drain up|down CONNECTIONS',
+            'the balancer hook printed "k8s-api cp1 gone up 1"; expected FRONTEND HOST ready|drain up|down CONNECTIONS',
         );
         assert.deepEqual((await open(new FakeHook()).observe())[0]?.servers.length, 6);
     });

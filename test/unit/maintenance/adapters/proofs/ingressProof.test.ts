@@ -36,13 +36,16 @@ describe("the proof of a host's ingress without a given route", () => {
     it("does not pass for a proxy without routes because both say 404 to a path of no application (TRAPS 63)", async () => {
         const { passed, seen } = await between({ cp1: LOADED, cp2: EMPTY }).prove(WEB);
         assert.equal(passed, false);
-        assert.match(seen, /^http:\/\/web\.test\/api through 127\.0\.0\.1:\d+ says 404, through 127\.0\.0\.1:\d+ 200$/);
+        assert.match(
+            seen,
+            /^http:\/\/web\.test\/api through 127\.0\.0\.1:\d+ returns 404, through 127\.0\.0\.1:\d+ 200$/,
+        );
     });
 
     it("passes for a proxy with the same routes, which answers 20 times in a row", async () => {
         const both = between({ cp1: LOADED, cp2: LOADED });
         const proof = await both.prove(WEB);
-        assert.deepEqual(proof, { passed: true, seen: "http://web.test/api answered 20 times in a row" });
+        assert.deepEqual(proof, { passed: true, seen: "http://web.test/api responded 20 times in a row" });
         assert.deepEqual(
             both.asked.filter((line) => line.startsWith("cp2")),
             Array<string>(20).fill("cp2 /api"),
@@ -77,21 +80,21 @@ describe("the proof of a host's ingress without a given route", () => {
     it("tells routes without a host from the rest, which is a 404", async () => {
         const { passed, seen } = await between({ cp1: LOADED, cp2: EMPTY }).prove([ingress(undefined, "/api")]);
         assert.equal(passed, false);
-        assert.match(seen, /\/api through .* says 404/);
+        assert.match(seen, /\/api through .* returns 404/);
     });
 
     it("takes no redirect for a route that everybody gets", async () => {
         const redirected: Routes = () => 308;
         const { passed, seen } = await between({ cp1: redirected, cp2: redirected }).prove(WEB);
         assert.ok(passed);
-        assert.match(seen, /which proves no route/);
+        assert.match(seen, /but no route/);
     });
 
     it("asks what nobody gets where that is no 404, and does not take an application's 404 for its route", async () => {
         const catchAll: Routes = (host) => (host === "web.test" ? 404 : 200);
         const { passed, seen } = await between({ cp1: catchAll, cp2: EMPTY }).prove(WEB);
         assert.equal(passed, false);
-        assert.match(seen, /^http:\/\/nobody\.quorate\.invalid\/ through .* says 404, through .* 200$/);
+        assert.match(seen, /^http:\/\/nobody\.quorate\.invalid\/ through .* returns 404, through .* 200$/);
         const same = await between({ cp1: catchAll, cp2: catchAll }).prove(WEB);
         assert.ok(same.passed);
         assert.notEqual(same.doubt, undefined);
@@ -100,13 +103,13 @@ describe("the proof of a host's ingress without a given route", () => {
     it("takes no refusal of a path that is no URL's for a route", async () => {
         const strict: Routes = (_, path) => (path.includes("|") ? 400 : LOADED("", path));
         const { seen } = await between({ cp1: strict, cp2: strict }).prove([ingress("web.test", "/api(/|$)", "/api")]);
-        assert.match(seen, /^http:\/\/web\.test\/api answered/);
+        assert.match(seen, /^http:\/\/web\.test\/api responded/);
     });
 
     it("wants an answer below 400 while the other host is silent", async () => {
         const silent: Routes = () => SILENCE;
         const booted = await between({ cp1: silent, cp2: EMPTY }).prove(WEB);
-        assert.deepEqual([booted.passed, /says 404$/.test(booted.seen)], [false, true]);
+        assert.deepEqual([booted.passed, /returns 404$/.test(booted.seen)], [false, true]);
         assert.equal((await between({ cp1: silent, cp2: () => 200 }).prove(WEB)).passed, true);
     });
 
@@ -120,8 +123,8 @@ describe("the proof of a host's ingress without a given route", () => {
         for (const ingresses of [[], [ingress("other-class.test", "/")]]) {
             const { passed, seen, doubt } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(ingresses);
             assert.ok(passed);
-            assert.match(seen, /^http:\/\/.*\/ answered 20 times in a row, which proves no route: /);
-            assert.match(doubt ?? "", /proxy without routes.*give --ingress-path/);
+            assert.match(seen, /^http:\/\/.*\/ responded 20 times in a row, but no route was verified: /);
+            assert.match(doubt ?? "", /has loaded its routes.*set --ingress-path/);
         }
         const broken = await between({ cp1: EMPTY, cp2: () => 502 }).prove([]);
         assert.equal(broken.passed, false);
@@ -131,9 +134,9 @@ describe("the proof of a host's ingress without a given route", () => {
         const route = { hostHeader: "web.test", path: "/health" };
         const { passed, seen } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(WEB, route);
         assert.equal(passed, false);
-        assert.match(seen, /^http:\/\/web\.test\/health through 127\.0\.0\.1:\d+ says 404$/);
+        assert.match(seen, /^http:\/\/web\.test\/health through 127\.0\.0\.1:\d+ returns 404$/);
         const good = await between({ cp1: EMPTY, cp2: () => 302 }).prove(WEB, route);
-        assert.deepEqual(good, { passed: true, seen: "http://web.test/health answered 20 times in a row" });
+        assert.deepEqual(good, { passed: true, seen: "http://web.test/health responded 20 times in a row" });
     });
 
     it("names the host in the handshake where the proxy ends TLS", async () => {
@@ -141,7 +144,7 @@ describe("the proof of a host's ingress without a given route", () => {
         const routes: Routes = (host) => (host === "second.test" ? 200 : 404);
         const both = between({ cp1: routes, cp2: routes }, tls);
         const { seen } = await both.prove([ingress("first.test", "/"), ingress("second.test", "/")]);
-        assert.equal(seen, "https://second.test/ answered 20 times in a row");
+        assert.equal(seen, "https://second.test/ responded 20 times in a row");
     });
 
     it("does not pass on an output that is none of the script's", async () => {
@@ -155,7 +158,7 @@ describe("the proof of a host's ingress without a given route", () => {
     it("is doubted before anything is changed, where no route is told apart", async () => {
         const same = { cp1: LOADED, cp2: LOADED };
         const none = [ingress("web.test", "/")];
-        assert.match(await between(same).doubt(none), /proxy without routes.*give --ingress-path/);
+        assert.match(await between(same).doubt(none), /has loaded its routes.*set --ingress-path/);
         assert.equal(await between(same).doubt(WEB), "");
         assert.equal(await between(same).doubt(none, { hostHeader: undefined, path: "/api" }), "");
         assert.equal(await between(same).doubt(none, undefined, ["cp1"]), "");
@@ -171,7 +174,7 @@ describe("the proof of a host's ingress without a given route", () => {
         );
         await assert.rejects(
             ingressProof(new FakeRemote({}, ["cp1", "cp2", "cp3"]), options, "cp2"),
-            /no control plane can ask the ingress of cp2: cp1: .*; cp3: .*; cp2: /,
+            /no control plane can probe the ingress of cp2: cp1: .*; cp3: .*; cp2: /,
         );
     });
 

@@ -36,7 +36,7 @@ async function prove({ pods = [inHostNetwork], dns, silent = "" }: Case) {
 describe("the proof of a host's pod network", () => {
     it("passes when pods on other nodes and the cluster's DNS answer", async () => {
         const { proof, remote } = await prove({ pods: [onW2], dns: "10.96.0.10" });
-        assert.deepEqual(proof, { passed: true, seen: "1 pods on other nodes and DNS answered 5 times in a row" });
+        assert.deepEqual(proof, { passed: true, seen: "1 pods on other nodes and DNS responded 5 times in a row" });
         assert.match(
             remote.asked[0]?.command ?? "",
             /^pods=\('shop\/shop-1 10\.244\.1\.7 8080'\)\ndns=10\.96\.0\.10$/m,
@@ -46,11 +46,11 @@ describe("the proof of a host's pod network", () => {
     it("passes on DNS alone, as in a new cluster, and on pods alone", async () => {
         assert.deepEqual((await prove({ dns: "10.96.0.10" })).proof, {
             passed: true,
-            seen: "DNS answered 5 times in a row",
+            seen: "DNS responded 5 times in a row",
         });
         assert.deepEqual((await prove({ pods: [onW2] })).proof, {
             passed: true,
-            seen: "1 pods on other nodes answered 5 times in a row",
+            seen: "1 pods on other nodes responded 5 times in a row",
         });
     });
 
@@ -70,7 +70,7 @@ describe("the proof of a host's pod network", () => {
         };
         const call: ApiCaller["call"] = async (_api, request) => request(core as never, {} as never);
         const proof = await podNetworkProof(new FakeRemote({ ask_all: {} }), sampleInventory(), { call }, "w1");
-        assert.deepEqual([proof.seen, read], ["8 pods on other nodes and DNS answered 5 times in a row", 3]);
+        assert.deepEqual([proof.seen, read], ["8 pods on other nodes and DNS responded 5 times in a row", 3]);
     });
 
     it("does not pass when something is silent", async () => {
@@ -81,9 +81,6 @@ describe("the proof of a host's pod network", () => {
     it("does not pass when there is nothing to ask, and says what it needs", async () => {
         const { proof } = await prove({});
         assert.equal(proof.passed, false);
-        assert.match(
-            proof.seen,
-            /no pod of the pod network is ready on another node than w1, .* kube-system\/kube-dns/,
-        );
+        assert.match(proof.seen, /nothing to probe: no node other than w1 .* kube-system\/kube-dns/);
     });
 });

@@ -31,7 +31,7 @@ describe("the SSH port behind a bastion", () => {
         const proxy = { host: "127.0.0.1", port: 1, user: "jump", hostKey: testKey().publicLine };
         await assert.rejects(open({ proxy, dialTimeout: SHORT }).exec(server.asHost("cp1"), "id"), (error: Error) => {
             assert.ok(error instanceof BrokenConnectionError);
-            assert.match(error.message, /bastion 127\.0\.0\.1: .*ECONNREFUSED.*; no host can be asked/);
+            assert.match(error.message, /bastion 127\.0\.0\.1: .*ECONNREFUSED.*; no host is reachable/);
             return true;
         });
     });
@@ -45,7 +45,10 @@ describe("the SSH port behind a bastion", () => {
                 const remote = open({ proxy, dialTimeout: Duration.seconds(2) });
                 await assert.rejects(remote.exec(server.asHost("cp1"), "id"), (error: Error) => {
                     assert.equal(error.constructor, troubles[trouble]);
-                    assert.match(error.message, /through bastion .*: no answer within \S+$|bastion .* answers nothing/);
+                    assert.match(
+                        error.message,
+                        /through bastion .*: no response within \S+$|bastion .* has stopped responding/,
+                    );
                     return true;
                 });
             } finally {

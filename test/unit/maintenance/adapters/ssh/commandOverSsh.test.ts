@@ -66,7 +66,7 @@ describe("a command over SSH", () => {
             assert.equal(error.exit, 1);
             assert.match(
                 error.message,
-                /^w1: the login shell of deploy ended with exit status 1 before it began a command:/,
+                /^w1: the login shell of deploy exited with status 1 before it started a command:/,
             );
             assert.match(error.message, /needs sudo without a password; write into/);
             return true;
@@ -77,7 +77,7 @@ describe("a command over SSH", () => {
         host.program("forced", "#!/bin/sh\ncat >/dev/null; echo installed\n");
         await assert.rejects(
             exec(`${host.home}/forced`, "deploy", "echo"),
-            /exit status 0 before it began a command; look whether sshd forces another command upon this user:\ninstalled$/,
+            /status 0 before it started a command; check whether sshd forces a command for this user \(ForceCommand\):\ninstalled$/,
         );
     });
 

@@ -74,7 +74,7 @@ describe("a detached step (F50)", () => {
         const { remote, run } = host({ faults: ["during"], result: { code: 3, stderr: "one\ntwo\n" } });
         await assert.rejects(run(), (error: RemoteError) => {
             assert.equal(error.exit, 3);
-            assert.equal(error.message, "cp1: doing it ended with exit status 3:\none\ntwo");
+            assert.equal(error.message, "cp1: doing it failed with exit status 3:\none\ntwo");
             return true;
         });
         assert.deepEqual(remote.forgotten, []);
@@ -88,20 +88,21 @@ describe("a detached step (F50)", () => {
 
     it("is not begun by an order that has become old: the run may have lost its lock meanwhile", async () => {
         const { remote, run } = host({ faults: ["away"] });
-        await assert.rejects(run(), /cp1: doing it was not begun: .* not made again within 10s/);
+        await assert.rejects(run(), /cp1: doing it was not started: .* not restored within 10s/);
         assert.deepEqual(remote.ran, []);
     });
 
     it("is told with its unit at the deadline, when it runs still", async () => {
         const { run } = host({ takes: 3600_000 });
-        const expected = /cp1: doing it: no end within 60s; it may still run .*: systemctl status quorate-test$/;
+        const expected =
+            /cp1: doing it: timed out after 60s; it may still be running .*: systemctl status quorate-test$/;
         await assert.rejects(run(), expected);
     });
 
     it("is waited for as long when the machine that waits sleeps meanwhile, and is not begun after that", async () => {
         for (const [faults, expected] of [
             [["during", "unreachable"], "done\n"],
-            [["before", "unreachable"], /was not begun/],
+            [["before", "unreachable"], /was not started/],
         ] as const) {
             const { remote, clock, run } = host({ faults });
             clock.pause = sleepingOnce(clock);
@@ -129,19 +130,22 @@ describe("a detached step (F50)", () => {
         const { reports, run } = host({ faults: ["during", ...Array<Fault>(5).fill("unreachable")] });
         assert.equal(await run(), "done\n");
         assert.deepEqual(reports, [
-            "doing it: the connection broke; asking again",
-            "doing it: no SSH at 10.89.0.21:22; asking again",
+            "doing it: the connection was lost; retrying",
+            "doing it: cannot connect to SSH at 10.89.0.21:22; retrying",
         ]);
     });
 
     it("is told with what was seen last at the deadline, when the host does not come back", async () => {
         const { run } = host({ faults: ["during", ...Array<Fault>(10).fill("away")] });
-        await assert.rejects(run(), /no end within 60s; last seen: no SSH at .*; it may still run .*quorate-test$/);
+        await assert.rejects(
+            run(),
+            /timed out after 60s; last seen: cannot connect to SSH at .*; it may still be running .*quorate-test$/,
+        );
     });
 
     const ends: Readonly<Record<string, RegExp>> = {
         "killed\n": /doing it left no exit status: its unit was stopped or killed; run again/,
-        "stopping\n": /the host began to shut down while doing it/,
+        "stopping\n": /the host started to shut down while doing it/,
     };
     for (const [says, expected] of Object.entries(ends)) {
         it(`tells what became of it when the host says ${says.trim()}`, async () => {
@@ -162,7 +166,7 @@ describe("a detached step (F50)", () => {
         const down = new FakeRemote({}, ["cp1"]);
         await assert.rejects(runDetached(down, cp1, step), UnreachableError);
         assert.equal(down.asked.length, 1);
-        const stranger = answering(new HostKeyError("cp1", "another host key"));
+        const stranger = answering(new HostKeyError("cp1", "host key"));
         await assert.rejects(runDetached(stranger, cp1, step), HostKeyError);
     });
 
@@ -173,7 +177,7 @@ describe("a detached step (F50)", () => {
             exec(...args) {
                 if (!first) return remote.exec(...args);
                 first = false;
-                return Promise.reject(new BrokenConnectionError("cp1", "the connection broke"));
+                return Promise.reject(new BrokenConnectionError("cp1", "the connection was lost"));
             },
             close: () => undefined,
         };

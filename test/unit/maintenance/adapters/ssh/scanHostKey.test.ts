@@ -35,7 +35,7 @@ describe("the scan for a host's key", () => {
         const server = await startSilentServer();
         try {
             const scan = scanHostKey("127.0.0.1", server.port, Duration.milliseconds(50));
-            await assert.rejects(scan, /^Error: no answer within 50ms$/);
+            await assert.rejects(scan, /^Error: no response within 50ms$/);
         } finally {
             server.close();
         }

@@ -41,7 +41,7 @@ describe("shell that waits on a host where every program takes a second, and a p
             const began = seconds();
             const { code, stdout, stderr } = host().run(command);
             if (timeout !== undefined && seconds() - began > timeout.wholeSeconds)
-                throw new RemoteError(name, `no end within ${timeout}`);
+                throw new RemoteError(name, `timed out after ${timeout}`);
             return { code: code ?? 1, stdout, stderr };
         },
         close: () => undefined,

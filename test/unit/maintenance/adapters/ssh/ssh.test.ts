@@ -83,7 +83,7 @@ describe("the SSH port", () => {
         await assert.rejects(execOk(open(), server.asHost("cp1"), "fail"), (error: RemoteError) => {
             assert.equal(error.host, "cp1");
             assert.equal(error.exit, 3);
-            assert.match(error.message, /^cp1: fail ended with exit status 3:\none\ntwo$/);
+            assert.match(error.message, /^cp1: fail failed with exit status 3:\none\ntwo$/);
             return true;
         });
     });
@@ -141,7 +141,7 @@ describe("the SSH port", () => {
             assert.ok(error instanceof HostKeyError);
             assert.match(
                 error.message,
-                /expected ssh-ed25519 SHA256:\S+, found SHA256:\S+; if the host was installed anew/,
+                /expected ssh-ed25519 SHA256:\S+, found SHA256:\S+; if the host was reinstalled/,
             );
             return true;
         });
@@ -186,7 +186,7 @@ describe("the SSH port", () => {
             open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port }), "id"),
             (error: Error) => {
                 assert.ok(error instanceof UnreachableError);
-                assert.match(error.message, /^cp1: no SSH at 127\.0\.0\.1:\d+: .*ECONNREFUSED/);
+                assert.match(error.message, /^cp1: cannot connect to SSH at 127\.0\.0\.1:\d+: .*ECONNREFUSED/);
                 return true;
             },
         );
@@ -201,7 +201,7 @@ describe("the SSH port", () => {
                 open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port: silent.port }), "id"),
                 (error: Error) => {
                     assert.ok(error instanceof UnreachableError);
-                    assert.match(error.message, /no answer within|Timed out/);
+                    assert.match(error.message, /no response within|Timed out/);
                     return true;
                 },
             );
@@ -238,7 +238,7 @@ describe("the SSH port", () => {
 
     it("ends a command that takes longer than its time", async () => {
         const hanging = open().exec(server.asHost("cp1"), "hang", { timeout: Duration.milliseconds(100) });
-        await assert.rejects(hanging, /^RemoteError: cp1: no end within 100ms of: hang$/);
+        await assert.rejects(hanging, /^RemoteError: cp1: timed out after 100ms running: hang$/);
     });
 
     it("hears an answer that came while the process was stopped, although its time is over", async () => {
@@ -257,7 +257,7 @@ describe("the SSH port", () => {
     it("tells a connection that broke during a command", async () => {
         await assert.rejects(open().exec(server.asHost("cp1"), "break"), (error: Error) => {
             assert.ok(error instanceof BrokenConnectionError);
-            assert.equal(error.message, "cp1: the connection broke during: break");
+            assert.equal(error.message, "cp1: the connection was lost during: break");
             return true;
         });
     });

@@ -7,7 +7,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 
-const DOUBT = "a proxy without routes could not be told from one that serves";
+const DOUBT = "cannot verify that the ingress controller has loaded its routes";
 
 describe("an ingress proof that would prove no route", () => {
     const warnings = (hosts: readonly string[]) => {
@@ -37,7 +37,7 @@ describe("an ingress proof that would prove no route", () => {
         assert.equal((await gather({ drained })).ingressDoubt, "");
         assert.equal((await gather({ drained, beforePlan })).ingressDoubt, DOUBT);
         assert.equal((await gather({ drained: ["w1"], beforePlan })).ingressDoubt, "", "no ingress host goes");
-        ports.hosts.ingressDoubt = () => Promise.reject(new Error("no load balancer can ask"));
-        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, "no load balancer can ask");
+        ports.hosts.ingressDoubt = () => Promise.reject(new Error("no load balancer can probe"));
+        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, "no load balancer can probe");
     });
 });

@@ -83,7 +83,7 @@ describe("a simulated rolling reboot @simulation", () => {
         const resumed = await openSession(world, dice, entries, { pid: 101 });
         await assert.rejects(
             resumed.run(plan),
-            (error) => error instanceof TurnFailed && /mend this, then run `quorate resume`/.test(error.message),
+            (error) => error instanceof TurnFailed && /fix this, then run `quorate resume`/.test(error.message),
         );
         assert.equal(world.hosts.get(victim)!.boots, 0);
         mend(world);

@@ -69,7 +69,7 @@ describe("the gate before a host is touched", () => {
             const { world, ports, scope } = setUp("w1");
             const end = world.now + 90_000;
             ports.hosts.stepUnderWay = (name) => Promise.resolve(name === busy && world.now < end ? "kubelet" : "");
-            await assert.rejects(gate("gate").run(scope), new RegExp(`step kubelet on ${busy}\\) is at work`));
+            await assert.rejects(gate("gate").run(scope), new RegExp(`step kubelet on ${busy}\\) is in progress`));
             await gate("gate").run(scope);
             assert.ok(world.now >= end);
         });
@@ -118,7 +118,7 @@ describe("the gate after a host's drain", () => {
             await assert.rejects(again.run(scope), {
                 name: "RefusedError",
                 message:
-                    /^reboot of cp1 refused: node cp1 was uncordoned after its drain had begun: ask .*; the host was/,
+                    /^reboot of cp1 refused: node cp1 was uncordoned after its drain had started: find out .*; the changes to/,
             });
         }
     });
@@ -133,7 +133,8 @@ describe("the gate after a host's drain", () => {
         ports.pods.evictable = evictable;
         await assert.rejects(again.run(scope), {
             name: "BlockedError",
-            message: /^reboot of w1 refused: pod default\/late came to w1 after its drain; the host was put back/,
+            message:
+                /^reboot of w1 refused: pod default\/late arrived on w1 after the drain; the changes to the host were rolled back/,
         });
     });
 
@@ -142,7 +143,7 @@ describe("the gate after a host's drain", () => {
         world.pods.set("late", late("w1"));
         const before = world.now;
         await again.run(scope);
-        assert.deepEqual(warnings, ["goes on, although pod default/late came to w1 after its drain"]);
+        assert.deepEqual(warnings, ["continuing although pod default/late arrived on w1 after the drain"]);
         assert.ok(world.now - before < 1000);
     });
 
@@ -155,7 +156,7 @@ describe("the gate after a host's drain", () => {
         ports.pods.evictable = () => Promise.resolve([samplePod("w1", "ends-not"), back]);
         await again.run(scope);
         ports.pods.evictable = () => Promise.resolve([{ ...back, toleratesCordon: false }]);
-        await assert.rejects(again.run(scope), /pod shop\/agent-2 came to w1 after its drain/);
+        await assert.rejects(again.run(scope), /pod shop\/agent-2 arrived on w1 after the drain/);
     });
 
     it("lets a pod be that kubelet has not taken up: it has done nothing yet", async () => {

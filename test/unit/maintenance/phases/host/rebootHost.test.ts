@@ -102,7 +102,7 @@ describe("rebooting a host", () => {
         host.bootIds = [undefined];
         await assert.rejects(
             rebootHost.run(host.scope),
-            /w1 does not say its boot id within 10s \(.*no SSH.*\), so it was not told to reboot; .*quorate resume/,
+            /w1 did not report its boot ID within 10s \(.*no SSH.*\), so no reboot was requested; .*quorate resume/,
         );
         assert.deepEqual(host.done, []);
     });
@@ -110,15 +110,15 @@ describe("rebooting a host", () => {
     it("fails when the host does not come back (F52)", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = ["b-1", undefined];
-        await assert.rejects(
-            rebootHost.run(host.scope),
-            /w1 does not come back: .*within 60s .*no SSH.*quorate resume/,
-        );
+        await assert.rejects(rebootHost.run(host.scope), /w1 did not come back: .*within 60s .*no SSH.*quorate resume/);
     });
 
     it("fails when the host answers with the boot id of before (F53)", async () => {
         const host = new RebootingHost("w1");
-        await assert.rejects(rebootHost.run(host.scope), /w1 has still boot id b-1, 60s after it was told to reboot/);
+        await assert.rejects(
+            rebootHost.run(host.scope),
+            /w1 still has boot ID b-1, 60s after the reboot was requested/,
+        );
     });
 });
 
@@ -134,7 +134,7 @@ describe("a control plane before its reboot", () => {
         await rebootHost.run(host.scope);
         assert.equal(host.done.at(-1), "reboot cp1");
         host.etcdFailures.push(...Array<Error>(99).fill(new Error("no healthy voter can take etcd's leadership")));
-        await assert.rejects(moveLeaderAway.run(host.scope), /waited 15s .* last seen: no healthy voter/);
+        await assert.rejects(moveLeaderAway.run(host.scope), /timed out after 15s .* last seen: no healthy voter/);
     });
 
     it("gives leadership away and stops its API server; undo starts it again", async () => {
@@ -166,7 +166,7 @@ describe("a control plane before its reboot", () => {
         const host = new RebootingHost("cp1");
         host.apiConnections = 2;
         await withdrawApi.run(host.scope);
-        assert.match(host.warnings.join(), /2 API connections had no quiet moment/);
+        assert.match(host.warnings.join(), /2 API connections were never idle/);
     });
 });
 
@@ -190,7 +190,7 @@ describe("a host that has booted", () => {
         ];
         await nodeBack.run(host.scope);
         assert.deepEqual([host.ended, host.unready], [[[]], [[]]]);
-        assert.match(host.reports.join(), /no API server answers.*the shutdown has ended kube-system\/flannel-1/);
+        assert.match(host.reports.join(), /no API server answers.*the shutdown terminated kube-system\/flannel-1/);
     });
 
     it("is not waited for when the lock was lost", async () => {
@@ -207,7 +207,10 @@ describe("a host that has booted", () => {
         assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.ownWork, [[]], []]);
         host.absent = [["DaemonSet kube-system/driver has no pod there"]];
         await nodeBack.run(host.scope);
-        assert.match(host.warnings.join(), /^w1 goes on without what ran there before: DaemonSet kube-system\/driver/);
+        assert.match(
+            host.warnings.join(),
+            /^continuing without pods that ran on w1 before: DaemonSet kube-system\/driver/,
+        );
     });
 
     it("is not back while the cluster keeps pods away from it, though it is Ready (TRAPS 64)", async () => {
@@ -272,7 +275,7 @@ describe("a load balancer", () => {
         await assert.rejects(handOverAddress.run(split.scope), {
             name: "RefusedError",
             message:
-                /^reboot of lb1 refused: waited 20s for one load balancer .*; last seen: nobody has it, or several have; see/,
+                /^reboot of lb1 refused: timed out after 20s waiting for exactly one load balancer .*; last seen: no load balancer holds it, or several do; check/,
         });
         assert.deepEqual(split.done, []);
     });

@@ -32,7 +32,7 @@ describe("leaving ingress", () => {
         const host = new RebootingHost("cp1");
         host.sessions = [2];
         await withdrawIngress.run(host.scope);
-        assert.match(host.warnings[0] ?? "", /2 sessions in ingress-http on lb1; they end with the reboot/);
+        assert.match(host.warnings[0] ?? "", /2 sessions in ingress-http on lb1; the reboot/);
     });
 });
 
@@ -75,7 +75,7 @@ describe("draining a host", () => {
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
             message:
-                /reboot of w1 refused: pod shop\/shop-1 is held by PodDisruptionBudget shop\/shop \(needs 2 healthy/,
+                /reboot of w1 refused: pod shop\/shop-1 is blocked by PodDisruptionBudget shop\/shop \(needs 2 healthy/,
         });
     });
 
@@ -102,7 +102,7 @@ describe("draining a host", () => {
         host.evictions = () => ({ kind: "forbidden", reason: 'User "ann" cannot create resource "pods/eviction"' });
         await assert.rejects(evictRest.run(host.scope), {
             name: "RefusedError",
-            message: /User "ann" cannot create resource "pods\/eviction".*; give a kubeconfig that may/,
+            message: /User "ann" cannot create resource "pods\/eviction".*; use a kubeconfig that can/,
         });
         assert.deepEqual([host.done, host.clock.monotonic()], [["note evicted-rest"], 0]);
     });
@@ -140,7 +140,7 @@ describe("draining a host", () => {
         host.deletions = () => new Error("denied by a webhook");
         await evictRest.run(host.scope);
         assert.match(host.warnings.join("\n"), /pod shop\/shop-1 cannot be deleted either \(denied by a webhook\)/);
-        assert.match(host.warnings.join("\n"), /last seen: pod shop\/shop-1 is ending/);
+        assert.match(host.warnings.join("\n"), /last seen: pod shop\/shop-1 is terminating/);
     });
 
     it("deletes what is held when the policy is to force", async () => {
@@ -150,7 +150,7 @@ describe("draining a host", () => {
         host.evictions = () => blocked;
         await evictRest.run(host.scope);
         assert.ok(host.done.includes("delete shop-1"));
-        assert.match(host.warnings[0] ?? "", /deleted, although pod shop\/shop-1 is held/);
+        assert.match(host.warnings[0] ?? "", /deleted, although pod shop\/shop-1 is blocked/);
     });
 
     it("deletes nothing because its time has passed while the driver stood still", async () => {
@@ -189,7 +189,7 @@ describe("draining a host", () => {
         host.evictions = (_, attempt) => (attempt < 5 ? blocked : { kind: "evicted" });
         await evictRest.run(host.scope);
         assert.deepEqual(
-            host.reports.map((line) => line.split(" is held")[0]),
+            host.reports.map((line) => line.split(" is blocked")[0]),
             ["pod shop/shop-1", "pod shop/shop-2"],
         );
     });
@@ -200,7 +200,7 @@ describe("draining a host", () => {
         host.endless.add(host.pod("db-0", { storage: true }).uid);
         await evictStorage.run(host.scope);
         assert.deepEqual(host.warnings, [
-            "waited 60s for the evicted pods to leave w1; last seen: pod shop/db-0 is ending",
+            "timed out after 60s waiting for the evicted pods to leave w1; last seen: pod shop/db-0 is terminating",
         ]);
         await evictRest.run(host.scope);
         assert.deepEqual(host.done, ["note evicted-storage", "evict db-0", "settle db-0"]);
@@ -211,7 +211,7 @@ describe("draining a host", () => {
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
             message:
-                /^reboot of w1 refused: pod shop\/shop-\d+ came to w1 after it was cordoned; look what puts it there .*, then run again$/,
+                /^reboot of w1 refused: pod shop\/shop-\d+ arrived on w1 after it was cordoned; check what places it there .*, then run again$/,
         });
         const evictions = host.done.filter((what) => what.startsWith("evict"));
         assert.ok(evictions.length > 5 && evictions.length < 40, `${evictions.length} in 60 s`);
@@ -221,7 +221,10 @@ describe("draining a host", () => {
         const host = returning("w1", { owner: "Deployment/shop" });
         host.policy = "force";
         await evictRest.run(host.scope);
-        assert.match(host.warnings.join(), /^goes on, although pod shop\/shop-\d+ came to w1 after it was cordoned$/);
+        assert.match(
+            host.warnings.join(),
+            /^continuing although pod shop\/shop-\d+ arrived on w1 after it was cordoned$/,
+        );
     });
 
     it("evicts a pod that tolerates the cordon once; when it comes back it stays, as a DaemonSet's would", async () => {
@@ -230,8 +233,8 @@ describe("draining a host", () => {
         await evictRest.run(host.scope);
         assert.deepEqual(host.done, ["note evicted-storage", "evict shop-0", "settle shop-0"]);
         assert.deepEqual(host.warnings, [
-            "pod shop/shop-1 is back on w1: it tolerates the cordon, so it goes through the reboot there, as a DaemonSet's pod does; " +
-                "take that toleration from Deployment/operator if it should move",
+            "pod shop/shop-1 is back on w1: it tolerates the cordon, so it stays there during the reboot, like a DaemonSet pod; " +
+                "remove that toleration from Deployment/operator if it should move",
         ]);
     });
 

@@ -94,7 +94,7 @@ describe("pods of one owner on a host that is drained", () => {
         replacing([host], { "Deployment/web": 1 });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
-            message: /^reboot of w1 refused: pod shop\/web-1 cannot be spared \(Deployment\/web lacks 1\); /,
+            message: /^reboot of w1 refused: pod shop\/web-1 is not safe to evict \(Deployment\/web lacks 1\); /,
         });
         assert.deepEqual(evictions(host), []);
         assert.ok(host.clock.monotonic() <= host.scope.settings.deadlines.drain.milliseconds);
@@ -107,7 +107,7 @@ describe("pods of one owner on a host that is drained", () => {
         replacing([host], { "Deployment/web": 1 });
         await evictRest.run(host.scope);
         assert.equal(evictions(host).length, 3);
-        assert.match(host.warnings[0] ?? "", /^evicted, although pod shop\/web-1 cannot be spared/);
+        assert.match(host.warnings[0] ?? "", /^evicted, although pod shop\/web-1 is not safe to evict/);
         assert.ok(host.clock.monotonic() <= host.scope.settings.deadlines.drain.milliseconds);
     });
 
@@ -135,7 +135,7 @@ describe("pods of one owner on a host that is drained", () => {
             for (const name of ["k-1", "k-2"]) host.pod(name, { owner });
             await assert.rejects(evictRest.run(host.scope), {
                 name: "BlockedError",
-                message: /pod shop\/k-1 cannot be spared \(pod shop\/k-0 is ending\)/,
+                message: /pod shop\/k-1 is not safe to evict \(pod shop\/k-0 is terminating\)/,
             });
             assert.deepEqual(evictions(host), ending ? [] : ["evict k-0"]);
         });

@@ -95,7 +95,8 @@ describe("the only pod of a Deployment", () => {
         ports.rollouts.unfinished = async (pods) => (world.restarts.length === 0 ? unfinished(pods) : [why]);
         await assert.rejects(surge.run(scope), {
             name: "BlockedError",
-            message: /^reboot of w1 refused: waited 120s .*Deployment default\/web has made 0 of 1 new pods \(exceeded/,
+            message:
+                /^reboot of w1 refused: timed out after 120s .*Deployment default\/web has made 0 of 1 new pods \(exceeded/,
         });
         await surge.run({ ...scope, settings: { ...scope.settings, policy: "force" } });
         assert.match(warnings.join(), /exceeded quota/);

@@ -31,7 +31,7 @@ describe("a pod whose own grace is longer than the drain timeout", () => {
         const host = hostWithPods(3600, { graceSeconds: 90 });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
-            message: /waited 150s for the evicted/,
+            message: /timed out after 150s waiting for the evicted/,
         });
     });
 
@@ -55,7 +55,7 @@ describe("a pod whose own grace is longer than the drain timeout", () => {
     it("lengthens no wait for an owner that is short for another reason", async () => {
         const host = hostWithPods(7200, { graceSeconds: 3600, owner: "Deployment/web" });
         host.lacking = () => ["1 of 2 pods available"];
-        await assert.rejects(evictRest.run(host.scope), /cannot be spared/);
+        await assert.rejects(evictRest.run(host.scope), /is not safe to evict/);
         assert.equal(host.clock.monotonic(), 60_000);
     });
 

@@ -24,7 +24,7 @@ describe("going back into ingress without a reboot", () => {
         assert.deepEqual(host.done, ["cp1 ready"]);
         assert.match(
             host.warnings.join(),
-            /good answers through the ingress of cp1; last seen: an answer; .*all the same/,
+            /successful responses through the ingress of cp1; last seen: an answer; .*anyway/,
         );
     });
 });
