@@ -3,7 +3,7 @@ import type { Clock } from "./clock";
 
 /** A condition that is asked again until it holds. */
 export interface Wait<T> {
-    /** What is waited for, as the end of "waited ... for". */
+    /** What is waited for, as the end of "timed out waiting for". */
     readonly what: string;
     readonly deadline: Duration;
     /** Pause between two observations; 1 s when left out. */
@@ -24,7 +24,7 @@ export class DeadlineError extends Error {
         readonly lastObservation: string,
         deadline: Duration,
     ) {
-        super(`waited ${deadline} for ${what}; last seen: ${lastObservation}`);
+        super(`timed out after ${deadline} waiting for ${what}; last seen: ${lastObservation}`);
         this.name = "DeadlineError";
     }
 }

@@ -8,7 +8,7 @@ import { until } from "../base/until";
 const INTERVAL = Duration.milliseconds(500);
 
 interface Wait {
-    /** As the end of "waited ... for". */
+    /** As the end of "timed out waiting for". */
     readonly what: string;
     readonly deadline: Duration;
     /** Between two questions; longer where one asks much. */

@@ -4,7 +4,7 @@ import type { HostScope } from "./hostScope";
 
 /**
  * Asks for a change until it is taken: API servers come and go during a run, and admission may be against it for a while.
- * @param what as the end of "waited ... for"
+ * @param what as the end of "timed out waiting for"
  * @param change idempotent
  * @throws DeadlineError with the last answer, LockLostError at once
  */

@@ -122,5 +122,5 @@ async function lastRenewal(
 /** @throws RemoteError with what etcdctl says */
 function succeeded(host: string, command: string, { code, stdout, stderr }: ExecResult): string {
     if (code === 0) return stdout;
-    throw new RemoteError(host, `etcdctl ${command} ended with exit status ${code}`, code, tail(stderr, 1));
+    throw new RemoteError(host, `etcdctl ${command} failed with exit status ${code}`, code, tail(stderr, 1));
 }

@@ -97,11 +97,11 @@ describe("asking", () => {
 
     it("tells a failed command in one line, with the end of what it said", async () => {
         const failed = new Error(
-            'cp1: etcdctl member list ended with exit status 1:\n{"level":"warn"}\nError: context deadline exceeded',
+            'cp1: etcdctl member list failed with exit status 1:\n{"level":"warn"}\nError: context deadline exceeded',
         );
         assert.deepEqual(
             await ask(() => Promise.reject(failed), TIMEOUT),
-            unanswered("cp1: etcdctl member list ended with exit status 1: Error: context deadline exceeded"),
+            unanswered("cp1: etcdctl member list failed with exit status 1: Error: context deadline exceeded"),
         );
     });
 });

@@ -18,7 +18,7 @@ describe("nodes that the snapshot does not know", () => {
         const answers = { "restore-nodes": { stdout: "absent w1 zone=z1\n" } };
         const { asked, told } = await restore(answers, ["w1", "w2"], ["w1"]);
         assert.match(asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
-        assert.match(told, /^w1: no SSH.*\nw1 registers when its kubelet starts; .*again: zone=z1$/);
+        assert.match(told, /^w1: cannot connect to SSH.*\nw1 registers when its kubelet starts; .*again: zone=z1$/);
     });
 
     it("are recreated before their kubelets restart, and get their pod network checked afterwards", async () => {

@@ -145,7 +145,7 @@ describe("the virtual address", () => {
         pair.isStuck = true;
         await assert.rejects(
             open(pair).handOver("lb1"),
-            /waited 20s for lb2 to hold the VIP 10\.89\.0\.10; last seen: lb1 holds it/,
+            /timed out after 20s waiting for lb2 to hold the VIP 10\.89\.0\.10; last seen: lb1 holds it/,
         );
         assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
         assertTidy(pair);
@@ -157,9 +157,12 @@ describe("the virtual address", () => {
         const pair = new FakePair();
         await open(pair, [], ["unreachable", "unreachable"]).handOver("lb1", report);
         pair.owner = undefined;
-        await assert.rejects(open(pair).release("lb1", { now: true, report }), /waited 20s for one load balancer/);
+        await assert.rejects(
+            open(pair).release("lb1", { now: true, report }),
+            /timed out after 20s waiting for one load balancer/,
+        );
         assert.deepEqual(reports, [
-            "draining its connections: no SSH at 10.89.0.21:22; asking again",
+            "draining its connections: cannot connect to SSH at 10.89.0.21:22; retrying",
             "it has no owner, or several",
         ]);
     });
