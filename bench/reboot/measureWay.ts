@@ -6,7 +6,7 @@ import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { labNetwork } from "../../lab/topology";
 import type { Prober } from "../../maintenance/engine/session";
-import { startProber } from "../../maintenance/command/proberProcess";
+import { startProber } from "../../maintenance/cli/proberProcess";
 import { parseEvents } from "../../maintenance/probe/maintenanceEvents";
 import { probeReportSchema } from "../../maintenance/probe/reportShape";
 import { systemClock } from "../../maintenance/base/clock";

@@ -8,7 +8,7 @@ import { pruneSnapshots } from "../../maintenance/cli/commands/snapshot/runSnaps
 import { pullSnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotPull";
 import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
 import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
-import type { ClusterOptions } from "../../maintenance/command/commonOptions";
+import type { ClusterOptions } from "../../maintenance/cli/options/commonOptions";
 import { EXIT } from "../../maintenance/base/exitCodes";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import type { SnapshotList } from "../../maintenance/report/snapshotList";

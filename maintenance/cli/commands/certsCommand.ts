@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
-import { addClusterOptions, type ClusterOptions, inGroup } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { durationOption, limitOption } from "../../command/optionValues";
+import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { durationOption, limitOption } from "../options/optionValues";
 import {
     addHostArguments,
     hostOption,
@@ -11,7 +11,7 @@ import {
     RUN_OPTIONS,
     type RunOptions,
     takeOverOption,
-} from "../../command/runOptions";
+} from "../options/runOptions";
 
 /** `quorate certs`: certificate expiry and renewal. */
 export function certsCommand(io: Io): Command {

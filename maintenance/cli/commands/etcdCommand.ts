@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
 import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
-import { addClusterOptions, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { durationOption } from "../../command/optionValues";
-import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
+import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { durationOption } from "../options/optionValues";
+import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 
 const session = () => require("../session") as typeof import("../session");
 

@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
-import { addClusterOptions, inGroup, takeKubeconfigAlone, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { addClusterOptions, inGroup, takeKubeconfigAlone, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
-import { namespaceOption } from "../../command/optionValues";
+import { namespaceOption } from "../options/optionValues";
 
 export interface ImportOptions extends ClusterOptions {
     readonly namespace: readonly string[];

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
-import { inGroup } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 import type { Answers } from "../../init/answers";
 

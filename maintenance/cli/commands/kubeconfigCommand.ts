@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { addSourceOptions, inGroup, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { addSourceOptions, inGroup, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
 /** Options of `quorate kubeconfig`. */

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
-import { timeoutOption } from "../../command/commonOptions";
+import { timeoutOption } from "../options/commonOptions";
 
 /** `quorate leave`, run by the stack when a host leaves the configuration or the cluster is destroyed. */
 export function leaveCommand(io: Io): Command {

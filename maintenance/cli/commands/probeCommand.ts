@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
 import type { Duration } from "../../../model/duration";
-import { budgetOptions, type BudgetOptions } from "../../command/budgetOptions";
-import { addClusterOptions, inGroup, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { budgetOptions, type BudgetOptions } from "../options/budgetOptions";
+import { addClusterOptions, inGroup, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
-import { limitOption, numberOption, orUsageError, rateOption } from "../../command/optionValues";
+import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
 import { type ServedStatuses, servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 
 /** Options of `quorate probe`. Rates are requests a second. */

@@ -2,10 +2,10 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { ROLES } from "../../../model/cluster/hosts";
 import type { RebootRequest } from "../../actions/reboot/reboot";
 import type { Io } from "../../base/io";
-import { addClusterOptions, inGroup } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { durationOption, limitOption, listOption } from "../../command/optionValues";
-import { addHostArguments, hostOption, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../../command/runOptions";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { durationOption, limitOption, listOption } from "../options/optionValues";
+import { addHostArguments, hostOption, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
 
 const SELECTION: readonly Option[] = [
     hostOption(),

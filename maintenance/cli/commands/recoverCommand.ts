@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
-import { addClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { listOption } from "../../command/optionValues";
-import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
+import { addClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { listOption } from "../options/optionValues";
+import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 
 /** `quorate recover`: disaster recovery after a permanent loss of quorum. */
 export function recoverCommand(io: Io): Command {

@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
 import { ConfigError } from "../../../model/configError";
 import type { Io } from "../../base/io";
-import { addClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { addChangeOptions, type ChangeOptions } from "../../command/runOptions";
+import { addClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 
 interface RestoreOptions extends ChangeOptions {
     readonly key?: string;
@@ -38,7 +38,7 @@ export function restoreCommand(io: Io): Command {
     );
     return command.action((name: string | undefined, options: RestoreOptions) => {
         const { missingKeyError, readAgeKeyFile } =
-            require("../../command/ageKeyFile") as typeof import("../../command/ageKeyFile");
+            require("../ageKeyFile") as typeof import("../ageKeyFile");
         const { requireSnapshotPolicy } =
             require("../../cluster/findSnapshot") as typeof import("../../cluster/findSnapshot");
         const { runOnHosts } = require("../session") as typeof import("../session");

@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { addClusterOptions, type ClusterOptions, inGroup } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
-import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../../command/runOptions";
+import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../options/runOptions";
 
 const work = () => require("./runResume") as typeof import("./runResume");
 

@@ -1,7 +1,7 @@
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { certifiedHosts, KUBECONFIG } from "../../cluster/certificates";
-import { type ClusterOptions, dataFormat } from "../../command/commonOptions";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { MaintenanceCluster } from "../../engine/session";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { certificateList } from "../../report/certificateList";

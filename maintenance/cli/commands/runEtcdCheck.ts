@@ -3,8 +3,8 @@ import { openEtcdUpkeep } from "../../adapters/etcd/upkeepControl";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { type ClusterOptions, dataFormat } from "../../command/commonOptions";
-import { type HostsOfCluster, withHosts } from "../../command/hostsOfCluster";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import { type HostsOfCluster, withHosts } from "../hostsOfCluster";
 import { compareData, type Comparison } from "../../facts/compareData";
 import { dataText } from "../../report/dataText";
 

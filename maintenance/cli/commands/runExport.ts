@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { STORED_FORMATS } from "../../../model/storedFormat";
-import { openClusterApi } from "../../command/clusterApi";
-import { dataFormat } from "../../command/commonOptions";
+import { openClusterApi } from "../clusterApi";
+import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { withProgress } from "../../report/progressLine";

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../model/configError";
-import { openClusterApi, type ClusterApi } from "../../command/clusterApi";
-import { dataFormat } from "../../command/commonOptions";
+import { openClusterApi, type ClusterApi } from "../clusterApi";
+import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { withProgress } from "../../report/progressLine";

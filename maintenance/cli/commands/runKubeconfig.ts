@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { ConfigError } from "../../../model/configError";
-import { outputsSource } from "../../command/clusterSource";
+import { outputsSource } from "../clusterSource";
 import type { Io } from "../../base/io";
 import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/kubeconfigFile";
 import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/mergeKubeconfig";

@@ -1,6 +1,6 @@
-import { accessTo } from "../../command/clusterAccess";
-import { sshIdentity } from "../../command/clusterSource";
-import { dataFormat, type ClusterOptions } from "../../command/commonOptions";
+import { accessTo } from "../clusterAccess";
+import { sshIdentity } from "../clusterSource";
+import { dataFormat, type ClusterOptions } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { openEtcd } from "../../adapters/etcd/etcdctl";

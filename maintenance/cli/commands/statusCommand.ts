@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { addClusterOptions, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
 /** `quorate status`: what the inventory says against what is live. Exit status 0 when healthy, 4 when not. */
@@ -20,7 +20,7 @@ export function statusCommand(io: Io): Command {
     return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }).action(
         async (options: ClusterOptions) => {
             const { outputsSource } =
-                require("../../command/clusterSource") as typeof import("../../command/clusterSource");
+                require("../clusterSource") as typeof import("../clusterSource");
             const { readStackOutputs } =
                 require("../../adapters/pulumi/stackOutputs") as typeof import("../../adapters/pulumi/stackOutputs");
             // With --stack, Pulumi runs while the other modules load.

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { addFormatOptions, dataFormat, type ClusterOptions } from "../../command/commonOptions";
-import { examples } from "../../command/examples";
+import { addFormatOptions, dataFormat, type ClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
 /** `quorate version`: the same as `quorate --version`, also as data. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import type { HostsOfCluster } from "../../../maintenance/command/hostsOfCluster";
+import type { HostsOfCluster } from "../../../maintenance/cli/hostsOfCluster";
 import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../model/inventory";
 import { DetachedHost } from "../../fakes/detachedHost";

@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
-import { startProber } from "../../../maintenance/command/proberProcess";
+import { startProber } from "../../../maintenance/cli/proberProcess";
 import type { Prober } from "../../../maintenance/engine/session";
 import { Duration } from "../../../model/duration";
 import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";

@@ -5,7 +5,7 @@ import { runProcess } from "../../../maintenance/cli/processIo";
 import { rebootCluster } from "../../../maintenance/cli/session";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
-import { simCluster } from "../../unit/maintenance/command/simExecution";
+import { simCluster } from "../../unit/maintenance/cli/simExecution";
 import { random } from "../../unit/maintenance/engine/simulation/random";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { quietWorld } from "../../unit/maintenance/engine/simulation/world";

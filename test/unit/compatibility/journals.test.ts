@@ -18,7 +18,7 @@ import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { fakeClock } from "../../fakes/fakeClock";
 import { fakeIo } from "../../fakes/fakeIo";
-import { simCluster } from "../maintenance/command/simExecution";
+import { simCluster } from "../maintenance/cli/simExecution";
 import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/simulation/invariants";
 import { random } from "../maintenance/engine/simulation/random";
 import { simPorts } from "../maintenance/engine/simulation/simPorts";

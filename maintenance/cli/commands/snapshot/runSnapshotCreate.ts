@@ -1,13 +1,13 @@
 import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
-import { dataFormat } from "../../../command/commonOptions";
+import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import type { SnapshotCluster } from "../../../cluster/findSnapshot";
 import { isOnDemand } from "../../../cluster/snapshots";
-import { withSnapshots } from "../../../command/hostsOfCluster";
+import { withSnapshots } from "../../hostsOfCluster";
 import type { CreateSnapshotOptions } from "./snapshotCommand";
 
 /** Has a control plane take a snapshot, and prints its name. @throws ConfigError, RemoteError with why there is none */

@@ -1,11 +1,11 @@
-import { dataFormat, type ClusterOptions } from "../../../command/commonOptions";
+import { dataFormat, type ClusterOptions } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { dataText } from "../../../report/dataText";
 import { paintFor } from "../../../report/paint";
 import { snapshotList, snapshotTable } from "../../../report/snapshotList";
 import type { SnapshotCluster } from "../../../cluster/findSnapshot";
-import { withSnapshots } from "../../../command/hostsOfCluster";
+import { withSnapshots } from "../../hostsOfCluster";
 
 /** Prints every snapshot and returns the exit status: 4 when a store did not say what it has. @throws ConfigError */
 export function runSnapshotList(options: ClusterOptions, io: Io): Promise<number> {

@@ -1,10 +1,10 @@
 import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
-import { dataFormat } from "../../../command/commonOptions";
+import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { dataText } from "../../../report/dataText";
 import type { SnapshotCluster } from "../../../cluster/findSnapshot";
-import { withSnapshots } from "../../../command/hostsOfCluster";
+import { withSnapshots } from "../../hostsOfCluster";
 import type { PruneSnapshotsOptions } from "./snapshotCommand";
 
 /** Removes what the policy does not keep; returns the exit status, 4 when a place could not be asked. @throws ConfigError */

@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../cluster/snapshots";
-import { dataFormat } from "../../../command/commonOptions";
+import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { withProgress, type ProgressLine } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import { systemClock } from "../../../base/clock";
 import { findSnapshot, type SnapshotCluster } from "../../../cluster/findSnapshot";
-import { withSnapshots } from "../../../command/hostsOfCluster";
+import { withSnapshots } from "../../hostsOfCluster";
 import type { PullSnapshotOptions } from "./snapshotCommand";
 
 const MEBI = 2 ** 20;

@@ -1,8 +1,8 @@
 import { ConfigError } from "../../../../model/configError";
 import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
 import type { SnapshotManifest, SnapshotPlace } from "../../../cluster/snapshots";
-import { readAgeKeyFile } from "../../../command/ageKeyFile";
-import { dataFormat } from "../../../command/commonOptions";
+import { readAgeKeyFile } from "../../ageKeyFile";
+import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { withProgress } from "../../../report/progressLine";
@@ -10,7 +10,7 @@ import { dataText } from "../../../report/dataText";
 import { snapshotProof, type Copy, type Opened } from "../../../report/snapshotProof";
 import { errorLine } from "../../../base/errorLine";
 import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../../cluster/findSnapshot";
-import { withSnapshots } from "../../../command/hostsOfCluster";
+import { withSnapshots } from "../../hostsOfCluster";
 import type { VerifySnapshotOptions } from "./snapshotCommand";
 
 /** Reads all copies of a snapshot and returns the exit status: 4 when one is damaged. @throws ConfigError */

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
-import { addClusterOptions, inGroup, type ClusterOptions } from "../../../command/commonOptions";
-import { examples } from "../../../command/examples";
+import { addClusterOptions, inGroup, type ClusterOptions } from "../../options/commonOptions";
+import { examples } from "../../options/examples";
 import type { Io } from "../../../base/io";
 
 export interface CreateSnapshotOptions extends ClusterOptions {

@@ -7,7 +7,7 @@ import { holderText } from "../../../../maintenance/cluster/lockHolder";
 import { carryOut, takeBack } from "../../../../maintenance/engine/execution";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { sampleInventory } from "../../../fakes/sampleCluster";
-import { simExecution } from "../command/simExecution";
+import { simExecution } from "./simExecution";
 import { assertNothingLeft } from "../engine/simulation/invariants";
 import { quietWorld, type World } from "../engine/simulation/world";
 

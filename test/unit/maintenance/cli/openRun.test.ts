@@ -17,7 +17,7 @@ import { fakeClock } from "../../../fakes/fakeClock";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../fakes/heldLease";
 import { inventoryWithHook, sampleInventory } from "../../../fakes/sampleCluster";
-import { simCluster } from "../command/simExecution";
+import { simCluster } from "./simExecution";
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
 import { SETTINGS } from "../engine/simulation/simSession";

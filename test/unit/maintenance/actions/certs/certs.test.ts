@@ -12,7 +12,7 @@ import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";
-import { simCluster } from "../../command/simExecution";
+import { simCluster } from "../../cli/simExecution";
 import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";

@@ -8,7 +8,7 @@ import { rebootCluster } from "../../../../../maintenance/cli/session";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { FakeHook } from "../../adapters/ownBalancer/fakeHook";
-import { simCluster } from "../../command/simExecution";
+import { simCluster } from "../../cli/simExecution";
 import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";

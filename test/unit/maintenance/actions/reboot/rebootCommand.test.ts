@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { run } from "../../../../../maintenance/cli/main";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
-import { commandLine } from "../../../../../maintenance/command/proberProcess";
-import type { RunOptions } from "../../../../../maintenance/command/runOptions";
+import { commandLine } from "../../../../../maintenance/cli/proberProcess";
+import type { RunOptions } from "../../../../../maintenance/cli/options/runOptions";
 import { LockHeldError, LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";

@@ -7,11 +7,11 @@ import type { RebootRequest } from "../../../../../maintenance/actions/reboot/re
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import type { Io } from "../../../../../maintenance/base/io";
 import { rebootCluster } from "../../../../../maintenance/cli/session";
-import type { RunOptions } from "../../../../../maintenance/command/runOptions";
+import type { RunOptions } from "../../../../../maintenance/cli/options/runOptions";
 import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { simCluster } from "../../command/simExecution";
+import { simCluster } from "../../cli/simExecution";
 import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";

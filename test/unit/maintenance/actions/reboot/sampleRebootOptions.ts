@@ -1,5 +1,5 @@
 import type { RebootRequest } from "../../../../../maintenance/actions/reboot/reboot";
-import type { RunOptions } from "../../../../../maintenance/command/runOptions";
+import type { RunOptions } from "../../../../../maintenance/cli/options/runOptions";
 import { Duration } from "../../../../../model/duration";
 
 const limit = Duration.seconds(60);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { kubeconfigSource } from "../../../../../maintenance/command/clusterSource";
+import { kubeconfigSource } from "../../../../../maintenance/cli/clusterSource";
 import { parseOutputs, readStackOutputs } from "../../../../../maintenance/adapters/pulumi/stackOutputs";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";

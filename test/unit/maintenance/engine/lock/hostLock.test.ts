@@ -13,7 +13,7 @@ import type { SshCluster } from "../../../../../maintenance/engine/session";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { REBOOT_W1 } from "../../actions/reboot/sampleRebootOptions";
-import { simCluster } from "../../command/simExecution";
+import { simCluster } from "../../cli/simExecution";
 import { EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "../simulation/etcdWorld";
 import { random } from "../simulation/random";
 import { simPorts } from "../simulation/simPorts";

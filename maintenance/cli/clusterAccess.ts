@@ -4,7 +4,7 @@ import { certificatesIn } from "../adapters/host/certificateFiles";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { kubeconfigSource } from "./clusterSource";
-import type { ClusterOptions } from "./commonOptions";
+import type { ClusterOptions } from "./options/commonOptions";
 
 /**
  * The way to the API of the cluster that the outputs describe.

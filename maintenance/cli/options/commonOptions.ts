@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { Duration } from "../../model/duration";
-import type { DataFormat } from "../report/dataText";
+import { Duration } from "../../../model/duration";
+import type { DataFormat } from "../../report/dataText";
 import { limitOption, oneOf } from "./optionValues";
 
 /** Options that every command about a cluster has. */

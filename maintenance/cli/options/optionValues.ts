@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-import { Duration } from "../../model/duration";
+import { Duration } from "../../../model/duration";
 
 /** What a number may be; 0 or more when nothing is said. */
 export interface Bounds {

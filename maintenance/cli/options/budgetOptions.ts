@@ -1,5 +1,5 @@
 import type { Option } from "commander";
-import { Duration } from "../../model/duration";
+import { Duration } from "../../../model/duration";
 import { durationOption, numberOption } from "./optionValues";
 
 /** What a measurement is judged by: over the first two it is over budget; the others say what it must have measured. */

@@ -7,7 +7,7 @@ import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { requireSnapshotPolicy, type SnapshotCluster } from "../cluster/findSnapshot";
 import { outputsSource, sshIdentity } from "./clusterSource";
-import type { ClusterOptions } from "./commonOptions";
+import type { ClusterOptions } from "./options/commonOptions";
 
 /** A cluster with open connections to its hosts alone: no API server needs to answer. */
 export interface HostsOfCluster {

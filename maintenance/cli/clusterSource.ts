@@ -7,7 +7,7 @@ import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from 
 import type { SshIdentity } from "../adapters/ssh/sshDial";
 import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { readTextFile } from "../base/textFile";
-import type { ClusterOptions } from "./commonOptions";
+import type { ClusterOptions } from "./options/commonOptions";
 
 /** Where the options say that the cluster's description is. @throws ConfigError when they say nothing */
 export function outputsSource(

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { bech32 } from "@scure/base";
 import { run } from "../../../../maintenance/cli/main";
-import { readAgeKeyFile } from "../../../../maintenance/command/ageKeyFile";
+import { readAgeKeyFile } from "../../../../maintenance/cli/ageKeyFile";
 import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { fakeIo } from "../../../fakes/fakeIo";
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { Duration } from "../../model/duration";
-import { parseNewWindow } from "../base/window";
-import { servedStatuses } from "../probe/servedStatuses";
+import { Duration } from "../../../model/duration";
+import { parseNewWindow } from "../../base/window";
+import { servedStatuses } from "../../probe/servedStatuses";
 import { type BudgetOptions, budgetOptions } from "./budgetOptions";
 import { type ClusterOptions, inGroup } from "./commonOptions";
 import { addNames, limitOption, listOption, orUsageError, rateOption } from "./optionValues";

@@ -4,7 +4,7 @@ import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubec
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { accessTo } from "./clusterAccess";
 import { kubeconfigSource, outputsSource } from "./clusterSource";
-import type { ClusterOptions } from "./commonOptions";
+import type { ClusterOptions } from "./options/commonOptions";
 import type { Io } from "../base/io";
 
 /** An API caller, and the namespace of the kubeconfig's context if it has one. */

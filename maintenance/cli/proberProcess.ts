@@ -6,7 +6,7 @@ import type { Writable } from "node:stream";
 import { Duration } from "../../model/duration";
 import { streamedBytes } from "../base/textFile";
 import type { Prober } from "../engine/session";
-import type { RunOptions } from "./runOptions";
+import type { RunOptions } from "./options/runOptions";
 
 /**
  * Starts the prober in a process of its own, so that what the run does cannot slow it down, and returns once it sends
