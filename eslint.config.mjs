@@ -49,7 +49,6 @@ const INNER_ARROWS = {
     init: ["base"],
     objects: ["base", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
-    command: ["base", "cluster", "adapters", "engine", "probe", "report"],
     actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report"],
 };
 

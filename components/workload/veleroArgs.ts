@@ -49,7 +49,7 @@ const fields = z.strictObject({
      * can read them. With `leftOut`, you must restore them from another source.
      */
     secrets: z.enum(["inClear", "leftOut"], {
-        error: 'must be said, because Velero encrypts nothing; write "leftOut", or "inClear" if whoever reads the store may read every Secret',
+        error: 'is required, because Velero encrypts nothing; write "leftOut", or "inClear" if all readers of the store may read every Secret',
     }),
     /** Cron schedule of the backups, in UTC. */
     schedule: z

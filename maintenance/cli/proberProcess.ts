@@ -70,7 +70,7 @@ export function availabilityFolder(folder: string): string {
 
 /** Arguments of the child, its program first. */
 export function commandLine(folder: string, out: string, options: RunOptions): string[] {
-    const main = join(__dirname, "../cli", __filename.endsWith(".ts") ? "main.ts" : "main.js");
+    const main = join(__dirname, __filename.endsWith(".ts") ? "main.ts" : "main.js");
     const given: readonly (readonly [string, string | number | Duration | undefined])[] = [
         ["--outputs", options.outputs],
         ["--stack", options.stack],

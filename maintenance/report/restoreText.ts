@@ -79,24 +79,24 @@ export function restorePlanText(
             line(kind, before, today, ...(newer === undefined ? [] : [newer])),
         ),
         other === undefined
-            ? "The API is away for about a minute; pods go on. etcd's data of now is kept on each host."
-            : "The API is away for some minutes. etcd's data of now is kept on each host.",
+            ? "The API is down while etcd restarts; pods keep running. etcd's current data is kept on each host."
+            : "The API is down for some minutes. etcd's current data is kept on each host.",
     ].join("\n");
 }
 
 function lostText(changesLost: number | undefined): string {
     return changesLost === undefined
-        ? "No etcd member answers, so nobody knows what is newer than the snapshot and would be lost."
-        : `${changesLost} changes since would be lost. What was deleted since comes back.`;
+        ? "No etcd member responds, so the changes that would be lost cannot be counted."
+        : `${changesLost} later changes would be lost. Deleted objects come back.`;
 }
 
 function otherText({ cluster, sameNodes, lostNodes }: OtherCluster): readonly string[] {
     return [
-        `It is of another cluster, ${cluster}. This one keeps its certificates, keys, nodes and add-ons; all else that it has now is lost.`,
-        ...(sameNodes.length === 0 ? [] : [`Pods of ${sameNodes.join(", ")} begin anew on the nodes of these names.`]),
+        `It is a snapshot of another cluster, ${cluster}. This one keeps its certificates, keys, nodes and add-ons; its other objects are lost.`,
+        ...(sameNodes.length === 0 ? [] : [`Pods of ${sameNodes.join(", ")} restart on the nodes with these names.`]),
         ...(lostNodes.length === 0
             ? []
-            : [`${lostNodes.join(", ")} are gone; their pods are made anew on other nodes.`]),
-        "Tokens in Secrets are made anew: whoever uses one outside of the cluster needs the new one.",
+            : [`${lostNodes.join(", ")} are gone; their pods are recreated on other nodes.`]),
+        "Tokens in Secrets are reissued: clients outside the cluster need the new ones.",
     ];
 }

@@ -73,12 +73,10 @@ export const artifactsSchema = z.discriminatedUnion("source", [
         }),
     }),
     z.strictObject({
-        source: z
-            .literal("bundle")
-            .meta({
-                description: "`bundle`: install from a directory on every host, for air-gapped sites.",
-                later: "yes",
-            }),
+        source: z.literal("bundle").meta({
+            description: "`bundle`: install from a directory on every host, for air-gapped sites.",
+            later: "yes",
+        }),
         directory: folderSchema.meta({
             description: "`bundle`: directory that contains `bin/`, `cni/`, `images/` and `SHA256SUMS`.",
             later: "yes",

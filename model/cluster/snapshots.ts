@@ -115,8 +115,16 @@ const keepSchema = z.strictObject({
     last: count(1, 3, "Number of most recent snapshots to keep, regardless of age."),
     hourly: count(0, 24, "Keeps the last snapshot of each hour, for this many hours that have a snapshot."),
     daily: count(0, 7, "Keeps the last snapshot of each day (UTC), for this many days that have a snapshot."),
-    weekly: count(0, 4, "Keeps the last snapshot of each week (starting on Monday), for this many weeks that have a snapshot."),
-    onDemand: count(1, 10, "Number of most recent snapshots from `quorate snapshot create` to keep. The other keys do not count them."),
+    weekly: count(
+        0,
+        4,
+        "Keeps the last snapshot of each week (starting on Monday), for this many weeks that have a snapshot.",
+    ),
+    onDemand: count(
+        1,
+        10,
+        "Number of most recent snapshots from `quorate snapshot create` to keep. The other keys do not count them.",
+    ),
 });
 
 export const snapshotsSchema = z.strictObject({

@@ -1,5 +1,6 @@
 # key_fingerprints FILE: prints `key HASH` for each key of an EncryptionConfiguration. The hash covers provider, name and secret, and does
 # not depend on comments, quotes, order, line endings, or block or flow style.
+# shellcheck disable=SC2317 # main.sh dispatches by name
 key_fingerprints() {
     local key
     [ -e "$1" ] || return 0

@@ -181,8 +181,10 @@ describe("a snapshot that is to be restored", function () {
                 ...secrets.map((secret) => `            - name: founding\n              secret: ${secret}`),
                 "      - identity: {}\n",
             ].join("\n");
-        const anew = (change: Partial<SnapshotCluster["inventory"]> = {}) =>
-            (cluster = { ...cluster, inventory: { ...cluster.inventory, foundingId: "00ff", ...change } });
+        const anew = (change: Partial<SnapshotCluster["inventory"]> = {}) => {
+            const inventory = { ...cluster.inventory, foundingId: "00ff", ...change };
+            cluster = { inventory, snapshots: openSnapshots(remote(), options(inventory)) };
+        };
         const lookFrom = (fromCluster: string) => {
             const given = { identities: keyIn("right"), options: { fromCluster } };
             return inspectSnapshot(cluster, ports(), { name, ...given, hosts: ["cp1"] }, ignore);
@@ -199,7 +201,7 @@ describe("a snapshot that is to be restored", function () {
             const { snapshot, place, identities, plan, other } = await lookFrom("sample");
             assert.deepEqual(other?.lostNodes, ["w1"]);
             const text = restorePlanText(plan, new Date());
-            assert.match(text, /It is of another cluster, sample\.[^]*w1 are gone/);
+            assert.match(text, /It is a snapshot of another cluster, sample\.[^]*w1 are gone/);
             assert.doesNotMatch(text, /changes since|newer/);
             const source = { id: "0a", snapshot, place, identities, token: "restored-0a", fromOther: true };
             await ports().makeData("cp1", source, ignore);

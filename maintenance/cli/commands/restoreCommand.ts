@@ -37,8 +37,7 @@ export function restoreCommand(io: Io): Command {
         ]),
     );
     return command.action((name: string | undefined, options: RestoreOptions) => {
-        const { missingKeyError, readAgeKeyFile } =
-            require("../ageKeyFile") as typeof import("../ageKeyFile");
+        const { missingKeyError, readAgeKeyFile } = require("../ageKeyFile") as typeof import("../ageKeyFile");
         const { requireSnapshotPolicy } =
             require("../../cluster/findSnapshot") as typeof import("../../cluster/findSnapshot");
         const { runOnHosts } = require("../session") as typeof import("../session");

@@ -19,8 +19,7 @@ export function statusCommand(io: Io): Command {
     );
     return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }).action(
         async (options: ClusterOptions) => {
-            const { outputsSource } =
-                require("../clusterSource") as typeof import("../clusterSource");
+            const { outputsSource } = require("../clusterSource") as typeof import("../clusterSource");
             const { readStackOutputs } =
                 require("../../adapters/pulumi/stackOutputs") as typeof import("../../adapters/pulumi/stackOutputs");
             // With --stack, Pulumi runs while the other modules load.

@@ -19,7 +19,7 @@ export function controlled(lab: ClusterLab): void {
         await unchanged(lab, before);
         const aborted = await lab.quorate("abort", "--no-probe");
         assert.equal(aborted.status, 0, aborted.stderr);
-        assert.match(aborted.stderr, /is over; nothing had to be put back/);
+        assert.match(aborted.stderr, /is aborted; nothing had to be rolled back/);
     });
 
     it("tells hooks and a webhook, and leaves a node cordoned for the person who has done that (F55)", async () => {

@@ -115,7 +115,7 @@ export function stopped(lab: ClusterLab): void {
         assert.deepEqual(await bootIds(lab, others), new Map([...before].filter(([host]) => host !== "w1")));
         const second = await lab.quorate("reboot", "--host", "w3", "--no-probe");
         assert.equal(second.status, 75, second.stderr);
-        assert.match(second.stderr, /it does not run any more, .*: run `quorate resume` or `quorate abort`/);
+        assert.match(second.stderr, /it is no longer running, .*: run `quorate resume` or `quorate abort`/);
         assert.equal((await lab.lab("power", "w1", "on")).status, 0);
         const resumed = await lab.quorate("resume", "--no-probe");
         assert.equal(resumed.status, 0, resumed.stderr);

@@ -16,12 +16,7 @@ describe("backups refuse", () => {
         ["no store", (a) => delete a.store, "store", /is missing; write the S3 store that backups go to/],
         ["a bucket that is shared as a whole", (a) => delete a.store.folder, "store.folder", /for this cluster alone/],
         ["a folder from the root", (a) => (a.store.folder = "/prod"), "store.folder", /"\/prod" is no folder/],
-        [
-            "nothing said of Secrets",
-            (a) => delete a.secrets,
-            "secrets",
-            /must be said, because Velero encrypts nothing/,
-        ],
+        ["nothing said of Secrets", (a) => delete a.secrets, "secrets", /is required, because Velero encrypts nothing/],
         [
             "a time that is none",
             (a) => (a.schedule = "daily"),

@@ -83,7 +83,10 @@ describe("the status report", () => {
         const [finding] = statusReport(observation(withDeadHost)).findings;
         assert.equal(finding?.check, "hosts-reachable");
         assert.equal(finding?.severity, "problem");
-        assert.match(finding?.message ?? "", /^cp2: cannot connect to SSH at .*; expected SSH as root at 10\.89\.0\.22:22; check its/);
+        assert.match(
+            finding?.message ?? "",
+            /^cp2: cannot connect to SSH at .*; expected SSH as root at 10\.89\.0\.22:22; check its/,
+        );
     });
 
     it("stays healthy with warnings alone", () => {
