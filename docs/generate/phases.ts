@@ -1,5 +1,4 @@
 import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../maintenance/actions/actions";
-import { DEFRAG } from "../../maintenance/actions/etcd/defrag";
 import { departureOf } from "../../maintenance/actions/leave/departure";
 import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
@@ -26,12 +25,10 @@ function rows(sequence: Sequence<Context>): string[][] {
 }
 
 function section(title: string, sequences: Sequences<Context>): string[] {
-    const roles = Object.entries(sequences)
-        .filter(([name]) => name !== "clean-up" || title === DEFRAG.command)
-        .flatMap(([role, sequence]) => [
-            `### ${title}: ${role}${sequence.lockstep ? " (lockstep)" : ""}`,
-            table(["Step", "Phase", "What it does", "Purpose", "In a rollback"], rows(sequence)),
-        ]);
+    const roles = Object.entries(sequences).flatMap(([role, sequence]) => [
+        `### ${title}: ${role}${sequence.lockstep ? " (lockstep)" : ""}`,
+        table(["Step", "Phase", "What it does", "Purpose", "In a rollback"], rows(sequence)),
+    ]);
     return [`## ${title}`, ...roles];
 }
 

@@ -24,7 +24,7 @@ import { REPAIR, repairJob } from "./etcd/repair";
 import { REBOOT } from "./reboot/reboot";
 import { RECOVER, recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
-import { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
+import { restoreJob, undoRestoreJob } from "./restore/restore";
 
 export { certsJob } from "./certs/certs";
 export { expiredCertificatesJob, needsExpiredRenewal } from "./certs/renewExpired";
@@ -76,7 +76,11 @@ export function interruptedJob(
         [REPLACE, () => replaceJob(cluster, first, { evenHealthy: true, abort })],
         [RENEW_EXPIRED, () => expiredCertificatesJob(cluster, { host: [] })],
         [DEFRAG, () => defragJob(cluster, { force: first === "--force" })],
-        [COMPACT, () => compactJob(cluster, { keep: Duration.parse(rest[0] ?? "2m") })],
+        // The locks of quorate 0.1.0 do not say how much to keep, and a compaction cannot be undone.
+        [
+            COMPACT,
+            () => (rest[0] ? compactJob(cluster, { keep: Duration.parse(rest[0]) }) : releaseJob(cluster, command)),
+        ],
         [REPAIR, () => repairJob(cluster)],
         [MOVE_LEADER, () => moveLeaderJob(cluster, first || undefined)],
         [PROMOTE, () => promoteJob(cluster, first)],

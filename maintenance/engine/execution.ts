@@ -2,6 +2,7 @@ import { errorLine } from "../base/errorLine";
 import { EXIT } from "../base/exitCodes";
 import { LockLostError } from "../base/lockErrors";
 import { type RunReporter, tellAll } from "../base/runReporter";
+import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { Action, Guard } from "./action";
@@ -167,7 +168,10 @@ function withAdvice<C extends Context>(error: unknown, { action, journal, runId 
         action.journal === undefined || stuck === ""
             ? `fix the cause, then run ${next}; if a host is permanently lost, ${unlock}`
             : `fix ${stuck}, then run ${next}; if ${stuck} is permanently lost, first remove it from the configuration with \`pulumi up\`, or ${unlock} and roll back the rest by hand`;
-    return new Error(`${errorLine(error)}; the run has stopped and keeps its lock: ${advice}`, { cause: error });
+    const stopped = `the run has stopped and keeps its lock: ${advice}`;
+    if (action.journal === undefined && error instanceof TurnFailed && error.cause instanceof RefusedError)
+        return new RefusedError(action.noun, error.cause.seen, stopped);
+    return new Error(`${errorLine(error)}; ${stopped}`, { cause: error });
 }
 
 /** For an operator who is about to kill the process. */

@@ -227,8 +227,9 @@ export class HostTurn<C extends Context> {
         try {
             await phase.run(this.scope);
         } catch (error) {
-            if (!(error instanceof RefusedError && this.isPastReturn()) || this.sequence.rollback === "always")
-                throw error;
+            const { lockstep, away, rollback } = this.sequence;
+            const isHarmless = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
+            if (!(error instanceof RefusedError && this.isPastReturn()) || isHarmless) throw error;
             const next = `it stays out of service: fix this, then run \`${this.context.action.goOn}\``;
             throw new Error(this.sequence.lockstep ? error.seen.join("; ") : `${error.seen.join("; ")}; ${next}`);
         }

@@ -11,6 +11,7 @@ import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import { restoreId } from "../cluster/restoreRevision";
 import { NO_QUORUM_ADVICE } from "../phases/etcd/preflight";
+import { undrainApiServers } from "../phases/etcd/undrainApi";
 import type { Context, RecoveryContext } from "../phases/hostScope";
 import { dataText } from "../report/dataText";
 import type { Action } from "./action";
@@ -18,7 +19,7 @@ import { carryOut, type Execution } from "./execution";
 import { memoryJournal, openJournalFile } from "./journal/journalFile";
 import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "./journal/runFolder";
 import { ClusterLock, type LockRequest } from "./lock/clusterLock";
-import type { HostLockRequest, LockState, Operation } from "./lock/hostLock";
+import { type HostLockRequest, isUnfinished, type LockState, type Operation } from "./lock/hostLock";
 import type { Plan, Step } from "./plan";
 import type { Session, SshCluster } from "./session";
 
@@ -193,12 +194,27 @@ export function hostJob<Settings>(
         clock: ports.clock,
         lock: { kind: "hosts", ports, operation },
         async plan(found) {
-            const { settings, steps, hostLock, ...proposal } = await propose(found);
+            const { action, settings, steps, hostLock, ...proposal } = await propose(found);
             const hosts = hostLock?.hosts ?? reachableMajority(operation.command, inventory, found);
             const lock = { command: operation.command, id: restoreId(ports.clock.now()), ...hostLock, hosts };
-            return { ...proposal, context: { inventory, ports, settings }, plan: { steps }, hostLock: lock };
+            return {
+                ...proposal,
+                action: { ...action, sequences: { ...action.sequences, "clean-up": CLEAN_UP } },
+                context: { inventory, ports, settings },
+                plan: { steps: [...cleanUpSteps(found), ...steps] },
+                hostLock: lock,
+            };
         },
     };
+}
+
+const CLEAN_UP = { lockstep: true, away: [], change: undrainApiServers, back: [] } as const;
+
+/** Comes first when the lock is taken over from a defragmentation, whose marker would be released with it. */
+function cleanUpSteps({ replaced, traces }: LockState): Step[] {
+    const isNeeded =
+        replaced.some((lock) => !isUnfinished(lock)) || [...traces.values()].some((each) => each.isDrained);
+    return isNeeded ? [{ sequence: "clean-up", hosts: [...traces.keys()], mode: "finish" }] : [];
 }
 
 /** Any two majorities share a host, where the second lock fails. */

@@ -3,7 +3,6 @@ import { hasApiServer } from "../../../model/inventory";
 import { mebibytes } from "../../../model/mebibytes";
 import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
 import { errorLine } from "../../base/errorLine";
-import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
@@ -12,8 +11,7 @@ import { reasons } from "../../checks/judge";
 import { settableBalancers } from "../../cluster/balancers";
 import type { MemberDatabase } from "../../cluster/etcdUpkeep";
 import type { Action, LockstepSequence } from "../../engine/action";
-import type { LockState } from "../../engine/lock/hostLock";
-import { type Step, withLast } from "../../engine/plan";
+import { withLast } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
@@ -150,36 +148,12 @@ export function singlePhase<Settings>(
     return { lockstep: true, away: [], change, back: [], rollback: "always" };
 }
 
-/** Reverts what an interrupted defragmentation has changed on the load balancers, and nothing else. */
-export const CLEAN_UP: LockstepSequence<RecoveryContext<unknown>> = {
-    lockstep: true,
-    away: [],
-    change: {
-        name: "restore-api",
-        purpose: "traffic",
-        title: () => "return an API server to rotation if an interrupted defragmentation has drained it",
-        run: ({ together, ports }) =>
-            onAllHosts(together, async (host) => {
-                if (!(await ports.restore.traces(host)).isDrained) return;
-                await ports.balancers.setApi(host, "ready");
-                await ports.restore.markDrained(host, false);
-            }),
-    },
-    back: [],
-};
-
-/** The first step of a run that takes over a host lock. */
-export function cleanUpSteps({ replaced, traces }: LockState): Step[] {
-    return replaced.length === 0 ? [] : [{ sequence: "clean-up", hosts: [...traces.keys()], mode: "finish" }];
-}
-
 export const DEFRAG: Action<RecoveryContext<DefragResult>> = {
     name: "defrag",
     noun: "defragmentation",
     command: "quorate etcd defrag",
     goOn: RESUME,
     sequences: {
-        "clean-up": CLEAN_UP,
         member: { away: [[gateMembers], [drainApi]], change: defragment, back: [[undrainApi]], rollback: "always" },
     },
 };
@@ -191,39 +165,35 @@ export function defragJob(
 ): Job<RecoveryContext<DefragResult>> {
     const { inventory, recovery: ports } = cluster;
     refuseMissingHook(DEFRAG.command, inventory);
-    return hostJob(
-        cluster,
-        { command: `${DEFRAG.command}${force ? " --force" : ""}`, isRoutine: true },
-        async (found) => {
-            const { leader } = await requireQuorum(DEFRAG.noun, { inventory, ports });
-            const hosts = withLast(
-                inventory.etcd.members.map(({ host }) => host),
-                leader,
-            );
-            const members = await Promise.all(
-                hosts.map(async (host) => {
-                    const database = await ports.upkeep.database(host);
-                    return { host, ...database, defragment: force || needsDefrag(database) };
-                }),
-            );
-            const steps = members
-                .filter((member) => member.defragment)
-                .map(({ host }) => ({ sequence: "member", hosts: [host] }));
-            const lines = members.map(
-                (member) => `would ${member.defragment ? "defragment" : "skip"} ${member.host}: ${freeSpace(member)}`,
-            );
-            const data: DefragResult = { members: [] };
-            const nothing = "no database has much free space; --force defragments all";
-            return {
-                action: DEFRAG,
-                settings: data,
-                steps: [...cleanUpSteps(found), ...steps],
-                text: lines.join("\n"),
-                data: { members } satisfies DefragPlan,
-                result: () => ({ text: data.members.map(freedText).join("\n") || nothing, data }),
-            };
-        },
-    );
+    return hostJob(cluster, { command: `${DEFRAG.command}${force ? " --force" : ""}`, isRoutine: true }, async () => {
+        const { leader } = await requireQuorum(DEFRAG.noun, { inventory, ports });
+        const hosts = withLast(
+            inventory.etcd.members.map(({ host }) => host),
+            leader,
+        );
+        const members = await Promise.all(
+            hosts.map(async (host) => {
+                const database = await ports.upkeep.database(host);
+                return { host, ...database, defragment: force || needsDefrag(database) };
+            }),
+        );
+        const steps = members
+            .filter((member) => member.defragment)
+            .map(({ host }) => ({ sequence: "member", hosts: [host] }));
+        const lines = members.map(
+            (member) => `would ${member.defragment ? "defragment" : "skip"} ${member.host}: ${freeSpace(member)}`,
+        );
+        const data: DefragResult = { members: [] };
+        const nothing = "no database has much free space; --force defragments all";
+        return {
+            action: DEFRAG,
+            settings: data,
+            steps,
+            text: lines.join("\n"),
+            data: { members } satisfies DefragPlan,
+            result: () => ({ text: data.members.map(freedText).join("\n") || nothing, data }),
+        };
+    });
 }
 
 /** As etcd's own alert etcdDatabaseHighFragmentationRatio: less than half is in use, and at least 100 MiB is free. */
@@ -248,7 +218,6 @@ export const COMPACT: Action<CompactContext> = {
     command: "quorate etcd compact",
     goOn: RESUME,
     sequences: {
-        "clean-up": CLEAN_UP,
         compact: singlePhase<CompactContext["settings"]>({
             name: "compact",
             purpose: "change",
@@ -267,7 +236,7 @@ export const COMPACT: Action<CompactContext> = {
 export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Duration }): Job<CompactContext> {
     const { inventory, recovery: ports } = cluster;
     refuseMissingHook(COMPACT.command, inventory);
-    return hostJob(cluster, { command: `${COMPACT.command} --keep ${keep}`, isRoutine: true }, async (found) => {
+    return hostJob(cluster, { command: `${COMPACT.command} --keep ${keep}`, isRoutine: true }, async () => {
         const { members } = await requireQuorum(COMPACT.noun, { inventory, ports });
         const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === "")?.host;
         const why = members.map((member) => `${member.host}: ${member.unhealthy}`);
@@ -282,7 +251,7 @@ export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Durat
         return {
             action: COMPACT,
             settings,
-            steps: [...cleanUpSteps(found), { sequence: "compact", hosts: [] }],
+            steps: [{ sequence: "compact", hosts: [] }],
             text: revision === null ? `Nothing to do: ${done}.` : `Would compact etcd to revision ${revision}.`,
             result: () => ({
                 text: `${done}; ${freeSpace(settings.result)} in the database of ${host}; ${next}`,
@@ -294,11 +263,11 @@ export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Durat
 
 /** Aborts an interrupted command that has left no data half changed. */
 export function releaseJob(cluster: SshCluster, command: string): Job<RecoveryContext<DefragResult>> {
-    return hostJob(cluster, { command }, (found) =>
+    return hostJob(cluster, { command }, () =>
         Promise.resolve({
             action: DEFRAG,
             settings: { members: [] },
-            steps: cleanUpSteps(found),
+            steps: [],
             hostLock: { hosts: [] },
             text: `Would release the lock of \`${command}\`.`,
             result: () => ({ text: `\`${command}\` is aborted, and its lock is released` }),

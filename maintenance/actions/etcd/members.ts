@@ -20,7 +20,7 @@ import {
 } from "../../phases/etcd/preflight";
 import { checkReplacement, promoteLearner, REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import type { RecoveryContext } from "../../phases/hostScope";
-import { CLEAN_UP, cleanUpSteps, singlePhase } from "./defrag";
+import { singlePhase } from "./defrag";
 
 /** A host, or the ID of a member that has none. */
 type MemberContext = RecoveryContext<{ readonly member: string }>;
@@ -38,7 +38,7 @@ function memberJob(
     return hostJob(cluster, { command, unblocks: /^quorate etcd replace/ }, async (found) => {
         const { member, would, done } = await propose(found.replaced.some((lock) => lockedCommand(lock) === command));
         const hosts = action === PROMOTE ? [member] : [];
-        const steps = [...cleanUpSteps(found), ...(would === undefined ? [] : [{ sequence: action.name, hosts }])];
+        const steps = would === undefined ? [] : [{ sequence: action.name, hosts }];
         return {
             action,
             settings: { member },
@@ -50,7 +50,7 @@ function memberJob(
 }
 
 function memberAction(name: string, noun: string, sequence: Sequence<MemberContext>): Action<MemberContext> {
-    const sequences = { "clean-up": CLEAN_UP, [name]: sequence };
+    const sequences = { [name]: sequence };
     return { name, noun, command: `quorate etcd ${name}`, goOn: RESUME, sequences };
 }
 
@@ -169,7 +169,7 @@ export const REPLACE: Action<ReplaceContext> = {
     noun: "replacement",
     command: "quorate etcd replace",
     goOn: RESUME,
-    sequences: { "clean-up": CLEAN_UP, member: REPLACE_MEMBER },
+    sequences: { member: REPLACE_MEMBER },
 };
 
 /** Replaces a host's member with a new one that gets its data from the others. @throws ConfigError, RefusedError */
@@ -196,7 +196,7 @@ export function replaceJob(
         const proposal = (id: string, mode: Step["mode"], text: string, done: string) => ({
             action: REPLACE,
             settings: { id },
-            steps: [...(interrupted ? [] : cleanUpSteps(found)), { sequence: "member", hosts: [host], mode }],
+            steps: [{ sequence: "member", hosts: [host], mode }],
             hostLock: { hosts: [host], id },
             text,
             result: () => ({ text: done }),

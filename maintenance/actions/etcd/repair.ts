@@ -14,7 +14,7 @@ import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, corruptHosts, NO_QUORUM_ADVICE, requireQuorum } from "../../phases/etcd/preflight";
 import type { HostScope, RecoveryContext, Scope } from "../../phases/hostScope";
-import { CLEAN_UP, cleanUpSteps, defragment, type Defragmented, freedText, singlePhase } from "./defrag";
+import { defragment, type Defragmented, freedText, singlePhase } from "./defrag";
 
 /** `quorate etcd repair -o json` */
 export interface RepairResult {
@@ -96,7 +96,6 @@ export const REPAIR: Action<RepairContext> = {
     command: "quorate etcd repair",
     goOn: RESUME,
     sequences: {
-        "clean-up": CLEAN_UP,
         compact: singlePhase(compactAll),
         member: { away: [], change: defragment, back: [[checkSpace]], rollback: "always" },
         disarm: singlePhase(disarm),
@@ -107,7 +106,7 @@ export const REPAIR: Action<RepairContext> = {
 export function repairJob(cluster: SshCluster): Job<RepairContext> {
     const { inventory, recovery: ports } = cluster;
     refuseMissingHook(REPAIR.command, inventory);
-    return hostJob(cluster, { command: REPAIR.command, unblocks: /^quorate etcd replace/ }, async (found) => {
+    return hostJob(cluster, { command: REPAIR.command, unblocks: /^quorate etcd replace/ }, async () => {
         const view = await requireQuorum(SUBJECT, { inventory, ports });
         refuseCorrupt(view);
         const hasAlarm = view.alarms.length > 0;
@@ -135,11 +134,7 @@ export function repairJob(cluster: SshCluster): Job<RepairContext> {
         return {
             action: REPAIR,
             settings: data,
-            steps: [
-                ...cleanUpSteps(found),
-                ...(isFull ? freeing : []),
-                ...(hasAlarm ? [{ sequence: "disarm", hosts }] : []),
-            ],
+            steps: [...(isFull ? freeing : []), ...(hasAlarm ? [{ sequence: "disarm", hosts }] : [])],
             text: hasAlarm ? `Would ${work}.` : "Nothing to do: etcd has no alarm.",
             result: () => ({ text: [...data.members.map(freedText), ...notes, end].join("\n"), data }),
         };

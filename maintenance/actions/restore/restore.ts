@@ -43,8 +43,7 @@ export function restoreJob(cluster: SshCluster, name: string, request: RestoreRe
             "restore of another cluster's snapshot",
             "use `quorate export` and `quorate import`",
         );
-    const operation = { command: `${RESTORE.command} ${name}`, takesOver: /^quorate etcd replace/ };
-    return hostJob(cluster, operation, restorePlanner(cluster, name, request));
+    return hostJob(cluster, { command: `${RESTORE.command} ${name}` }, restorePlanner(cluster, name, request));
 }
 
 /** The same for the files that `snapshot pull` wrote. @throws ConfigError when they are damaged */

@@ -57,13 +57,16 @@ function locksOf({ traces }: Survey): RestoreClaim[] {
  * @throws RefusedError for an interrupted command that has to be finished first
  */
 export function lockState(survey: Survey, { command, takesOver, unblocks }: Operation, takeOver: boolean): LockState {
+    const isMemberCommand = /^quorate etcd (move-leader|promote|remove)/.test(command);
     const replaced = locksOf(survey).filter((lock) => {
         const other = lockedCommand(lock);
+        // A replacement that is still running holds the Lease.
+        if (isMemberCommand && unblocks?.test(other)) return false;
         if (!takeOver && !isGone(lock)) throw heldBy(lock);
         if (other === command || !UNFINISHED.test(other) || takesOver?.test(other)) return true;
         if (unblocks?.test(other)) return false;
         // The member commands exit with 75 here, the others with 4.
-        if (/^quorate etcd (move-leader|promote|remove)/.test(command)) throw heldBy(lock);
+        if (isMemberCommand) throw heldBy(lock);
         const next = "finish it with `quorate resume`, or roll it back with `quorate abort`";
         throw new RefusedError(command, [`\`${other}\` was interrupted`], next);
     });
@@ -103,6 +106,9 @@ export interface HostLockRequest {
 
 /** A command is sent only within this time of a check of the lock. So a holder that is taken over while alive has stopped soon after. */
 const TRUSTED = Duration.seconds(2);
+
+/** How long a check is retried while no host responds. */
+const PATIENCE = Duration.seconds(30);
 
 type Store = Pick<RecoveryPorts, "clock"> & {
     readonly restore: Pick<RecoveryPorts["restore"], "traces" | "claim" | "release">;
@@ -181,8 +187,9 @@ export class HostLock {
     }
 
     /** Waits only for a majority, so that a host that has died does not slow down every command. */
-    private async confirm(): Promise<void> {
-        const asked = readClock(this.store.clock);
+    private async confirm(end = this.store.clock.monotonic() + PATIENCE.milliseconds): Promise<void> {
+        const { clock } = this.store;
+        const asked = readClock(clock);
         let confirmations = 0;
         await new Promise<void>((resolve) => {
             const reads = this.hosts.map(async (host) => {
@@ -194,6 +201,7 @@ export class HostLock {
             void Promise.allSettled(reads).then(() => resolve());
         });
         if (confirmations > 0 || this.hosts.length === 0) this.confirmed = asked;
+        else if (!this.lost && clock.monotonic() < end) await clock.pause(1000).then(() => this.confirm(end));
         else this.lost ??= new LockLostError(`none of ${this.hosts.join(", ")} confirms it`);
     }
 }

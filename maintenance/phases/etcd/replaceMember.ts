@@ -50,7 +50,11 @@ const gateReplacement: Phase<ReplaceScope> = {
     title: ({ host }) => `check that etcd has quorum without ${host.name}`,
     async run(scope) {
         const hasNewMember = (await progressOf(scope)).begun;
-        checkReplacement(await scope.ports.etcd.view(), { host: scope.host.name, evenHealthy: true, hasNewMember });
+        const view = await scope.ports.etcd.view();
+        const host = scope.host.name;
+        // A resumed recovery passes the hosts that have joined already, while the next one may still be a learner.
+        if (hasNewMember && view.members.some((member) => member.host === host && isHealthyVoter(member))) return;
+        checkReplacement(view, { host, evenHealthy: true, hasNewMember });
     },
 };
 
@@ -107,7 +111,8 @@ async function leadByIntactMember(view: EtcdView, { host, ports }: ReplaceScope)
     const intact = view.members.find(
         (member) => isHealthyVoter(member) && ![host.name, "", ...corrupt].includes(member.host),
     );
-    if (intact === undefined) throw new Error("every other etcd member has the alarm CORRUPT; restore a snapshot");
+    if (intact === undefined)
+        throw new Error("every other etcd member has the alarm CORRUPT; run `quorate unlock`, and restore a snapshot");
     await ports.membership.moveLeaderTo(intact.host);
 }
 

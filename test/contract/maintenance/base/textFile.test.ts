@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 
 /** Reads the path in a process that has touched `process.stdin`, as the CLI has. The input arrives after the read began. */
 async function readLate(path: string, shell: string): Promise<string> {
-    const program = `process.stdin.isTTY; const { readTextFile } = require("./maintenance/workflow/textFile");
+    const program = `process.stdin.isTTY; const { readTextFile } = require("./maintenance/base/textFile");
         console.error("reading"); console.log(readTextFile(process.argv[1], { source: "--file", maxMiB: 1 }).length)`;
     const node = [process.execPath, "-r", "ts-node/register/transpile-only", "-e", program, "--", path];
     const child = spawn("sh", ["-c", shell, "sh", ...node]);

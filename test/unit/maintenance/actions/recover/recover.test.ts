@@ -23,6 +23,15 @@ describe("quorate recover", () => {
             assert.deepEqual([code, error.includes(`\`${command}\``), world.changes], [4, true, []], error);
         });
 
+    it("is finished after it was killed while the second of two other survivors joined", async () => {
+        const world = new EtcdWorld();
+        for (const host of ["cp2", "cp3"]) Object.assign(world.host(host), { data: undefined, etcdRuns: false });
+        await killAt(world, recover, /^promote cp3/);
+        const { code, error } = await world.continue("resume");
+        assert.equal(code, 0, error);
+        world.assertHealthy("recovered");
+    });
+
     /** The operator answers after so many seconds, in which something happens. */
     async function confirmedAfter(seconds: number, meanwhile: (world: EtcdWorld) => void) {
         const world = new EtcdWorld();

@@ -91,10 +91,10 @@ describe("a restore", () => {
         assert.deepEqual([world.changes, world.locks], [[], []]);
     });
 
-    it("supersedes a replacement that cannot be finished", async () => {
+    it("is refused after an interrupted replacement, whose member its rollback would start without data", async () => {
         await killAt(world, (cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }), /^removeMember/);
-        assert.equal((await world.run(restore)).code, 0);
-        world.assertHealthy("snapshot");
+        const { code } = await world.run(restore, failing(/^makeData cp3/));
+        assert.deepEqual([code, world.host("cp2").isHeld, world.locks], [4, true, ["quorate etcd replace cp2"]]);
     });
 
     it("from another cluster restarts one API server at a time without the other key, after rewriting the Secrets", async () => {
@@ -105,6 +105,11 @@ describe("a restore", () => {
     });
 
     describe("that was interrupted", () => {
+        it("is refused, and stays locked, when a host cannot stage the data", async () => {
+            await killAt(world, restore, /^makeData/);
+            assert.deepEqual([(await world.run(restore, failing(/^makeData/))).code, world.locks.length], [4, 3]);
+        });
+
         it("needs the key only until every member has staged its data", async () => {
             await killAt(world, restore, /^makeData cp3/);
             const { code, error } = await world.continue("resume");

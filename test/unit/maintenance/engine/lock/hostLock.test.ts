@@ -76,10 +76,38 @@ describe("the host lock", () => {
         assert.deepEqual([world.leader, world.locks], ["cp3", ["quorate etcd replace cp2"]]);
     });
 
-    it("of a killed defragmentation does not block a recovery", async () => {
-        await killAt(world, (cluster) => defragJob(cluster, { force: true }), /^defragment/);
-        world.lose("cp2", "cp3");
-        assert.equal((await world.run((cluster) => recoverJob(cluster, { gone: [] }))).code, 0);
+    it("of a replacement that was killed on another machine does not block a member command", async () => {
+        world.host("cp2").lock = lockOf(ELSEWHERE, "quorate etcd replace cp2");
+        assert.equal((await world.run((cluster) => moveLeaderJob(cluster, "cp3"))).code, 0);
+    });
+
+    for (const [name, job, lost] of [
+        ["recovery", (cluster: SshCluster) => recoverJob(cluster, { gone: [] }), ["cp1", "cp3"]],
+        ["restore", restore, []],
+    ] as const)
+        it(`of a killed defragmentation does not block a ${name}, which undrains its API server`, async () => {
+            await killAt(world, (cluster) => defragJob(cluster, { force: true }), /^defragment cp2/);
+            world.lose(...lost);
+            assert.equal((await world.run(job)).code, 0);
+            assert.deepEqual([...world.apiDrained], lost);
+        });
+
+    it("of a compaction that does not name its retention is released without compacting", async () => {
+        for (const host of world.hosts.values()) host.lock = lockOf(ELSEWHERE, "quorate etcd compact");
+        assert.equal((await world.continue("resume", { options: { takeOver: true } })).code, 0);
+        assert.deepEqual([world.changes, world.locks], [[], []]);
+    });
+
+    it("outlasts failed reads of its only host", async () => {
+        let failures = 0;
+        const job = (cluster: SshCluster) => {
+            const { restore: hosts } = cluster.recovery;
+            const traces = (host: string) =>
+                world.changes.length > 0 && failures++ < 3 ? Promise.reject(new Error("no SSH")) : hosts.traces(host);
+            return replace("cp2")({ ...cluster, recovery: { ...cluster.recovery, restore: { ...hosts, traces } } });
+        };
+        const { code, error } = await world.run(job);
+        assert.deepEqual([code, failures > 3], [0, true], error);
     });
 
     it("is released by quorate unlock, but not from a running process of this machine", async () => {
