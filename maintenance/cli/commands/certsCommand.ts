@@ -16,7 +16,7 @@ import {
 /** `quorate certs`: certificate expiry and renewal. */
 export function certsCommand(io: Io): Command {
     return new Command("certs")
-        .summary("list certificates and renew them with no failed request")
+        .summary("check certificate expiry and renew certificates")
         .description("kubeadm's certificates expire after a year, and a single expired one can stop the cluster.")
         .addCommand(listCommand(io))
         .addCommand(renewCommand(io));
@@ -57,7 +57,7 @@ function renewCommand(io: Io): Command {
         ...inGroup("Verification and timeouts:", [
             limitOption(
                 "--ready-timeout <duration>",
-                "timeout for each of a host's node, pods and certificates to be ready",
+                "timeout for each readiness check: node, pods, certificates",
                 "5m",
             ),
         ]),

@@ -21,14 +21,14 @@ export function etcdCommand(io: Io): Command {
 
 function memberCommands(io: Io): Command[] {
     const members = subcommand("members", "list the members and their health", {
-        description: "Queries each member's host, also without quorum.\nExits with 4 if a member is not healthy.",
+        description: "Queries each member's host; works without quorum.\nExits with 4 if a member is not healthy.",
         example: ["--stack prod -o json", "for scripts"],
     }).action(async (options: ClusterOptions) => {
         const { runEtcdMembers } = require("./runEtcdMembers") as typeof import("./runEtcdMembers");
         io.exit(await runEtcdMembers(options, io));
     });
     const moveLeader = subcommand("move-leader", "transfer leadership to another member", {
-        description: "For example, away from a slow disk. No request fails.",
+        description: "Transfers leadership, for example away from a member with a slow disk.",
         example: ["cp2 --stack prod", "make the member of cp2 the leader"],
         changes: [],
     })
@@ -52,7 +52,7 @@ function memberCommands(io: Io): Command[] {
         example: ["8e9e05c52164694d --stack prod --dry-run", "check that the others have quorum without it"],
         changes: [],
     })
-        .argument("<member>", "its host, or its ID as `quorate etcd members` prints it")
+        .argument("<member>", "the member's host, or its ID as `quorate etcd members` prints it")
         .action((member: string, options: ChangeOptions) =>
             session().runOnHosts(options, io, (cluster, jobs) => jobs.removeJob(cluster, member)),
         );
@@ -61,7 +61,7 @@ function memberCommands(io: Io): Command[] {
             "Stops the member and the API server on its host, sets its data aside, removes it, and adds a new member that gets its data from the others. The others must be healthy.",
         example: ["cp2 --stack prod", "the etcd disk of cp2 was replaced, and is empty"],
         changes: [
-            new Option("--even-healthy", "also a member that responds, because its data is corrupt").default(false),
+            new Option("--even-healthy", "replace a member that still responds, such as a corrupt one").default(false),
         ],
     })
         .argument("<host>", "a reachable host")
@@ -91,7 +91,7 @@ function dataCommands(io: Io): Command[] {
     }).action((options: ChangeOptions & { force: boolean }) =>
         session().runOnHosts(options, io, (cluster, jobs) => jobs.defragJob(cluster, options)),
     );
-    const compact = subcommand("compact", "discard old revisions", {
+    const compact = subcommand("compact", "discard old revisions (compaction)", {
         description:
             "API servers compact etcd every 5 minutes; use this command after a burst of writes. The freed space stays inside the databases until `quorate etcd defrag`.",
         example: ["--stack prod", "keep only the last two minutes"],

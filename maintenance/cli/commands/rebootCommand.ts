@@ -14,7 +14,7 @@ const SELECTION: readonly Option[] = [
 ];
 
 const COURSE: readonly Option[] = [
-    new Option("--max-parallel-workers <count>", "maximum; PodDisruptionBudgets and capacity may allow fewer")
+    new Option("--max-parallel-workers <count>", "largest batch; PodDisruptionBudgets and capacity may lower it")
         .argParser(wholeNumber)
         .default(1),
     new Option("--policy <policy>", "when pods cannot be evicted: stop, skip that host, or delete the pods")
@@ -38,7 +38,7 @@ const PROOFS: readonly Option[] = [
     ),
     limitOption("--volumes-timeout <duration>", "timeout for volumes to detach", "2m"),
     limitOption("--boot-timeout <duration>", "timeout for the host to boot", "10m"),
-    limitOption("--ready-timeout <duration>", "timeout for each of its node, pods and network to be ready", "5m"),
+    limitOption("--ready-timeout <duration>", "timeout for each readiness check: node, pods, network", "5m"),
 ];
 
 const REBOOT_OPTIONS: readonly Option[] = [
@@ -56,9 +56,9 @@ function wholeNumber(text: string): number {
 /** `quorate reboot`: a rolling reboot that fails no request, and measures that. */
 export function rebootCommand(io: Io): Command {
     const command = new Command("reboot")
-        .summary("reboot hosts one at a time, with no failed request")
+        .summary("perform a rolling reboot without downtime")
         .description(
-            "Reboots workers, control planes, etcd hosts and load balancers, in this order, and checks before each host that the cluster can do without it.\nOn a terminal, it shows its plan and asks for confirmation; with --yes, with -o, or without a terminal, it starts at once.\nRefuses before anything is changed, with every reason at once (exit status 4). Outside --window no host is started (6). A stopped run is continued by `quorate resume` or rolled back by `quorate abort`.",
+            "Reboots workers, control planes, etcd hosts and load balancers, in this order, and checks before each host that the cluster can do without it.\nOn a terminal, it shows its plan and asks for confirmation; with --yes, with -o, or without a terminal, it starts at once.\nReports all failed preflight checks before anything is changed (exit status 4). Outside --window no host is started (6). A stopped run is continued by `quorate resume` or rolled back by `quorate abort`.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addHostArguments(command);
@@ -66,7 +66,7 @@ export function rebootCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod --dry-run", "show the plan, or every reason against it"],
+            ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
             ["w1 --stack prod", "one host"],
             ["--stack prod --probe-ingress http://shop.example.org/", "all hosts, measured as users see them"],
             ['--stack prod --role worker --only-required --yes --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],

@@ -8,7 +8,7 @@ import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 /** `quorate recover`: disaster recovery after a permanent loss of quorum. */
 export function recoverCommand(io: Io): Command {
     const command = new Command("recover")
-        .summary("recover etcd after a permanent loss of quorum")
+        .summary("recover etcd after permanent quorum loss")
         .description(
             "Creates a new etcd cluster from the surviving member with the newest log, which the other survivors then join. Needs only SSH. If the lost hosts may come back, wait for them instead: then no write is lost.\nExits with 4 while etcd has quorum, or could have it. After an interruption, `quorate resume` or the same command finishes it.",
         );

@@ -19,12 +19,12 @@ export function restoreCommand(io: Io): Command {
         .description(
             "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host.\nExits with 4, before any member is touched, if the snapshot cannot be restored. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
         )
-        .argument("[snapshot]", "as `quorate snapshot list` names it");
+        .argument("[snapshot]", "snapshot name from `quorate snapshot list`");
     addClusterOptions(command, { meaning: "timeout for each short request", value: "1m" });
     addChangeOptions(command, [
-        new Option("--key <file>", "secret key of age that decrypts the snapshot; it stays on this machine"),
+        new Option("--key <file>", "age secret key that decrypts the snapshot; it stays on this machine"),
         new Option("--file <file>", "restore a file from `quorate snapshot pull`, without a store"),
-        new Option("--from-cluster <name>", "the snapshot is of another, lost cluster with this name"),
+        new Option("--from-cluster <name>", "name of the lost cluster that the snapshot was taken from"),
         new Option("--undo", "return to the data that etcd had before the last restore").default(false),
     ]);
     command.addHelpText(
