@@ -3,11 +3,14 @@ import { parse } from "yaml";
 import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { refuseMissingHook } from "../../../maintenance/adapters/ownBalancer/refuseMissingHook";
 import { messageOf } from "../../../maintenance/base/exitCodes";
+import { statusReport } from "../../../maintenance/report/statusReport";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
 import { budgetPresent } from "../../../policies/rules/budgetPresent";
 import { findingsOf } from "../../../policies/rules/rule";
+import { NOW, observation, sampleBackups } from "../../fakes/sampleFacts";
 import { workloadArgs } from "../components/workload/sampleArgs";
+import { kubernetes } from "../maintenance/checks/changes";
 import { deployment } from "../policies/sample";
 import { fenced, read } from "./manualText";
 
@@ -49,6 +52,14 @@ describe("the guides show the real output", () => {
         const program = "/nonexistent/own-balancer";
         const error = errorOf(() => refuseMissingHook("quorate reboot", { balancerHook: { program, backends: [] } }));
         assert.equal(shown("own-balancer", "missing"), messageOf(error)?.replace("/nonexistent", "/usr/local/bin"));
+    });
+
+    it("of a failed Velero backup", () => {
+        const last = { name: "velero-20261121010000", phase: "PartiallyFailed", reason: "", startedAt: NOW };
+        const { findings } = statusReport(
+            observation(kubernetes(() => ({ backupSchedules: [sampleBackups({ last })] }))),
+        );
+        assert.equal(shown("backups", "failed"), `PROBLEM ${findings[0]?.message}`);
     });
 
     it("of an inventory in a newer format", () => {
