@@ -33,22 +33,26 @@ nodes_ready() {
     [ -z "$waiting" ] || { echo "$waiting"; return 1; }
 }
 
-# How many nodes are about to leave and do not answer any more: what should run on them cannot be there.
+# The nodes that are about to leave and do not answer any more: what should run on them cannot be there.
 dead_leavers() {
     kubectl --request-timeout=10s get nodes --no-headers -o 'custom-columns=NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status' |
-        awk -v configured=" ${names[*]} " '$2 != "True" && index(configured, " " $1 " ") == 0 { dead++ } END { print dead + 0 }'
+        awk -v configured=" ${names[*]} " '$2 != "True" && index(configured, " " $1 " ") == 0 { print $1 }'
 }
 
 # Of the newest generation as many as wanted are there and available, and one at least; a field that is not yet there makes
 # a line too short.
 deployed() {
-    local fields dead
+    local fields dead node
     dead=$(dead_leavers) || { echo "the API did not list the nodes"; return 1; }
+    # They are removed only after this step, and may have had all replicas, whose eviction takes longer than this step waits.
+    for node in $dead; do
+        kubectl --request-timeout=10s -n kube-system delete pod -l k8s-app=kube-dns --field-selector "spec.nodeName=$node" --wait=false >/dev/null
+    done
     fields='{.metadata.name} {.metadata.generation} {.status.observedGeneration} {.spec.replicas}{.status.desiredNumberScheduled}'
     fields+=' {.status.updatedReplicas}{.status.updatedNumberScheduled} {.status.availableReplicas}{.status.numberAvailable}'
     kubectl --request-timeout=10s -n kube-system get deployment/coredns daemonset/kube-proxy daemonset/flannel \
         -o "jsonpath={range .items[*]}$fields{\"\\n\"}{end}" |
-        awk -v dead="$dead" 'NF { lines++ }
+        awk -v dead="$(wc -w <<<"$dead")" 'NF { lines++ }
             NF && ($2 != $3 || $4 - $5 > dead || $4 - $6 > dead || $6 < 1) { print "not yet: " $0; waiting = 1 }
             END { exit waiting || lines < 3 }'
 }

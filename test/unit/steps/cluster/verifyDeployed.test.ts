@@ -48,6 +48,18 @@ describe("the verification of what is rolled out", () => {
         assert.match(host().read("/var/log/quorate/verify.log"), /not yet: kube-proxy 1 1 7 7 5/);
     });
 
+    it("deletes the CoreDNS pods of dead nodes that leave, which would be evicted only after minutes", () => {
+        cluster(["w3", "w8", "w9"], [...NODES, "w8", "w9"], 0, 5);
+        host().step(step);
+        const deletions = host()
+            .calls()
+            .filter((call) => call.includes(" delete "));
+        assert.deepEqual(
+            deletions.map((call) => /k8s-app=kube-dns .*spec.nodeName=(\S+)/.exec(call)?.[1]),
+            ["w8", "w9"],
+        );
+    });
+
     it("wants one CoreDNS at least", () => {
         cluster(["w8", "w9"], [...NODES, "w8", "w9"], 0, 6);
         assert.notEqual(host().step(step).code, 0);
