@@ -86,6 +86,6 @@ export function whatIsWrong(
 /** @throws ConfigError for a cluster that takes no snapshots */
 export function requireSnapshotPolicy({ snapshotPolicy, clusterName }: ClusterInventory): void {
     if (snapshotPolicy !== null) return;
-    const message = `${clusterName} takes no snapshots; write a public key of age there, then pulumi up`;
+    const message = `${clusterName} takes no snapshots; add an age public key to it, then pulumi up`;
     throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
 }
