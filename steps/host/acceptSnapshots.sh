@@ -27,7 +27,7 @@ candidate() {
 check_snapshot_packages() {
     local package version lists fix="enable a repository that has it"
     [ ${#snapshot_packages[@]} -gt 0 ] || return 0
-    command -v apt-get >/dev/null || fix="on the RHEL family, enable EPEL (dnf install epel-release, or see docs.fedoraproject.org/en-US/epel)"
+    command -v apt-get >/dev/null || fix="on the RHEL family, enable EPEL with dnf install epel-release, or see docs.fedoraproject.org/en-US/epel"
     lists=$(mktemp -d)
     for package in "${snapshot_packages[@]}"; do
         version=

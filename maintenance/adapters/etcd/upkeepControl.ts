@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { DEFRAGMENT_DEADLINE, defragmentScript, FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
 import type { EtcdUpkeep, MemberDatabase } from "../../cluster/etcdUpkeep";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";

@@ -102,7 +102,9 @@ describe("hostile text in a cluster's configuration", function () {
         const previews = rightClusters.map((right, index) => {
             const here = keys.filter((key) => homeOf(key) === index);
             const accepted = here.map((key) => acceptedTexts(key, rightText(rightClusters, key)!));
-            for (const text of accepted.flatMap(({ all }) => all)) texts.add(text);
+            // Of a CA, only the certificates reach a host, which the structure shows.
+            const verbatim = accepted.filter(({ path }) => !path.endsWith(".ca"));
+            for (const text of verbatim.flatMap(({ all }) => all)) texts.add(text);
             const preview = new Previews(right);
             const rounds = Math.max(...accepted.map(({ texts }) => texts.length));
             for (let round = 0; round < rounds; round++) {

@@ -1,6 +1,7 @@
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../../model/workloadsConfig";
 import { RECIPIENTS } from "../../fakes/ageKeys";
+import { testAuthority } from "../../fakes/testCertificates";
 import { HOST_KEY, sampleInput } from "../model/sampleConfig";
 
 type Artifacts = ClusterConfigInput["artifacts"];
@@ -28,6 +29,7 @@ const STORES: readonly Stores[] = [
             endpoint: "https://s3.example.org",
             bucket: "snapshots",
             accessKeyId: "AKIAIOSFODNN7EXAMPLE",
+            ca: testAuthority().pem,
         },
     ],
     [

@@ -1,6 +1,8 @@
 import { parseAllDocuments } from "yaml";
 import type { HostFile, HostScript } from "../../../steps/hostScript";
 
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w+/=\n]+-----END CERTIFICATE-----\n/g;
+
 /** Marks that end a word, a text, a block or a line in one of the formats that are written line by line. */
 const OTHERS = /[^"'`#\\{}[\]]/g;
 
@@ -20,6 +22,8 @@ export function structureOf({ settings = {}, files = [] }: HostScript): readonly
             ([name, value]) => `${name}: ${JSON.stringify((value as readonly string[]).map((text) => linesOf(text)))}`,
         ),
         ...files.map((file) => {
+            // It is named after its store, and may hold any number of certificates, but nothing else.
+            if (/\/ca-[a-z0-9-]+\.crt$/.test(file.path)) return `a CA: ${file.content.replace(CERTIFICATE, "")}`;
             const key = `${file.path}\n${file.content}`;
             const structure = known.get(key) ?? `${file.path}: ${JSON.stringify(fileStructure(file))}`;
             known.set(key, structure);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { PRESETS } from "../../../model/cluster/failureDetection";
 import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
-import { FIND_API_SERVERS } from "../../../steps/apiServer/pauseCommands";
+import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/artifacts/installScript";
 import * as balancer from "../../../steps/certificates/balancerScripts";
 import * as certificates from "../../../steps/certificates/certificateScripts";
@@ -19,7 +19,8 @@ import {
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
-import { defragmentScript, SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
@@ -129,6 +130,8 @@ assert.ok(sampleMember);
 
 /** Every script that maintenance sends, by name, as it is sent. */
 export const SENT: readonly string[] = [
+    pauseCommand("12 13", 1000),
+    betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),
     START_API_SERVER,
     certificates.SHOW_CERTIFICATES,

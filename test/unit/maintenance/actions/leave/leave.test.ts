@@ -154,7 +154,7 @@ describe("a host that leaves", () => {
                 assert.ok(error instanceof RefusedError);
                 assert.match(
                     error.message,
-                    /^departure of .* refused: cp1: \/readyz .*; cp3: cannot connect to SSH.*; bring a control/,
+                    /^removal of .* refused: cp1: \/readyz .*; cp3: cannot connect to SSH.*; bring a control/,
                 );
                 return true;
             });
