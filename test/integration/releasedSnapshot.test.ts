@@ -130,7 +130,7 @@ describe("a snapshot of the released version", function () {
         host().run("rm /var/backups/quorate/*; echo '# edited' >>/etc/kubernetes/quorate/encryption.yaml");
         const snapshots = await withSnapshotFile(cluster.snapshots, path.join(RELEASED, "snapshot", files[0]!));
         const wanted = { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] };
-        const { snapshot, place, identities } = await lookInside({ ...cluster, snapshots }, ports, wanted, ignore);
+        const { snapshot, place, identities } = await inspectSnapshot({ ...cluster, snapshots }, ports, wanted, ignore);
         await ports.makeData("cp1", { id: "0a", snapshot, place, identities, token: "t", fromOther: false }, ignore);
         assert.ok(host().exists("/var/lib/etcd/restored-0a/member/snap/db"));
     });

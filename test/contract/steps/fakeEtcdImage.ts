@@ -1,8 +1,9 @@
 import type { BashHost } from "../../unit/steps/bashHost";
 
-/** Gives a control plane an etcd manifest, and an image with this binary that `ctr` mounts. No process counts as its static pod. */
+/** Gives a control plane an etcd manifest if it has none, and an image with this binary that `ctr` mounts. No process counts as its static pod. */
 export function fakeEtcdImage(host: BashHost, binary: string): void {
-    host.write("/etc/kubernetes/manifests/etcd.yaml", "    image: registry.k8s.io/etcd:3.6.10-0\n");
+    const manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    if (!host.exists(manifest)) host.write(manifest, "    image: registry.k8s.io/etcd:3.6.10-0\n");
     host.fake("pgrep", "exit 1");
     host.fake(
         "ctr",
