@@ -28,7 +28,7 @@ describe("a snapshot of which only the pulled files are left", function () {
     const uploads = () => readdirSync(host().at(UPLOADS), { recursive: true }).filter((name) => name.includes(".age"));
 
     /** One directory is every host. @param intercept sees each command first */
-    async function disaster({ stores = [], topology = ignore, intercept = ignore }: Record<string, any> = {}) {
+    async function disaster({ stores = [], topology = ignore, intercept = ignore } = {}) {
         const { identity, recipient } = ageKeys();
         const install = (configured: []) =>
             member().install((input) => {

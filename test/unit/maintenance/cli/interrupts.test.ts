@@ -3,7 +3,6 @@ import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { Interrupts } from "../../../../maintenance/cli/interrupts";
 import { leftBehind } from "../../../../maintenance/engine/execution";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
-import { setUp } from "../engine/lock/lockInMemory";
 
 describe("signals to a command", () => {
     function setUp() {

@@ -6,7 +6,6 @@ import { LockLostError } from "../../../../maintenance/base/lockErrors";
 import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { parseWindow } from "../../../../maintenance/base/window";
-import { virtualAddress } from "../../../../maintenance/checks/virtualAddress";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
 import { fencedPorts } from "../../../../maintenance/engine/fencedPorts";
 import { withHooks } from "../../../../maintenance/engine/hooks";

@@ -13,7 +13,6 @@ import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { simCluster } from "../../cli/simExecution";
-import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";

@@ -9,7 +9,6 @@ import { fakeIo } from "../../../../fakes/fakeIo";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { FakeHook } from "../../adapters/ownBalancer/fakeHook";
 import { simCluster } from "../../cli/simExecution";
-import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";

@@ -12,7 +12,6 @@ import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/ru
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../cli/simExecution";
-import { setUp } from "../../engine/lock/lockInMemory";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { isHeld } from "../../../../../maintenance/adapters/kubernetes/endingPods";
 import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { lookFirst } from "../../../../../maintenance/base/fence";

@@ -22,7 +22,6 @@ import type { SshCluster } from "../../../../../maintenance/engine/session";
 import type { Context } from "../../../../../maintenance/phases/hostScope";
 import { Duration } from "../../../../../model/duration";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
-import { setUp } from "../lock/lockInMemory";
 import { type EtcdFate, EtcdWorld, KEY_FILE, killAt, SNAPSHOT } from "./etcdWorld";
 import { run } from "../../../../../maintenance/engine/run";
 import { eachSeed } from "./drive";
