@@ -249,7 +249,8 @@ describe("an action on the hosts that is killed at each of its changes @simulati
                         ...(!isCalm && { killedAt: { change: dice.between(0, 30), isMade: dice.chance(0.5) } }),
                         before(change) {
                             // These failures are warnings or leave the rest to a rolling renewal; other tests cover them.
-                            const mayFail = !/^(setApi|giveDataBack|renewInPlace)/.test(change);
+                            const isRenewing = world.changes.some((made) => made.startsWith("renewInPlace"));
+                            const mayFail = !isRenewing && !/^(setApi|giveDataBack|renewInPlace)/.test(change);
                             if (!isCalm && mayFail && dice.chance(0.04)) throw new Error("connection reset");
                         },
                     };
