@@ -37,8 +37,10 @@ distribute() {
 }
 
 look() {
-    local store due=()
-    turn 0 || return 0
+    local store due=() end=$((SECONDS + patience))
+    # Waits for a restore or verification: a check that failed or was skipped would be reported until the next one.
+    while [ -e /var/lib/quorate/restore ] && [ $SECONDS -lt $end ]; do sleep 1; done
+    turn "$patience" || return 0
     # Left by an interrupted command; see upload.sh.
     [ ! -d "$home/uploads" ] || find "$home/uploads" -type f -mmin +1440 -delete
     for store in "${places[@]}"; do if is_due "$store"; then due+=("$store"); fi; done

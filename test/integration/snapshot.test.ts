@@ -44,6 +44,23 @@ describe("snapshots on a control plane's own disk", function () {
         assert.equal(look.failure, "");
     });
 
+    it("wait for a restore, which is about to stop etcd", () => {
+        host().write("/var/lib/quorate/restore", "{}");
+        host().write("/calls", "");
+        host().fake("sleep", `rm -f ${host().at("/var/lib/quorate/restore")}`);
+        member().snapshot("look");
+        assert.deepEqual([host().calls()[0], files().length], ["sleep 1", 2]);
+    });
+
+    it("are not skipped when the timer fires while a restore reads one", () => {
+        // Holds the host's lock until another process waits for it.
+        const holder = `exec 8>/run/quorate-snapshot/turn; flock 8; inode=$(stat -c %i /run/quorate-snapshot/turn)
+            timeout 20 sh -c "until grep -q -- '->.*:$inode ' /proc/locks; do sleep 0.05; done" >/dev/null 2>&1 &`;
+        host().run(`mkdir -p /run/quorate-snapshot; ${holder}`);
+        member().snapshot("look");
+        assert.equal(files().length, 2);
+    });
+
     it("come from a member that answers where etcd has hosts of its own, with the rest of this control plane", () => {
         member().install((input) => {
             externalEtcd(input);

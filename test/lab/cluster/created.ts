@@ -8,8 +8,8 @@ const FIRST = "cp1";
 
 export function created(lab: ClusterLab): void {
     it("is found as it is by a second npm run lab, which changes nothing", async () => {
-        const { status, stderr } = await lab.up();
-        assert.equal(status, 0);
+        const { status, stdout, stderr } = await lab.up();
+        assert.equal(status, 0, stderr + stdout);
         assert.match(stderr, /the cluster is up to date/);
         assert.doesNotMatch(stderr, /pulumi up/);
     });
