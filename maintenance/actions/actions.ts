@@ -22,7 +22,8 @@ import {
 } from "./etcd/members";
 import { REPAIR, repairJob } from "./etcd/repair";
 import { REBOOT } from "./reboot/reboot";
-import { RECOVER, recoverJob } from "./recover/recover";
+import { RECOVER } from "./recover/phases";
+import { recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
 import { restoreJob, undoRestoreJob } from "./restore/restore";
 

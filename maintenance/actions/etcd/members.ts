@@ -50,8 +50,7 @@ function memberJob(
 }
 
 function memberAction(name: string, noun: string, sequence: Sequence<MemberContext>): Action<MemberContext> {
-    const sequences = { [name]: sequence };
-    return { name, noun, command: `quorate etcd ${name}`, goOn: RESUME, sequences };
+    return { name, noun, command: `quorate etcd ${name}`, goOn: RESUME, sequences: { [name]: sequence } };
 }
 
 export const MOVE_LEADER = memberAction(

@@ -1,150 +1,20 @@
-import { hasApiServer, inventoryMembers } from "../../../model/inventory";
+import { inventoryMembers } from "../../../model/inventory";
 import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
 import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
-import { onAllHosts } from "../../base/onAllHosts";
-import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { readMemberLog } from "../../checks/memberWords";
 import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
-import type { Action } from "../../engine/action";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job, type Proposal } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, requireMember } from "../../phases/etcd/preflight";
-import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
-import {
-    hasNewData,
-    reportFor,
-    startApiServers,
-    startEtcd,
-    stopApiServers,
-    stopEtcd,
-    swapData,
-    type SwapSettings,
-} from "../../phases/etcd/swapData";
-import type { RecoveryContext, Scope } from "../../phases/hostScope";
+import { hasNewData } from "../../phases/etcd/swapData";
+import { RECOVER, type RecoverContext } from "./phases";
 import { planAround, planRecovery, type RecoveryPlan, type Remnant } from "./planRecovery";
 
-interface RecoverSettings extends SwapSettings {
-    /** The hosts whose members the API servers of external etcd may use. */
-    readonly endpoints: readonly string[];
-    /** Hosts that are given up. */
-    readonly gone: readonly string[];
-}
-
-type RecoverContext = RecoveryContext<RecoverSettings>;
-type RecoverPhase = Phase<Scope<RecoverContext>>;
-
 const SUBJECT = "recovery of etcd";
-
-/** First of all, because a lost host may come back at any time. */
-const limitEndpoints: RecoverPhase = {
-    name: "limit-endpoints",
-    purpose: "traffic",
-    title: () => "remove the lost members from the endpoints of external etcd's API servers",
-    shouldRun: ({ settings }) => settings.servers.length > 0,
-    run: ({ settings, ports }) =>
-        onAllHosts(settings.servers, (host) => ports.recovery.askOnly(host, settings.endpoints)),
-};
-
-const keepBinary: RecoverPhase = {
-    name: "keep-binary",
-    purpose: "check",
-    title: () => "copy the etcd binary on the survivor",
-    shouldRun: ({ settings }) => settings.stopping.length > 0,
-    run: ({ settings: { members, id }, ports }) => onAllHosts(members, (host) => ports.recovery.keepProgram(host, id)),
-};
-
-const drainLost: RecoverPhase = {
-    name: "drain-lost",
-    purpose: "traffic",
-    title: () => "take the lost control planes out of the API's rotation",
-    shouldRun: ({ settings }) => settings.stopping.length > 0,
-    async run({ inventory, settings, ports, progress }) {
-        for (const host of settings.gone.filter((name) => hasApiServer(inventory, name))) {
-            await ports.balancers.setApi(host, "drain").catch((error: unknown) => {
-                progress.warn(`${errorLine(error)}; make sure that ${host} never comes back with its disk`);
-            });
-        }
-    },
-};
-
-const replayLog: RecoverPhase = {
-    name: "replay-log",
-    purpose: "change",
-    title: () => "create the data of a new cluster from the survivor's database and log",
-    shouldRun: ({ settings }) => settings.stopping.length > 0,
-    async run(scope) {
-        const { members, id } = scope.settings;
-        await onAllHosts(members, (host) => scope.ports.recovery.makeData(host, id, reportFor(scope, host)));
-        // That may take longer than a kubelet stays stopped.
-        await stopApiServers.run(scope);
-        await stopEtcd.run(scope);
-    },
-};
-
-const forgetLost: RecoverPhase = {
-    name: "forget-lost",
-    purpose: "traffic",
-    title: () => "remove the other API servers from the kubernetes Service",
-    run: ({ settings: { members, servers }, ports }) =>
-        onAllHosts(members, (host) => ports.recovery.forgetOthers(host, [host, ...servers])),
-};
-
-const startMembers: RecoverPhase = {
-    name: "start-members",
-    purpose: "control-plane",
-    title: () => "start the members that an interrupted command has stopped",
-    run: ({ together, ports }) => onAllHosts(together, (host) => ports.recovery.wake(host)),
-};
-
-const rollBack: RecoverPhase = {
-    name: "roll-back",
-    purpose: "control-plane",
-    title: () => "discard what the interrupted recovery has prepared, and restart the old cluster",
-    async run(scope) {
-        const { together, inventory, settings, ports } = scope;
-        await onAllHosts(together, async (host) => {
-            await ports.restore.giveDataBack(host, settings.id);
-            await ports.restore.start(host, reportFor(scope, host));
-            if (hasApiServer(inventory, host)) await ports.balancers.setApi(host, "ready");
-        });
-        await limitEndpoints.run(scope);
-        await onAllHosts(settings.servers, (host) => ports.restore.start(host, reportFor(scope, host)));
-    },
-};
-
-/** `quorate recover`: creates a new cluster from the best surviving member, which the other survivors then join. It only goes forward. */
-export const RECOVER: Action<RecoverContext> = {
-    name: "recover",
-    noun: "recovery",
-    command: "quorate recover",
-    goOn: RESUME,
-    sequences: {
-        survivor: {
-            lockstep: true,
-            away: [],
-            change: limitEndpoints,
-            back: [
-                keepBinary,
-                stopApiServers,
-                stopEtcd,
-                drainLost,
-                replayLog,
-                swapData,
-                startEtcd,
-                startApiServers,
-                forgetLost,
-            ].map((phase): RecoverPhase[] => [phase]),
-        },
-        "other survivor": REPLACE_MEMBER,
-        "after an interruption": { lockstep: true, away: [], change: startMembers, back: [] },
-        "quorum is back": { lockstep: true, away: [], change: rollBack, back: [] },
-    },
-};
 
 /** @param request `gone`: hosts whose data is lost although they respond @throws ConfigError, RefusedError */
 export function recoverJob(

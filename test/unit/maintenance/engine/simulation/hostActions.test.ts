@@ -13,7 +13,8 @@ import {
     replaceJob,
 } from "../../../../../maintenance/actions/etcd/members";
 import { REPAIR, repairJob } from "../../../../../maintenance/actions/etcd/repair";
-import { RECOVER, recoverJob } from "../../../../../maintenance/actions/recover/recover";
+import { RECOVER } from "../../../../../maintenance/actions/recover/phases";
+import { recoverJob } from "../../../../../maintenance/actions/recover/recover";
 import { RESTORE } from "../../../../../maintenance/actions/restore/phases";
 import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
 import { sessionOf } from "../../../../../maintenance/cli/session";
