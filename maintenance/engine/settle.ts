@@ -61,7 +61,7 @@ function steadySpan(inventory: ClusterInventory, hosts: readonly string[]): numb
 const PASSING = Duration.seconds(15);
 
 /**
- * Facts for a plan, gathered anew when the cluster was unwell only for a moment: while etcd elected a leader, a node's container runtime
+ * Facts for a plan, gathered again when the cluster was only briefly unhealthy: while etcd elected a leader, a node's container runtime
  * did not answer, or a server got no processor time. A host that is down is told at once.
  * @param report told what is waited for
  */

@@ -53,7 +53,7 @@ describe("a cluster that has lost most of its hosts of etcd for ever", function 
     }
     const recover = (cluster = recovering()) => runJob(recoverJob(cluster, { gone: [] }), { takeOver: true });
 
-    it("goes on with what the last one has, also after an interruption, and API servers are away meanwhile", async () => {
+    it("recovers from the survivor's data, also after an interruption, while the API servers are stopped", async () => {
         members().etcdctl("e1", "put", "key", "kept");
         await assert.rejects(recover(), /recovery of etcd refused: it has quorum/);
         for (const name of ["e2", "e3"]) members().kill(name);

@@ -174,14 +174,14 @@ describe("a snapshot that is to be restored", function () {
         await assert.rejects(look(), /refused: it is of an earlier cluster named sample.* add --from-cluster sample/);
     });
 
-    describe("into a cluster that was set up anew", () => {
+    describe("into a cluster that was recreated", () => {
         const keys = (...secrets: readonly string[]) =>
             [
                 "kind: EncryptionConfiguration\nresources:\n  - resources: [secrets]\n    providers:\n      - secretbox:\n          keys:",
                 ...secrets.map((secret) => `            - name: founding\n              secret: ${secret}`),
                 "      - identity: {}\n",
             ].join("\n");
-        const anew = (change: Partial<SnapshotCluster["inventory"]> = {}) => {
+        const recreate = (change: Partial<SnapshotCluster["inventory"]> = {}) => {
             const inventory = { ...cluster.inventory, foundingId: "00ff", ...change };
             cluster = { inventory, snapshots: openSnapshots(remote(), options(inventory)) };
         };
@@ -197,7 +197,7 @@ describe("a snapshot that is to be restored", function () {
 
         it("brings the key of its Secrets, behind the one that they are written with from now on", async () => {
             const { hosts } = cluster.inventory;
-            anew({ hosts: hosts.filter((each) => each.name !== "w1") });
+            recreate({ hosts: hosts.filter((each) => each.name !== "w1") });
             const { snapshot, place, identities, plan, other } = await lookFrom("sample");
             assert.deepEqual(other?.lostNodes, ["w1"]);
             const text = restorePlanText(plan, new Date());
@@ -209,7 +209,7 @@ describe("a snapshot that is to be restored", function () {
         });
 
         it("is refused where the network of services is another one, or the name is", async () => {
-            anew({ network: { ...cluster.inventory.network, services: "10.50.0.0/16" } });
+            recreate({ network: { ...cluster.inventory.network, services: "10.50.0.0/16" } });
             await assert.rejects(lookFrom("sample"), /refused: its Service CIDR was .*, here it is 10\.50/);
             await assert.rejects(lookFrom("other"), /no snapshot was found/);
         });

@@ -46,7 +46,7 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
     const { on, command, timeout } = transfer;
     const run = (script: string, lead = 0) =>
         execOk(remote, on, script, { timeout: timeout.plus(Duration.milliseconds(lead)), what: "etcdctl move-leader" });
-    // Whoever is slow to answer must not hold up those that are paused already.
+    // A slow host must not delay the API servers that are already paused.
     const hosts = [on, ...transfer.writers.filter(({ name }) => name !== on.name)];
     const found = await Promise.all(hosts.map((host) => find(remote, clock, host)));
     const writers = found.filter((each): each is Found => each !== undefined && each.pids !== "");
