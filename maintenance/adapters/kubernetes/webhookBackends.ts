@@ -1,0 +1,87 @@
+import type {
+    V1CustomResourceDefinition,
+    V1EndpointSlice,
+    V1Service,
+    V1ValidatingWebhookConfiguration,
+} from "@kubernetes/client-node";
+import { orUndefined, type ApiCaller } from "./apiCaller";
+import { readJson } from "./apiRead";
+import { readEach } from "./clusterReads";
+import { parseLean } from "./leanJson";
+import { listPages } from "./listPages";
+
+interface ServiceName {
+    readonly namespace: string;
+    readonly name: string;
+}
+
+/** A webhook that calls a Service, and whose failure fails the request. */
+interface Webhook {
+    readonly title: string;
+    readonly service: ServiceName;
+    /** What to do if the backend cannot be restored. */
+    readonly alternative: string;
+}
+
+const ADMISSION_KINDS = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
+const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+
+/**
+ * One objection for each admission webhook with `failurePolicy: Fail`, and each conversion webhook, whose Service is
+ * missing or has no ready endpoint. URLs and ExternalName Services are not checked.
+ * @throws ApiError, NoAnswerError
+ */
+export async function webhooksWithoutBackend(api: ApiCaller): Promise<string[]> {
+    const admission = await readEach(ADMISSION_KINDS, (kind) => admissionWebhooks(api, kind));
+    const webhooks = [...admission.flat(), ...(await listPages<Webhook>(api, { path: CRDS }, parseConversions))];
+    const nameOf = ({ namespace, name }: ServiceName) => `${namespace}/${name}`;
+    const services = new Map(webhooks.map(({ service }) => [nameOf(service), service]));
+    const problems = new Map(
+        await readEach([...services], async ([name, service]) => [name, await problemOf(api, service)] as const),
+    );
+    return webhooks.flatMap(({ title, service, alternative }) => {
+        const problem = problems.get(nameOf(service));
+        if (problem === undefined) return [];
+        return `${title} fails every request that needs it, because Service ${nameOf(service)} ${problem}: restore its backend, ${alternative}`;
+    });
+}
+
+async function admissionWebhooks(api: ApiCaller, kind: string): Promise<readonly Webhook[]> {
+    const path = `/apis/admissionregistration.k8s.io/v1/${kind.toLowerCase()}s`;
+    const alternative = "set failurePolicy: Ignore, or delete the webhook if it is obsolete";
+    return (await listPages<V1ValidatingWebhookConfiguration>(api, { path })).flatMap(({ metadata, webhooks = [] }) =>
+        webhooks.flatMap(({ name, failurePolicy, clientConfig: { service } }) =>
+            service === undefined || failurePolicy === "Ignore"
+                ? []
+                : { title: `webhook ${name} of ${kind} ${metadata?.name}`, service, alternative },
+        ),
+    );
+}
+
+/** Reduces a page of CRDs to its conversion webhooks, so that the large schemas do not accumulate. */
+function parseConversions(body: Buffer): object {
+    const page = parseLean(body) as { readonly items?: readonly V1CustomResourceDefinition[] | null };
+    const items = (page.items ?? []).flatMap(({ metadata, spec }): Webhook[] => {
+        const service = spec.conversion?.webhook?.clientConfig?.service;
+        const title = `the conversion webhook of CustomResourceDefinition ${metadata?.name}`;
+        const alternative = "or delete the CustomResourceDefinition if it and all its objects are obsolete";
+        return service === undefined ? [] : [{ title, service, alternative }];
+    });
+    return { ...page, items };
+}
+
+async function problemOf(api: ApiCaller, { namespace, name }: ServiceName): Promise<string | undefined> {
+    const within = `namespaces/${encodeURIComponent(namespace)}`;
+    const service = await orUndefined(
+        readJson<V1Service>(api, `/api/v1/${within}/services/${encodeURIComponent(name)}`),
+    );
+    if (service === undefined) return "does not exist";
+    if (service.spec?.type === "ExternalName") return undefined;
+    const slices = await listPages<V1EndpointSlice>(api, {
+        path: `/apis/discovery.k8s.io/v1/${within}/endpointslices`,
+        query: { labelSelector: `kubernetes.io/service-name=${name}` },
+    });
+    // An empty slice has `endpoints: null`, and an unset condition means ready.
+    const isReady = slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false));
+    return isReady ? undefined : "has no ready endpoint";
+}
