@@ -8,6 +8,7 @@ import { type ResetOptions, reset } from "./commands/reset";
 import { ssh } from "./commands/ssh";
 import { status } from "./commands/status";
 import { type UpOptions, up } from "./commands/up";
+import { upgrade } from "./commands/upgrade";
 import { LabError, exitCode } from "./errors";
 import { handleInterrupts } from "./interrupts";
 
@@ -22,6 +23,7 @@ function program(run: (work: Work) => Promise<void>): Command {
     lab.command("up", { isDefault: true })
         .description("create whatever does not exist yet")
         .option("--profile <name>", "the cluster's topology; an unknown name lists them all")
+        .option("--release <name>", "the versions to install; an unknown name lists them all")
         .action((options: UpOptions) => run(() => up(options)));
     lab.command("down")
         .description("remove everything but the cache")
@@ -50,13 +52,12 @@ function program(run: (work: Work) => Promise<void>): Command {
         .action((host: string, state: string, options: { traits?: string }) =>
             run(() => power(host, state, options.traits)),
         );
-    lab.command("reboot")
-        .description("reboot all hosts under load with quorate reboot; further options are passed to it")
-        .argument("[option...]")
-        .allowUnknownOption()
-        .passThroughOptions()
-        .helpOption(false)
-        .action((options: string[]) => run(() => reboot(options)));
+    forwarding(lab, "reboot", "reboot all hosts under load with quorate reboot").action((options: string[]) =>
+        run(() => reboot(options)),
+    );
+    forwarding(lab, "upgrade", "stage the current release and activate it under load with quorate upgrade").action(
+        (options: string[]) => run(() => upgrade(options)),
+    );
     lab.command("reset")
         .description("delete hosts with all their data, and start new ones")
         .argument("[host...]", "default: all hosts of the lab's profile")
@@ -64,6 +65,17 @@ function program(run: (work: Work) => Promise<void>): Command {
         .option("--traits <names>", TRAITS_HELP)
         .action((hosts: string[], options: ResetOptions) => run(() => reset(hosts, options)));
     return lab;
+}
+
+/** Adds a command that forwards all its options to `quorate`. */
+function forwarding(lab: Command, name: string, description: string): Command {
+    return lab
+        .command(name)
+        .description(`${description}; further options are passed to it`)
+        .argument("[option...]")
+        .allowUnknownOption()
+        .passThroughOptions()
+        .helpOption(false);
 }
 
 async function main(): Promise<number> {

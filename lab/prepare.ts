@@ -1,8 +1,9 @@
 import { type Bundle, ensureBundle, ensurePulumi } from "./artifacts/bundle";
+import type { ReleaseName } from "./artifacts/labReleases";
 import { removeAbandonedEntries } from "./cache";
 import { type BootReport, bootHosts } from "./hosts";
 import { ensureBaseImage } from "./image/baseImage";
-import { type HostImage, ensureImage } from "./image/hostImage";
+import { type HostImage, ensureImage, ensureReleaseImage } from "./image/hostImage";
 import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
@@ -10,6 +11,7 @@ import type { Progress } from "./progress";
 
 /** What hosts and the cluster are made with. */
 export interface PreparedLab {
+    /** The bundle that the cluster is installed from. */
     readonly bundle: Bundle;
     readonly image: HostImage;
     /** The Pulumi command line. */
@@ -17,12 +19,18 @@ export interface PreparedLab {
 }
 
 /** Everything that must be there before a host can start: programs of this machine, the bundle, the image, Pulumi. */
-export async function prepareLab(progress: Progress): Promise<PreparedLab> {
+export async function prepareLab(progress: Progress, release: ReleaseName = "current"): Promise<PreparedLab> {
     for (const note of await requireMachine()) progress.note(note);
     await ensurePrograms(hostPrograms, progress);
     await removeAbandonedEntries();
-    const [bundle, base] = await both(ensureBundle(progress), ensureBaseImage(progress));
-    const [pulumi, image] = await both(ensurePulumi(progress), ensureImage(base, bundle, progress));
+    const [current, base] = await both(ensureBundle(progress), ensureBaseImage(progress));
+    const bundle = release === "current" ? current : await ensureBundle(progress, release);
+    const [pulumi, image] = await both(
+        ensurePulumi(progress),
+        release === "current"
+            ? ensureImage(base, bundle, progress)
+            : ensureReleaseImage(base, current, { release, bundle }, progress),
+    );
     return { bundle, image, pulumi };
 }
 

@@ -7,11 +7,12 @@ import type { Progress } from "../progress";
 import { formatSeconds } from "../progress";
 import { cachePath, recipeHash } from "../settings";
 import { artifactEntry, ensureArtifact } from "./artifact";
-import { clusterArtifacts, pulumiArtifact } from "./catalogue";
+import { pulumiArtifact, releaseArtifacts } from "./catalogue";
 import { ensureDebianFiles } from "./debian";
 import { sha256OfFile, writeImageArchive } from "./imageArchive";
-import { type ImageRecipe, imageRecipes } from "./imageCatalogue";
+import { type ImageRecipe, releaseImages } from "./imageCatalogue";
 import { ensureNetworkLayer, ensureProgramLayer, ensureSkeletonLayer } from "./imageLayers";
+import type { ReleaseName } from "./labReleases";
 
 /** A folder with everything a cluster is made of: `bin`, `cni`, `images` and SHA256SUMS. */
 export interface Bundle {
@@ -31,29 +32,29 @@ export const bundlePrograms: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The bundle of this version of the lab, from the cache or made now: downloaded or built artifact by artifact, so that
+ * The bundle of a release, from the cache or made now: downloaded or built artifact by artifact, so that
  * an interrupted run continues where it stopped.
  */
-export async function ensureBundle(progress: Progress): Promise<Bundle> {
+export async function ensureBundle(progress: Progress, release: ReleaseName = "current"): Promise<Bundle> {
     const started = Date.now();
-    const directory = await bundlePath();
+    const directory = await bundlePath(release);
     if (!existsSync(directory)) {
-        await ensureCached(path.basename(directory), (partial) => makeBundle(partial, progress));
+        await ensureCached(path.basename(directory), (partial) => makeBundle(partial, release, progress));
         progress.note(`bundle complete after ${formatSeconds(Date.now() - started)}: ${directory}`);
     }
     const sums = await readFile(path.join(directory, "SHA256SUMS"));
     return { directory, sha256sums: createHash("sha256").update(sums).digest("hex") };
 }
 
-/** The folder of this version's bundle, if it is made already. */
+/** The folder of the current release's bundle, if it is made already. */
 export async function bundleDirectory(): Promise<string | undefined> {
-    const directory = await bundlePath();
+    const directory = await bundlePath("current");
     return existsSync(directory) ? directory : undefined;
 }
 
-async function bundlePath(): Promise<string> {
-    const entries = await Promise.all(clusterArtifacts.map(artifactEntry));
-    return cachePath(`bundle-${recipeHash(entries, imageRecipes, bundlePrograms)}`);
+async function bundlePath(release: ReleaseName): Promise<string> {
+    const entries = await Promise.all(releaseArtifacts(release).map(artifactEntry));
+    return cachePath(`bundle-${recipeHash(entries, releaseImages(release), bundlePrograms)}`);
 }
 
 /** The Pulumi command line, as a path in the cache. */
@@ -70,9 +71,10 @@ export async function ensurePulumi(progress: Progress): Promise<string> {
     return tool;
 }
 
-async function makeBundle(directory: string, progress: Progress): Promise<void> {
+async function makeBundle(directory: string, release: ReleaseName, progress: Progress): Promise<void> {
     const sources = new Map<string, string>();
-    for (const artifact of clusterArtifacts) sources.set(artifact.name, await ensureArtifact(artifact, progress));
+    for (const artifact of releaseArtifacts(release))
+        sources.set(artifact.name, await ensureArtifact(artifact, progress));
     sources.set("pause", await ensureDebianFiles("pause", ["catatonit"], progress));
     const locate = (program: string): string => {
         const [artifact = "", ...rest] = program.split("/");
@@ -84,7 +86,7 @@ async function makeBundle(directory: string, progress: Progress): Promise<void> 
     }
     await progress.during("container images", async (detail) => {
         await mkdir(path.join(directory, "images"));
-        for (const recipe of imageRecipes) {
+        for (const recipe of releaseImages(release)) {
             detail(recipe.reference);
             const layers = await imageLayers(recipe, locate, progress);
             await writeImageArchive(recipe, layers, path.join(directory, "images", `${recipe.name}.tar`));

@@ -1,3 +1,4 @@
+import { type Component, type ReleaseName, labReleases } from "./labReleases";
 import { architecture, artifactVersions as versions } from "./versions";
 
 /** Programs that come from one place, under one version. */
@@ -36,21 +37,21 @@ export interface ReleaseFile {
     readonly members?: readonly string[];
 }
 
-const { kubernetes } = versions;
-const [major, minor] = kubernetes.split(".");
-
-const kubernetesVersionVariables = Object.fromEntries(
-    ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((source) =>
-        Object.entries({
-            gitVersion: `v${kubernetes}`,
-            gitMajor: `${major}`,
-            gitMinor: `${minor}`,
-            gitCommit: "lab",
-            gitTreeState: "clean",
-            buildDate: "2026-01-01T00:00:00Z",
-        }).map(([variable, value]) => [`${source}.${variable}`, value]),
-    ),
-);
+function kubernetesVersionVariables(version: string): Record<string, string> {
+    const [major, minor] = version.split(".");
+    return Object.fromEntries(
+        ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((source) =>
+            Object.entries({
+                gitVersion: `v${version}`,
+                gitMajor: `${major}`,
+                gitMinor: `${minor}`,
+                gitCommit: "lab",
+                gitTreeState: "clean",
+                buildDate: "2026-01-01T00:00:00Z",
+            }).map(([variable, value]) => [`${source}.${variable}`, value]),
+        ),
+    );
+}
 
 const kubernetesPrograms = [
     ...["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"],
@@ -60,103 +61,128 @@ const kubernetesPrograms = [
 const github = (repository: string, tag: string, file: string): string =>
     `https://github.com/${repository}/releases/download/${tag}/${file}`;
 
-const etcdProgram = (name: string, importPath: string): Artifact => {
-    const folder = `etcd-v${versions.etcd}-linux-${architecture}`;
-    const release = (file: string): string => github("etcd-io/etcd", `v${versions.etcd}`, file);
+const etcdProgram = (name: string, importPath: string, version: string): Artifact => {
+    const folder = `etcd-v${version}-linux-${architecture}`;
+    const release = (file: string): string => github("etcd-io/etcd", `v${version}`, file);
     const file: ReleaseFile = {
         url: release(`${folder}.tar.gz`),
         checksumUrl: release("SHA256SUMS"),
         members: [`${folder}/${name}`],
     };
     const build = { packages: [importPath] };
-    return { name, version: versions.etcd, programs: [name], build, release: { files: [file] } };
+    return { name, version, programs: [name], build, release: { files: [file] } };
 };
 
-/** Everything a cluster is made of, small things first so that a first run shows early that it works. */
-export const clusterArtifacts: readonly Artifact[] = [
-    {
-        name: "cni-plugins",
-        version: versions.cniPlugins,
-        programs: ["bridge", "loopback", "host-local", "portmap", "firewall"],
-        build: {
-            packages: ["main/bridge", "main/loopback", "ipam/host-local", "meta/portmap", "meta/firewall"].map(
-                (plugin) => `github.com/containernetworking/plugins/plugins/${plugin}`,
-            ),
-        },
-        release: archiveRelease("containernetworking/plugins", `v${versions.cniPlugins}`, {
-            file: `cni-plugins-linux-${architecture}-v${versions.cniPlugins}.tgz`,
-            checksumSuffix: ".sha256",
-            members: ["./bridge", "./loopback", "./host-local", "./portmap", "./firewall"],
+const containerd = (version: string): Artifact => ({
+    name: "containerd",
+    version,
+    programs: ["containerd", "ctr", "containerd-shim-runc-v2"],
+    build: {
+        packages: ["containerd", "ctr", "containerd-shim-runc-v2"].map(
+            (program) => `github.com/containerd/containerd/v2/cmd/${program}`,
+        ),
+        variables: { "github.com/containerd/containerd/v2/version.Version": version },
+    },
+    release: archiveRelease("containerd/containerd", `v${version}`, {
+        file: `containerd-${version}-linux-${architecture}.tar.gz`,
+        checksumSuffix: ".sha256sum",
+        members: ["bin/containerd", "bin/ctr", "bin/containerd-shim-runc-v2"],
+    }),
+});
+
+const kubernetes = (version: string): Artifact => ({
+    name: "kubernetes",
+    version,
+    programs: kubernetesPrograms,
+    build: {
+        packages: kubernetesPrograms.map((program) => `k8s.io/kubernetes/cmd/${program}`),
+        variables: kubernetesVersionVariables(version),
+    },
+    release: {
+        files: kubernetesPrograms.map((program) => {
+            const url = `https://dl.k8s.io/release/v${version}/bin/linux/${architecture}/${program}`;
+            return { url, checksumUrl: `${url}.sha256` };
         }),
     },
-    etcdProgram("etcd", "go.etcd.io/etcd/server/v3"),
-    etcdProgram("etcdctl", "go.etcd.io/etcd/etcdctl/v3"),
-    etcdProgram("etcdutl", "go.etcd.io/etcd/etcdutl/v3"),
-    {
-        name: "containerd",
-        version: versions.containerd,
-        programs: ["containerd", "ctr", "containerd-shim-runc-v2"],
-        build: {
-            packages: ["containerd", "ctr", "containerd-shim-runc-v2"].map(
-                (program) => `github.com/containerd/containerd/v2/cmd/${program}`,
-            ),
-            variables: { "github.com/containerd/containerd/v2/version.Version": versions.containerd },
-        },
-        release: archiveRelease("containerd/containerd", `v${versions.containerd}`, {
-            file: `containerd-${versions.containerd}-linux-${architecture}.tar.gz`,
-            checksumSuffix: ".sha256sum",
-            members: ["bin/containerd", "bin/ctr", "bin/containerd-shim-runc-v2"],
-        }),
+});
+
+const coredns = (version: string): Artifact => ({
+    name: "coredns",
+    version,
+    programs: ["coredns"],
+    build: { packages: ["lab/coredns"] },
+    release: archiveRelease("coredns/coredns", `v${version}`, {
+        file: `coredns_${version}_linux_${architecture}.tgz`,
+        checksumSuffix: ".sha256",
+        members: ["coredns"],
+    }),
+});
+
+const cniPlugins: Artifact = {
+    name: "cni-plugins",
+    version: versions.cniPlugins,
+    programs: ["bridge", "loopback", "host-local", "portmap", "firewall"],
+    build: {
+        packages: ["main/bridge", "main/loopback", "ipam/host-local", "meta/portmap", "meta/firewall"].map(
+            (plugin) => `github.com/containernetworking/plugins/plugins/${plugin}`,
+        ),
     },
-    {
-        name: "kubernetes",
-        version: kubernetes,
-        programs: kubernetesPrograms,
-        build: {
-            packages: kubernetesPrograms.map((program) => `k8s.io/kubernetes/cmd/${program}`),
-            variables: kubernetesVersionVariables,
-        },
-        release: {
-            files: kubernetesPrograms.map((program) => {
-                const url = `https://dl.k8s.io/release/v${kubernetes}/bin/linux/${architecture}/${program}`;
-                return { url, checksumUrl: `${url}.sha256` };
-            }),
-        },
+    release: archiveRelease("containernetworking/plugins", `v${versions.cniPlugins}`, {
+        file: `cni-plugins-linux-${architecture}-v${versions.cniPlugins}.tgz`,
+        checksumSuffix: ".sha256",
+        members: ["./bridge", "./loopback", "./host-local", "./portmap", "./firewall"],
+    }),
+};
+
+const agnhost: Artifact = {
+    name: "agnhost",
+    version: versions.agnhost,
+    programs: ["agnhost"],
+    build: { packages: ["k8s.io/kubernetes/test/images/agnhost"] },
+};
+
+const flannel: Artifact = {
+    name: "flannel",
+    version: versions.flannel,
+    programs: ["flanneld"],
+    build: {
+        packages: ["github.com/flannel-io/flannel"],
+        variables: { "github.com/flannel-io/flannel/pkg/version.Version": `v${versions.flannel}` },
+        staticC: true,
     },
-    {
-        name: "agnhost",
-        version: versions.agnhost,
-        programs: ["agnhost"],
-        build: { packages: ["k8s.io/kubernetes/test/images/agnhost"] },
-    },
-    {
-        name: "coredns",
-        version: versions.coredns,
-        programs: ["coredns"],
-        build: { packages: ["lab/coredns"] },
-        release: archiveRelease("coredns/coredns", `v${versions.coredns}`, {
-            file: `coredns_${versions.coredns}_linux_${architecture}.tgz`,
-            checksumSuffix: ".sha256",
-            members: ["coredns"],
-        }),
-    },
-    {
-        name: "flannel",
-        version: versions.flannel,
-        programs: ["flanneld"],
-        build: {
-            packages: ["github.com/flannel-io/flannel"],
-            variables: { "github.com/flannel-io/flannel/pkg/version.Version": `v${versions.flannel}` },
-            staticC: true,
-        },
-    },
-    {
-        name: "skipper",
-        version: versions.skipper,
-        programs: ["skipper"],
-        build: { module: "skipper", packages: ["github.com/zalando/skipper/cmd/skipper"] },
-    },
-];
+};
+
+const skipper: Artifact = {
+    name: "skipper",
+    version: versions.skipper,
+    programs: ["skipper"],
+    build: { module: "skipper", packages: ["github.com/zalando/skipper/cmd/skipper"] },
+};
+
+/** Everything a release's cluster is made of, small things first so that a first run shows early that it works. */
+export function releaseArtifacts(release: ReleaseName): readonly Artifact[] {
+    const { versions: changed, module } = labReleases[release];
+    const inRelease = (component: Component, describe: (version: string) => Artifact): Artifact => {
+        const artifact = describe(changed[component] ?? versions[component]);
+        if (changed[component] === undefined || module === undefined) return artifact;
+        return { ...artifact, build: { ...artifact.build, module } };
+    };
+    return [
+        cniPlugins,
+        inRelease("etcd", (version) => etcdProgram("etcd", "go.etcd.io/etcd/server/v3", version)),
+        inRelease("etcd", (version) => etcdProgram("etcdctl", "go.etcd.io/etcd/etcdctl/v3", version)),
+        inRelease("etcd", (version) => etcdProgram("etcdutl", "go.etcd.io/etcd/etcdutl/v3", version)),
+        inRelease("containerd", containerd),
+        inRelease("kubernetes", kubernetes),
+        agnhost,
+        inRelease("coredns", coredns),
+        flannel,
+        skipper,
+    ];
+}
+
+/** The artifacts of the current release. */
+export const clusterArtifacts: readonly Artifact[] = releaseArtifacts("current");
 
 /** The Pulumi command line that drives the lab's cluster. */
 export const pulumiArtifact: Artifact = {

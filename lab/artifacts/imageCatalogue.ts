@@ -1,4 +1,4 @@
-import { artifactVersions as versions } from "./versions";
+import { type ReleaseName, releaseVersions } from "./labReleases";
 
 /** One container image of the bundle. */
 export interface ImageRecipe {
@@ -13,20 +13,19 @@ export interface ImageRecipe {
     readonly command?: readonly string[];
 }
 
-const kubernetesImage = (program: string, networkTools = false): ImageRecipe => ({
+const kubernetesImage = (program: string, version: string, networkTools = false): ImageRecipe => ({
     name: program,
-    reference: `registry.k8s.io/${program}:v${versions.kubernetes}`,
+    reference: `registry.k8s.io/${program}:v${version}`,
     programs: { [`/usr/local/bin/${program}`]: `kubernetes/${program}` },
     networkTools,
     entrypoint: [`/usr/local/bin/${program}`],
 });
 
-/** The images of a cluster: same names, paths and entry points as the ones their projects publish. */
-export const imageRecipes: readonly ImageRecipe[] = [
-    kubernetesImage("kube-apiserver"),
-    kubernetesImage("kube-controller-manager"),
-    kubernetesImage("kube-scheduler"),
-    kubernetesImage("kube-proxy", true),
+const recipes = (versions: ReturnType<typeof releaseVersions>): readonly ImageRecipe[] => [
+    kubernetesImage("kube-apiserver", versions.kubernetes),
+    kubernetesImage("kube-controller-manager", versions.kubernetes),
+    kubernetesImage("kube-scheduler", versions.kubernetes),
+    kubernetesImage("kube-proxy", versions.kubernetes, true),
     {
         name: "etcd",
         reference: `registry.k8s.io/etcd:${versions.etcd}-0`,
@@ -70,6 +69,14 @@ export const imageRecipes: readonly ImageRecipe[] = [
         command: ["/usr/bin/skipper"],
     },
 ];
+
+/** The images of a release: same names, paths and entry points as the ones their projects publish. */
+export function releaseImages(release: ReleaseName): readonly ImageRecipe[] {
+    return recipes(releaseVersions(release));
+}
+
+/** The images of the current release. */
+export const imageRecipes: readonly ImageRecipe[] = releaseImages("current");
 
 /** The full name of one of the bundle's images. @throws Error for a name that is not in the catalogue */
 export function imageReference(name: string): string {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
+import type { ClusterInventory } from "../../model/inventory";
 import { privateKeyPath } from "../hosts";
 import { exitCode } from "../errors";
 import { type Finished, finish, runInteractive, throwIfStopping } from "../process";
@@ -40,11 +41,26 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
  * and a watch of the API. @param options more of its options @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
+    return underLoad("reboot", options);
+}
+
+/** `quorate upgrade` under the same load as {@link rebootCluster}. @returns its exit code */
+export async function upgradeCluster(options: readonly string[]): Promise<number> {
+    return underLoad("upgrade", options);
+}
+
+/** Adds `--no-snapshot` if the cluster has no snapshot policy. @param outputs the stack's outputs, as JSON */
+export function withSnapshotOption(options: readonly string[], outputs: string): readonly string[] {
+    const { inventory } = JSON.parse(outputs) as { inventory?: Partial<ClusterInventory> };
+    return inventory?.snapshotPolicy || options.includes("--no-snapshot") ? options : ["--no-snapshot", ...options];
+}
+
+async function underLoad(command: string, options: readonly string[]): Promise<number> {
     const ingress = `http://${labNetwork.virtualAddress}/hostname`;
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
     const measured = ["--probe-ingress", ingress, "--probe-ingress-host", applicationHost, "--probe-rate", "100"];
     const probe = options.includes("--no-probe") ? [] : measured;
-    return quorate("reboot", "--yes", ...route, ...probe, ...options);
+    return quorate(command, "--yes", ...route, ...probe, ...options);
 }
 
 /** The compiled program, on the lab's cluster and this terminal. */

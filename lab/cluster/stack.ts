@@ -19,7 +19,16 @@ export async function writeClusterStack(cluster: ClusterConfigInput): Promise<vo
     await expectSuccess(["config", "set", "--secret", "quorate:sshPrivateKey", "--stack", stackName()], key);
 }
 
-/** The same for the stack of what stands on the cluster. */
+/** The cluster's configuration in the stack file, with any manual edits. @throws LabError if the file has none */
+export async function readClusterStack(): Promise<ClusterConfigInput> {
+    const cluster = (parse(await readStackConfig(stackName())) as StackFile | null)?.config?.["quorate:cluster"];
+    if (cluster !== undefined) return cluster as ClusterConfigInput;
+    throw new LabError(
+        `${stackConfigFile(stackName())} has no quorate:cluster; run this command in the checkout that created the lab`,
+    );
+}
+
+/** Like {@link writeClusterStack}, for the stack of what stands on the cluster. */
 export async function writeWorkloadsStack(workloads: WorkloadsConfigInput): Promise<void> {
     await writeStack(workloadsStackName(), { "quorate:layer": "workloads", "quorate:workloads": workloads });
 }

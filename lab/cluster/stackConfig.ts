@@ -1,9 +1,11 @@
 import type { ClusterConfigInput } from "../../model/clusterConfig";
+import { ensureBundle } from "../artifacts/bundle";
 import { imageReference } from "../artifacts/imageCatalogue";
-import { artifactVersions } from "../artifacts/versions";
+import { type ReleaseName, releaseVersions } from "../artifacts/labReleases";
 import type { LabHostEntry } from "../hosts/inventory";
-import { bundleOnHost } from "../image/hostImage";
+import { releaseOnHost } from "../image/hostImage";
 import { type Profile, profiles } from "../profiles";
+import { Progress } from "../progress";
 import { type LabRole, labNetwork } from "../topology";
 
 type Role = ClusterConfigInput["hosts"][number]["role"];
@@ -21,17 +23,19 @@ export const ROLES: Readonly<Record<Exclude<LabRole, "bastion">, Role>> = {
  *
  * @param cgroupV1 whether the lab's machine, and so its hosts, run cgroup v1
  * @param profile which of the lab's hosts belong to it, and how
+ * @param release the release of the bundle
  */
 export function labClusterConfig(
     hosts: readonly LabHostEntry[],
     bundleSha256sums: string,
     cgroupV1: boolean,
     { hosts: names, configure = (cluster) => cluster }: Pick<Profile, "hosts" | "configure"> = profiles.default,
+    release: ReleaseName = "current",
 ): ClusterConfigInput {
-    const { kubernetes, etcd, containerd, cniPlugins, coredns, flannel, pause } = artifactVersions;
+    const { versions, artifacts } = releaseConfig(release, bundleSha256sums);
     return configure({
         name: "lab",
-        versions: { kubernetes: `v${kubernetes}`, etcd, containerd, cniPlugins, coredns, flannel, pause },
+        versions,
         hosts: hosts
             .filter((host) => names.includes(host.name))
             .flatMap(({ name, address, role, hostKey }) =>
@@ -42,13 +46,33 @@ export function labClusterConfig(
             ingress: [{ name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" }],
         },
         network: { hosts: labNetwork.cidr },
-        artifacts: {
-            source: "bundle",
-            directory: bundleOnHost,
-            sha256sums: bundleSha256sums,
-            images: ["skipper", "agnhost"].map((name) => ({ name, reference: imageReference(name) })),
-        },
+        artifacts,
         kubelet: { allowCgroupV1: cgroupV1 },
         protect: false,
     });
+}
+
+/** The part of a cluster's configuration that an upgrade changes. */
+export type ReleaseConfig = Pick<ClusterConfigInput, "versions" | "artifacts">;
+
+/** `versions` and `artifacts` for a release whose bundle has the given checksum. */
+export function releaseConfig(release: ReleaseName, bundleSha256sums: string): ReleaseConfig {
+    const { kubernetes, etcd, containerd, cniPlugins, coredns, flannel, pause } = releaseVersions(release);
+    return {
+        versions: { kubernetes: `v${kubernetes}`, etcd, containerd, cniPlugins, coredns, flannel, pause },
+        artifacts: {
+            source: "bundle",
+            directory: releaseOnHost(release),
+            sha256sums: bundleSha256sums,
+            images: ["skipper", "agnhost"].map((name) => ({ name, reference: imageReference(name) })),
+        },
+    };
+}
+
+/** `versions` and `artifacts` for a release. Builds its bundle if the cache does not have it. */
+export async function ensureReleaseConfig(
+    release: ReleaseName,
+    progress: Progress = new Progress(),
+): Promise<ReleaseConfig> {
+    return releaseConfig(release, (await ensureBundle(progress, release)).sha256sums);
 }

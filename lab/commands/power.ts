@@ -3,6 +3,7 @@ import { bootHosts, parseTraits, powerOff } from "../hosts";
 import { whileLocked } from "../lock";
 import { prepareLab } from "../prepare";
 import { Progress } from "../progress";
+import { labReleaseName } from "../releaseChoice";
 import { findHost } from "../topology";
 
 /**
@@ -20,7 +21,7 @@ export async function power(list: string, state: string, traitList = ""): Promis
             return;
         }
         if (state !== "on") throw new LabError(`power ${list} ${state}; expected on or off`, exitCode.usage);
-        const { image } = await prepareLab(progress);
+        const { image } = await prepareLab(progress, await labReleaseName());
         await progress.during(`${hosts.join(" ")} on`, () => bootHosts(hosts, image, traits));
     });
 }

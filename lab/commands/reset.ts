@@ -4,6 +4,7 @@ import { whileLocked } from "../lock";
 import { prepareLab } from "../prepare";
 import { labProfile } from "../profiles";
 import { Progress } from "../progress";
+import { labReleaseName } from "../releaseChoice";
 import { findHost } from "../topology";
 
 /** What may be said about new hosts, as typed. */
@@ -18,7 +19,7 @@ export async function reset(names: readonly string[], options: ResetOptions = {}
     const hosts = names.length > 0 ? names.map((name) => findHost(name).name) : (await labProfile()).hosts;
     const progress = new Progress();
     await whileLocked(async () => {
-        const { image } = await prepareLab(progress);
+        const { image } = await prepareLab(progress, await labReleaseName());
         await forgetApplied();
         await progress.during(`new hosts ${hosts.join(" ")}`, () => resetHosts(hosts, image, renewal));
     });

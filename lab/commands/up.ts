@@ -10,6 +10,7 @@ import { machineFacts } from "../machine";
 import { type PreparedLab, prepareLab, startHosts } from "../prepare";
 import { chooseProfile, labProfile } from "../profiles";
 import { Progress, formatSeconds } from "../progress";
+import { chooseRelease, labReleaseName } from "../releaseChoice";
 import { labNetwork } from "../topology";
 
 const NEXT =
@@ -28,15 +29,17 @@ const SETTLE_MS = 60_000;
 /** What may be said about a lab that is to be made, as typed. */
 export interface UpOptions {
     readonly profile?: string;
+    readonly release?: string;
 }
 
 /** `npm run lab`: makes whatever of the lab is not there yet. @returns 4 when the cluster is not healthy */
-export async function up({ profile }: UpOptions = {}): Promise<number> {
+export async function up({ profile, release }: UpOptions = {}): Promise<number> {
     const progress = new Progress();
     const started = Date.now();
     await whileLocked(async () => {
         await chooseProfile(profile);
-        const lab = await prepareLab(progress);
+        await chooseRelease(release);
+        const lab = await prepareLab(progress, await labReleaseName());
         await ensureCompiled(progress);
         const { started: fresh } = await startHosts(lab, progress);
         await cluster(lab, fresh.length > 0, progress);
@@ -56,6 +59,7 @@ async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progr
         lab.bundle.sha256sums,
         cgroupVersion === 1,
         await labProfile(),
+        await labReleaseName(),
     );
     const workloads = labWorkloadsConfig(config);
     if (hostsAreFresh) await forgetApplied();

@@ -1,6 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import type { Bundle } from "../artifacts/bundle";
+import type { ReleaseName } from "../artifacts/labReleases";
 import { ensureCached } from "../cache";
 import { run } from "../process";
 import type { Progress } from "../progress";
@@ -18,12 +19,33 @@ export interface HostImage {
 /** Where a host finds the bundle, as sites with images of their own would put it. */
 export const bundleOnHost = "/opt/quorate/bundle";
 
+/** Where a host finds a release's bundle. */
+export function releaseOnHost(release: ReleaseName): string {
+    return release === "current" ? bundleOnHost : `${bundleOnHost}-${release}`;
+}
+
 /** The golden image: the base file system with the bundle at {@link bundleOnHost}, and images imported. */
 export async function ensureImage(base: string, bundle: Bundle, progress: Progress): Promise<HostImage> {
-    const layer = await ensureCached(`bundle-layer-${recipeHash(bundle.sha256sums)}`, async (directory) => {
-        const target = path.join(directory, bundleOnHost);
+    const layer = await ensureBundleLayer(bundle, "current");
+    return { lower: [layer, base], containerdStore: await ensureContainerdStore(bundle, progress) };
+}
+
+/** The image for another release: it has both bundles, and only that release's container images are imported. */
+export async function ensureReleaseImage(
+    base: string,
+    current: Bundle,
+    { release, bundle }: { readonly release: ReleaseName; readonly bundle: Bundle },
+    progress: Progress,
+): Promise<HostImage> {
+    const layers = [await ensureBundleLayer(bundle, release), await ensureBundleLayer(current, "current")];
+    return { lower: [...layers, base], containerdStore: await ensureContainerdStore(bundle, progress) };
+}
+
+async function ensureBundleLayer(bundle: Bundle, release: ReleaseName): Promise<string> {
+    const name = release === "current" ? "bundle-layer" : `bundle-layer-${release}`;
+    return ensureCached(`${name}-${recipeHash(bundle.sha256sums)}`, async (directory) => {
+        const target = path.join(directory, releaseOnHost(release));
         await mkdir(path.dirname(target), { recursive: true });
         await run("cp", ["--archive", "--link", bundle.directory, target]);
     });
-    return { lower: [layer, base], containerdStore: await ensureContainerdStore(bundle, progress) };
 }

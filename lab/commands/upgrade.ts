@@ -1,0 +1,36 @@
+import { readFile } from "node:fs/promises";
+import { bringUp, outputsPath, saveOutputs } from "../cluster/cluster";
+import { ensureCompiled } from "../cluster/compiled";
+import { hasCluster, upgradeCluster, withSnapshotOption } from "../cluster/quorate";
+import { readClusterStack } from "../cluster/stack";
+import { ensureReleaseConfig } from "../cluster/stackConfig";
+import { LabError } from "../errors";
+import { whileLocked } from "../lock";
+import { Progress } from "../progress";
+import { labReleaseName, recordRelease } from "../releaseChoice";
+
+/**
+ * `npm run lab -- upgrade [OPTION...]`: stages the current release if the lab has another one, then upgrades under load.
+ * @returns the exit code of `quorate upgrade`
+ */
+export async function upgrade(options: readonly string[]): Promise<number> {
+    if (!hasCluster()) {
+        throw new LabError("there is no cluster to upgrade; create it: npm run lab -- up --release older");
+    }
+    const progress = new Progress();
+    await ensureCompiled(progress);
+    if (options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
+    await whileLocked(async () => {
+        // A `pulumi up` outside the lab's commands may have changed the outputs.
+        if ((await labReleaseName()) === "current") await saveOutputs();
+        else await stageCurrentRelease(progress);
+    });
+    return upgradeCluster(withSnapshotOption(options, await readFile(outputsPath(), "utf8")));
+}
+
+/** Keeps all other edits of the stack file. Records the release last, so that a rerun repeats a failed `pulumi up`. */
+async function stageCurrentRelease(progress: Progress): Promise<void> {
+    const cluster = { ...(await readClusterStack()), ...(await ensureReleaseConfig("current", progress)) };
+    await progress.during("pulumi up: the current release", () => bringUp(cluster));
+    await recordRelease("current");
+}
