@@ -74,8 +74,8 @@ function borrow(installed: string, place: string): void {
 
 /** Without scripts, which would build the checkout again, and what it depends on. */
 function npm(cwd: string, ...words: readonly string[]): string {
-    // `npm test` tells its children about the folder that it runs in.
-    const own = Object.entries(process.env).filter(([name]) => !name.toLowerCase().startsWith("npm_"));
+    // `npm test` tells its children about the folder that it runs in. The offline installation needs the cache that `npm ci` has filled.
+    const own = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_cache$)/i.test(name));
     return execFileSync("npm", [...words, "--ignore-scripts", "--loglevel", "error"], {
         cwd,
         env: Object.fromEntries(own),
