@@ -3,6 +3,7 @@ import { Cidr } from "./address";
 import { ROLES } from "./cluster/hosts";
 import { ConfigError, keyPath } from "./configError";
 import { isNode } from "./hosts";
+import { releaseSchema } from "./release";
 import { refuseNewerFormat, STORED_FORMATS } from "./storedFormat";
 import {
     parses,
@@ -81,7 +82,10 @@ const member = z.object({ name: storedName, host: storedName, clientUrl: memberU
 const schema = z.object({
     schemaVersion: z.literal(INVENTORY_SCHEMA_VERSION).default(INVENTORY_SCHEMA_VERSION),
     clusterName: storedName,
+    /** As declared: hosts run other ones until `quorate upgrade` has activated them. */
     versions: z.object({ kubernetes: version, etcd: version, containerd: version }),
+    /** The whole declared release; missing until a `pulumi up` has recorded on each host which one it runs. */
+    release: releaseSchema.optional(),
     endpoint: z.object({
         kind: z.enum(["haproxy", "pound", "external"]),
         address: storedAddress,

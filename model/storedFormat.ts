@@ -26,6 +26,8 @@ export const STORED_FORMATS = {
     hostLock: { field: "formatVersion", version: 1 },
     /** The host scripts steps.sh, accept.sh and reset.sh check it, too. */
     ownerFile: { field: "format", version: 1 },
+    /** A host's active, staged and previous release. The host script stage.sh checks it, too. */
+    release: { field: "format", version: 1 },
     snapshot: { field: "format", version: 1 },
     snapshotStatus: { field: "format", version: 1 },
     export: { field: "formatVersion", version: 1 },

@@ -1,8 +1,9 @@
+import * as pulumi from "@pulumi/pulumi";
 import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
 import { readClusterSettings, readSnapshotSecrets } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
-import { identityHolder, joiningHosts, recordedOutputs, refuseUnsafeChanges } from "./recorded";
+import { identityHolder, joiningHosts, recordedOutputs, refuseUnsafeChanges, stagingNotice } from "./recorded";
 
 /**
  * What HaCluster needs, from the stack's configuration and from what its last `up` has recorded. That is read from the
@@ -16,6 +17,8 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const { inventory: recorded, kubeconfig } = await recordedOutputs();
     const { config, access } = readClusterSettings(recorded, cluster);
     refuseUnsafeChanges(config, recorded);
+    const notice = stagingNotice(config, recorded);
+    if (notice !== undefined) await pulumi.log.warn(notice);
     return {
         config,
         access,

@@ -54,7 +54,9 @@ export function readSnapshotSecrets(config: ClusterConfig): SnapshotSecrets | un
 export function withRecordedVersions(input: unknown, recorded: ClusterInventory | undefined): unknown {
     if (recorded === undefined || !isObject(input) || !isObject(input["versions"])) return input;
     const { etcd, containerd } = recorded.versions;
-    return { ...input, versions: { etcd, containerd, ...input["versions"] } };
+    const { runc, cniPlugins, pause, coredns, flannel } = recorded.release ?? {};
+    const others = recorded.release && { runc, cniPlugins, pause, coredns, flannel };
+    return { ...input, versions: { etcd, containerd, ...others, ...input["versions"] } };
 }
 
 /** A cluster cannot change its domain, so the recorded one stays valid even if a new cluster could no longer have it. */

@@ -1,11 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { formedCluster, isRecordedMachine } from "../steps/machines";
+import { declaredRelease } from "../steps/release/declaredRelease";
 import { PRESETS, nodeTimes } from "../model/cluster/failureDetection";
 import { type ClusterConfig, type HostConfig, hostsWithRole, ingressHosts } from "../model/clusterConfig";
 import { ConfigError, type ConfigProblem } from "../model/configError";
 import { Duration } from "../model/duration";
 import { tooLongFor } from "../model/failureRules";
 import { type ClusterInventory, inventoryBalancers, inventoryHosts, parseInventory } from "../model/inventory";
+import { changedKeys, STAGED_KEYS } from "../model/release";
 import { Version } from "../model/version";
 
 /** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
@@ -30,9 +32,9 @@ export async function recordedOutputs(): Promise<RecordedOutputs> {
 }
 
 /**
- * Refuses what must not be done by editing the configuration: versions, because all nodes would change at the same time,
+ * Refuses what must not be done by editing the configuration: versions that hosts could not stage,
  * and what a running cluster is built upon, because hosts that have it would not follow.
- * @throws ConfigError naming what to put back, or the command that does it one node at a time
+ * @throws ConfigError naming what to revert, or to do first
  */
 export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInventory | undefined): void {
     if (recorded === undefined) return;
@@ -48,23 +50,30 @@ export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInve
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
 }
 
+/** A new host gets the declared release at once, and a host of quorate 0.1.0 does not know yet which release it runs. */
 function changedVersions(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
+    const joining = [...joiningHosts(config, recorded)].join(", ");
     return (["kubernetes", "etcd", "containerd"] as const).flatMap((name) => {
         const wanted = config.versions[name];
-        const running = Version.parse(recorded.versions[name]);
-        if (wanted.equals(running)) return [];
-        const before = name === "kubernetes" ? running.toString() : running.bare;
-        const command =
-            name === "kubernetes" ? `quorate upgrade --to ${wanted}` : `quorate upgrade --${name} ${wanted.bare}`;
-        return [
-            {
-                path: `versions.${name}`,
-                message:
-                    `the cluster runs ${before}, but ${wanted} is configured; \`pulumi up\` would change all ` +
-                    `nodes at once. Revert to ${before} and run: ${command}`,
-            },
-        ];
+        const before = recorded.versions[name];
+        const order = wanted.compare(Version.parse(before));
+        const first =
+            recorded.release === undefined && order !== 0
+                ? "so that the hosts record what they run"
+                : joining !== "" && order > 0 && name !== "containerd" && `so that ${joining} can join`;
+        if (!first) return [];
+        const message =
+            `the cluster runs ${before}, but ${wanted} is configured. First run \`pulumi up\` with ${before}, ${first}; ` +
+            "then change the version, and run `pulumi up` and `quorate upgrade`";
+        return [{ path: `versions.${name}`, message }];
     });
+}
+
+/** What an `up` tells its operator when it stages a release; undefined when it stages none. */
+export function stagingNotice(config: ClusterConfig, recorded: ClusterInventory | undefined): string | undefined {
+    const changed = recorded?.release ? changedKeys(recorded.release, declaredRelease(config)) : [];
+    if (!changed.some((key) => STAGED_KEYS.includes(key))) return undefined;
+    return `\`pulumi up\` only stages the changed release (${changed.join(", ")}); run \`quorate upgrade\` afterwards to activate it`;
 }
 
 function changedFoundations(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {

@@ -13,6 +13,8 @@ export interface HostFile {
     /** Octal permissions, for example `0644`. */
     readonly mode: string;
     readonly content: string;
+    /** The host replaces the versions in it by those of its active release. List its path in release/switch.sh, too. */
+    readonly isVersioned?: true;
 }
 
 /** Settings of a script by name; they become shell variables, arrays from lists. */
@@ -30,6 +32,8 @@ export interface HostScript {
     readonly bringsLibrary?: boolean;
     /** Runs without the functions, the log and the turn, and prints its result itself: for a host that is not ours yet. */
     readonly alone?: boolean;
+    /** The body uses release/release.sh. */
+    readonly usesRelease?: true;
     /** `own`: the body prints its result itself, in place of the list of changes. */
     readonly output?: "own";
 }
@@ -44,6 +48,9 @@ export interface Owner {
 export function loadScript(directory: string, name: string): string {
     return readFileSync(path.join(directory, name), "utf8");
 }
+
+/** Where a host keeps its releases, and the function `with_release`. */
+export const RELEASE_LIBRARY = loadScript(__dirname, "release/release.sh").trimEnd();
 
 /** The functions that all steps share. */
 export function stepLibrary(): string {
@@ -62,6 +69,7 @@ export function renderHostScript(script: HostScript, owner?: Owner): string {
         "set -euo pipefail",
         ...(script.alone ? [] : [functionsOf(script), `begin ${script.step}${whose}`]),
         ...renderSettings(script.settings),
+        ...(script.usesRelease || script.files?.some(({ isVersioned }) => isVersioned) ? [RELEASE_LIBRARY] : []),
         ...(script.files ?? []).map(renderFile),
         script.body.trimEnd(),
         ...(script.alone ? [] : [script.output === "own" ? "settle" : "finish"]),
@@ -83,9 +91,11 @@ function renderValue(value: string | number | boolean | readonly string[]): stri
     return shellQuote(String(value));
 }
 
-function renderFile({ path: target, mode, content }: HostFile): string {
+function renderFile({ path: target, mode, content, isVersioned }: HostFile): string {
     if (content.split("\n").includes(FILE_END))
         throw new Error(`${target}: the line ${FILE_END} cannot stand in a file`);
     const text = content.endsWith("\n") || content === "" ? content : `${content}\n`;
-    return `put_file ${mode} ${shellQuote(target)} <<'${FILE_END}'\n${text}${FILE_END}`;
+    const [put, input] = [`put_file ${mode} ${shellQuote(target)}`, `<<'${FILE_END}'`];
+    const command = isVersioned ? `with_release "$active_release" ${input} | ${put}` : `${put} ${input}`;
+    return `${command}\n${text}${FILE_END}`;
 }

@@ -94,6 +94,7 @@ const INTRODUCTION =
     "that is left empty counts as omitted unless it takes text, and a number or boolean may be quoted. Unknown " +
     "keys are rejected: see [Fix configuration errors](../guide/own-hosts.md#fix-configuration-errors).\n\n" +
     "_Later_ shows whether a key can be changed after the cluster is created. **yes**: `pulumi up` applies it. " +
+    "**upgrade**: `pulumi up` stages it, and [`quorate upgrade`](../guide/upgrade.md) activates it. " +
     "**once**: choose before the first `pulumi up`; changing it on a running cluster is not supported. " +
     "**refused**: `pulumi up` reports an error and changes nothing: see [Change a " +
     "cluster](../guide/changing.md#refused-changes).";

@@ -17,6 +17,7 @@ export interface JsonSchema {
 
 const LATER_IN_WORDS: Readonly<Record<Later, string>> = {
     yes: "Can be changed later.",
+    upgrade: "Can be changed later: `pulumi up` stages it, and `quorate upgrade` activates it.",
     once: "Choose it before the first `pulumi up`.",
     refused: "`pulumi up` refuses to change it later.",
 };

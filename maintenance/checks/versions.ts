@@ -15,7 +15,7 @@ export const versions: Check<Observation> = {
                     subject: host,
                     found: `${component} is ${found}`,
                     expected,
-                    next: "if an upgrade was interrupted, finish it; otherwise declare the version that runs",
+                    next: "run `quorate upgrade`, or declare the version that runs",
                 }),
             ),
 };

@@ -12,7 +12,7 @@ const APART =
 
 /** What stands above keys of a new cluster, for whoever edits it later. */
 const COMMENTS: readonly (readonly [path: readonly string[], comment: string])[] = [
-    [["versions"], "Cannot be changed here later: all nodes would change at once."],
+    [["versions"], "To upgrade: change these, then run `pulumi up` and `quorate upgrade`."],
     [
         ["hosts"],
         "You can add and remove workers here. quorate does not connect to a host whose key differs from its hostKey.",

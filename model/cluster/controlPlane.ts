@@ -17,11 +17,15 @@ export const etcdSchema = z.strictObject({
         .int()
         .min(64 * 1024 * 1024)
         .default(8 * 1024 * 1024 * 1024)
-        .meta({ description: "Database size quota. etcd rejects writes at this size.", unit: "bytes", later: "once" }),
+        .meta({
+            description: "Database size quota. etcd rejects writes at this size.",
+            unit: "bytes",
+            later: "upgrade",
+        }),
     /** An election takes five of them. */
     heartbeatInterval: positiveDurationWithDefault("100ms")
         .check(atMost("10s"))
-        .meta({ description: "Interval between the leader's heartbeats; `10s` or less.", later: "once" }),
+        .meta({ description: "Interval between the leader's heartbeats; `10s` or less.", later: "upgrade" }),
     /** etcd takes no more (server/embed, `maxElectionMs`). */
     electionTimeout: positiveDurationWithDefault("1s")
         .check(atMost("50s"))
@@ -29,7 +33,7 @@ export const etcdSchema = z.strictObject({
             description:
                 "How long followers wait for a heartbeat before they elect a new leader; at least five times " +
                 "`heartbeatInterval`, and `50s` or less.",
-            later: "once",
+            later: "upgrade",
         }),
 });
 
@@ -70,11 +74,11 @@ const reservedSchema = (whom: string) =>
     z.strictObject({
         cpu: reservedCpuSchema.default("100m").meta({
             description: `CPU reserved for ${whom} on every node.`,
-            later: "once",
+            later: "upgrade",
         }),
         memory: reservedMemorySchema.default("256Mi").meta({
             description: `Memory reserved for ${whom} on every node.`,
-            later: "once",
+            later: "upgrade",
         }),
     });
 
@@ -84,14 +88,14 @@ export const kubeletSchema = z.strictObject({
         description:
             "Time for pods to terminate when the host shuts down. Must exceed the period for critical pods " +
             "by at least 28 s, which workloads need.",
-        later: "once",
+        later: "upgrade",
     }),
     shutdownGracePeriodCriticalPods: durationWithDefault("80s").meta({
         description: "The last part of `shutdownGracePeriod`, reserved for critical pods.",
-        later: "once",
+        later: "upgrade",
     }),
     systemReserved: reservedSchema("the system").prefault({}),
     kubeReserved: reservedSchema("Kubernetes").prefault({}),
     /** Kubernetes refuses them otherwise since 1.35. */
-    allowCgroupV1: z.boolean().default(false).meta({ description: "Accepts hosts with cgroup v1.", later: "once" }),
+    allowCgroupV1: z.boolean().default(false).meta({ description: "Accepts hosts with cgroup v1.", later: "upgrade" }),
 });

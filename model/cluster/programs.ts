@@ -4,19 +4,19 @@ import { imageReferenceSchema, imageTagSchema, registrySchema } from "../image";
 import { versionSchema, versionWithDefault } from "../version";
 
 export const versionsSchema = z.strictObject({
-    kubernetes: versionSchema.meta({ description: "Kubernetes version; `v1.34.0` or newer.", later: "refused" }),
-    etcd: versionWithDefault("3.6.10").meta({ description: "Version of etcd and its tools.", later: "refused" }),
+    kubernetes: versionSchema.meta({ description: "Kubernetes version; `v1.34.0` or newer.", later: "upgrade" }),
+    etcd: versionWithDefault("3.6.10").meta({ description: "Version of etcd and its tools.", later: "upgrade" }),
     containerd: versionWithDefault("2.3.4").meta({
         description: "containerd version; 2.0.0 or newer.",
-        later: "refused",
+        later: "upgrade",
     }),
     runc: versionWithDefault("1.4.3").meta({
         description: "runc version. If a bundle has no runc, the distribution's package is used.",
-        later: "refused",
+        later: "upgrade",
     }),
     cniPlugins: versionWithDefault("1.9.1").meta({
         description: "Version of the CNI project's plugins.",
-        later: "refused",
+        later: "upgrade",
     }),
     coredns: versionWithDefault("1.14.6").meta({ description: "Version of CoreDNS, the cluster DNS.", later: "yes" }),
     flannel: versionWithDefault("0.28.4").meta({ description: "Version of flannel, the pod network.", later: "yes" }),

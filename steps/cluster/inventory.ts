@@ -11,6 +11,7 @@ import {
 import { PORTS } from "../../model/ports";
 import { ADMIN_SOCKET, frontends } from "../loadBalancer/haproxyConfig";
 import { CONTROL_SOCKET } from "../loadBalancer/poundConfig";
+import { declaredRelease } from "../release/declaredRelease";
 
 /** The contract with `quorate`, made from the configuration that made the cluster. Pure; holds no secret. */
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): ClusterInventory {
@@ -24,6 +25,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             etcd: versions.etcd.bare,
             containerd: versions.containerd.bare,
         },
+        release: declaredRelease(config),
         endpoint: {
             kind: endpoint.kind,
             address: endpoint.address,

@@ -7,7 +7,7 @@ import {
     etcdHosts,
     hostsWithRole,
 } from "../../model/clusterConfig";
-import { renderEtcdInstall, renderInstall } from "../artifacts/installScript";
+import { renderEtcdInstall, renderInstall } from "../release/installScript";
 import { renderRuntime } from "../containerRuntime/runtimeScript";
 import {
     renderFinalize,

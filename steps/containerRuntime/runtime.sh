@@ -62,7 +62,8 @@ pull_image() {
     has_image "$1" "$2" || refuse "$source was pulled, but $1 is another image; see: ctr -n k8s.io images ls name==$1"
 }
 
-# pin REFERENCE: keeps kubelet from deleting it when the disk is full and nobody uses it; a bundle's cannot be had again.
+# pin REFERENCE: keeps kubelet from deleting it when the disk is full and nobody uses it; a bundle's cannot be had again, and a
+# staged release's must be there for the upgrade.
 pin() {
     limited 60 ctr -n k8s.io images ls "name==$1" | grep -qF "$pinned" ||
         limited 60 ctr -n k8s.io images label "$1" "$pinned" >/dev/null
@@ -75,5 +76,5 @@ for item in "${images[@]}"; do
         changed "image $reference"
         if [ -n "$bundle" ]; then import_image "$name" "$reference"; else pull_image "$reference" "$digest"; fi
     fi
-    [ -z "$bundle" ] || pin "$reference"
+    pin "$reference"
 done

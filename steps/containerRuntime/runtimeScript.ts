@@ -31,6 +31,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
                 path: "/etc/containerd/config.toml",
                 mode: "0644",
                 content: renderContainerdConfig(pauseImage(versions)),
+                isVersioned: true,
             },
             { path: "/etc/systemd/system/containerd.service", mode: "0644", content: CONTAINERD_UNIT },
             { path: "/etc/systemd/system/kubelet.service", mode: "0644", content: KUBELET_UNIT },

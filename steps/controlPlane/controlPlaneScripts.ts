@@ -103,6 +103,7 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
     const beside = isExternal(config) ? [MAKE_ETCD_CERTIFICATES, script("beside.sh")] : [];
     return {
         step: "member",
+        usesRelease: true,
         settings: {
             name: host.name,
             proxy: proxyEnvironment(config),

@@ -29,5 +29,10 @@ export function etcdConfigFile({ versions }: Pick<ClusterConfig, "versions">, ho
             encryptionAlgorithm: ENCRYPTION_ALGORITHM,
         },
     ];
-    return { path: `/etc/kubernetes/${ETCD_CONFIG}`, mode: "0600", content: yamlDocuments(documents) };
+    return {
+        path: `/etc/kubernetes/${ETCD_CONFIG}`,
+        mode: "0600",
+        content: yamlDocuments(documents),
+        isVersioned: true,
+    };
 }

@@ -100,7 +100,8 @@ function externalEtcd(config: ClusterConfig) {
     };
 }
 
-function kubeletConfiguration({ kubelet }: ClusterConfig) {
+/** What kubeadm writes on a node when it joins, and again in an upgrade. */
+export function kubeletConfiguration({ kubelet }: ClusterConfig): object {
     return {
         apiVersion: "kubelet.config.k8s.io/v1beta1",
         kind: "KubeletConfiguration",

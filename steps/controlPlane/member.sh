@@ -1,6 +1,6 @@
 # One control plane at a time: joins one that is not a founding member, as a learner that kubeadm promotes when it is in
 # sync (TRAPS 1), takes out members that are dead for good (TRAPS 74), and applies changed settings of a member. Needs
-# steps.sh, secrets.sh, membership.sh, joining.sh, servingCertificate.sh.
+# steps.sh, release.sh, secrets.sh, membership.sh, joining.sh, servingCertificate.sh.
 kubernetes=/etc/kubernetes
 components=(kube-apiserver kube-controller-manager kube-scheduler)
 applying=$kubernetes/quorate/applying
@@ -98,6 +98,21 @@ runs_as_written() {
     [ "${from:-$(manifest_sum "$1")}" = "$(manifest_sum "$1")" ] || { echo "$1 still runs with the previous settings"; return 1; }
 }
 
+read_recorded() {
+    as_admin kubectl --namespace kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' | recorded_release | keep recorded
+}
+
+# Only `quorate upgrade` changes the versions in it, once all control planes run them.
+upload_configuration() {
+    local file=$kubernetes/quorate/cluster.yaml
+    if [ -d "$staged_directory" ]; then
+        wait_for 60 "the cluster to report its versions" read_recorded
+        with_release "$private/recorded" <$file | keep upload.yaml
+        file=$private/upload.yaml
+    fi
+    limited 120 kubeadm init phase upload-config all --config "$file"
+}
+
 apply_settings() {
     local component
     note_manifests
@@ -110,7 +125,7 @@ apply_settings() {
     renew_serving_certificate
     wait_for 180 "this API server to be ready" local_api_ready
     # What joins and upgrades read; equal on all control planes.
-    limited 120 kubeadm init phase upload-config all --config $kubernetes/quorate/cluster.yaml
+    upload_configuration
     printf '%s\n' "$configuration" >$kubernetes/quorate/applied
     rm -f "$applying"
 }

@@ -57,7 +57,12 @@ const STARTUP_PATCHED: readonly StaticPod[] = ["etcd", "kube-controller-manager"
 /** Everything without secrets that a control plane is configured with. */
 export function settingsFiles(config: ClusterConfig, host: HostConfig): readonly HostFile[] {
     return [
-        { path: `${SETTINGS_DIRECTORY}/cluster.yaml`, mode: "0600", content: renderClusterConfig(config, host) },
+        {
+            path: `${SETTINGS_DIRECTORY}/cluster.yaml`,
+            mode: "0600",
+            content: renderClusterConfig(config, host),
+            isVersioned: true,
+        },
         ...API_SERVER_FILES,
         patchFile("kube-apiserver", renderApiServerPatch(config, API_SERVER_FILES)),
         ...STARTUP_PATCHED.map((pod) => patchFile(pod, renderStartupPatch(pod))),

@@ -67,6 +67,8 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             { path: `${LIBRARY_DIRECTORY}/reset`, mode: "0755", content: loadScript(__dirname, "reset.sh") },
             { path: `${LIBRARY_DIRECTORY}/steps.sh`, mode: "0644", content: stepLibrary() },
             { path: "/var/lib/quorate/network", mode: "0644", content: `pods=${config.network.pods}\n` },
+            // For `quorate upgrade`, which runs package managers and kubeadm.
+            { path: "/var/lib/quorate/proxy", mode: "0600", content: proxyEnvironment(config).join("\n") },
             sysctls({ ...(balances && !node && BALANCER_SYSCTLS), ...(node && NODE_SYSCTLS) }),
             ...(modules.length === 0 ? [] : [modulesFile(modules)]),
         ],

@@ -12,7 +12,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
     return {
         step: "addons",
         settings: { manifest },
-        files: [{ path: manifest, mode: "0600", content: yamlDocuments(objects) }],
+        files: [{ path: manifest, mode: "0600", content: yamlDocuments(objects), isVersioned: true }],
         body: loadScript(__dirname, "addons.sh"),
     };
 }

@@ -81,6 +81,9 @@ take() {
 # strings TEXTS: a list in JSON; names and hashes only, so nothing needs to be quoted.
 strings() { local list; printf -v list '"%s",' "$@"; printf '[%s]' "${list%,}"; }
 
+# running KEY PREFIX DECLARED: the version in this host's active release; the declared one may only be staged.
+running() { sed -n "s/^$1=/$2/p" /var/lib/quorate/release 2>/dev/null | grep . || printf '%s' "$3"; }
+
 # manifest FILES: one line of JSON, without a secret.
 manifest() {
     local time=${name:$((${#series} + 1)):16} encryption=
@@ -89,7 +92,7 @@ manifest() {
     printf '{"format":1,"name":"%s","cluster":"%s","founding":"%s","caHash":"%s","takenAt":"%s","host":"%s",' \
         "$name" "$cluster" "$founding" "$ca_hash" "$time" "$host"
     printf '"kubernetes":"%s","etcd":"%s","database":%s,"databaseSha256":"%s","encryption":"%s",' \
-        "$kubernetes_version" "$etcd_version" "$described" "$database_sha256" "$encryption"
+        "$(running kubernetes v "$kubernetes_version")" "$(running etcd "" "$etcd_version")" "$described" "$database_sha256" "$encryption"
     [ -z "$label" ] || printf '"label":"%s",' "$(tr -d '[:cntrl:]' <<<"$label" | sed 's/["\]/\\&/g')"
     printf '"bytes":%s,"sha256":"%s","recipients":%s,"contents":%s}\n' \
         "$(stat -c %s "$staging/$name$bundle")" "$sha256" "$(strings "${recipients[@]}")" "$(strings etcd.db "$@" inventory.json)"

@@ -9,6 +9,7 @@ const SHARED = ["secrets.sh", "joining.sh"].map((name) => loadScript(`${__dirnam
 export function renderWorkerJoin(config: ClusterConfig, host: HostConfig, pool: PoolConfig): HostScript {
     return {
         step: "join",
+        usesRelease: true,
         settings: { name: host.name, endpoint: `${config.endpoint.address}:${config.endpoint.port}` },
         files: [
             {

@@ -75,7 +75,7 @@ describe("the reference of the configuration", () => {
             (error) => {
                 assert.ok(error instanceof ConfigError);
                 const refused = error.problems.map((problem) => problem.path.replace(/\[\d+\]/, "[]"));
-                // These two are compared with what is installed, by the host itself (steps/artifacts/install.sh).
+                // These two are compared with what is installed, by the host itself (steps/release/install.sh).
                 const byHosts = ["versions.runc", "versions.cniPlugins"];
                 const said = cluster.filter(({ schema }) => schema.later === "refused").map((key) => key.path);
                 assert.deepEqual([...refused, ...byHosts].sort(), said.sort());

@@ -10,7 +10,7 @@ import { ConfigError } from "../../../model/configError";
 import { parseInventory } from "../../../model/inventory";
 import { releaseProblems } from "../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../steps/artifacts/digests";
-import { renderInstall } from "../../../steps/artifacts/installScript";
+import { renderInstall } from "../../../steps/release/installScript";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify } from "../../../steps/cluster/verifyScript";

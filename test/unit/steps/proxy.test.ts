@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import path from "node:path";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
-import { renderInstall } from "../../../steps/artifacts/installScript";
+import { renderInstall } from "../../../steps/release/installScript";
 import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import { renderFound, renderMember } from "../../../steps/controlPlane/controlPlaneScripts";
 import { renderPrepare } from "../../../steps/host/prepareScript";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { PRESETS } from "../../../model/cluster/failureDetection";
 import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
-import { renderEtcdInstall, renderInstall } from "../../../steps/artifacts/installScript";
+import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
 import * as balancer from "../../../steps/certificates/balancerScripts";
 import * as certificates from "../../../steps/certificates/certificateScripts";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
@@ -38,6 +38,9 @@ import { renderAddons } from "../../../steps/network/addonsScript";
 import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
+import { packageScript } from "../../../steps/packages/packageScript";
+import { declaredRelease } from "../../../steps/release/declaredRelease";
+import * as release from "../../../steps/release/releaseScripts";
 import * as members from "../../../steps/members/memberScripts";
 import * as recover from "../../../steps/recover/recoverScripts";
 import * as database from "../../../steps/restore/databaseScripts";
@@ -128,6 +131,10 @@ const moving = {
 const [sampleMember] = sampleInventory().etcd.members;
 assert.ok(sampleMember);
 
+const controlPlane = sampleInventory().hosts.find(({ name }) => name === "cp1")!;
+const to = declaredRelease(configWith());
+const change = { runId: "1", from: { ...to, kubernetes: "1.35.4" }, to, restarts: release.SERVICES };
+
 /** Every script that maintenance sends, by name, as it is sent. */
 export const SENT: readonly string[] = [
     pauseCommand("12 13", 1000),
@@ -158,6 +165,16 @@ export const SENT: readonly string[] = [
     REBOOT_REQUIRED,
     STEP_UNDER_WAY,
     REBOOT,
+    release.showRunningScript(sampleInventory(), controlPlane),
+    release.inspectScript(sampleInventory(), controlPlane, to),
+    release.prepareScript(sampleInventory(), controlPlane, change),
+    release.activateScript(sampleInventory(), controlPlane, change),
+    release.restartScript(release.SERVICES),
+    release.rollBackScript("1", release.SERVICES),
+    release.canaryScript(controlPlane),
+    release.SHOW_CLUSTER,
+    release.CONFIGURE_CLUSTER,
+    packageScript("install", "security", sampleInventory(), controlPlane),
     restore.stopControlPlaneScript(true),
     restore.markDrainedScript(true),
     restore.STOP_MEMBER,

@@ -4,7 +4,7 @@ import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import type { ConfigProblem } from "../../../../model/configError";
 import { releaseProblems } from "../../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../../steps/artifacts/digests";
-import { renderInstall } from "../../../../steps/artifacts/installScript";
+import { renderInstall } from "../../../../steps/release/installScript";
 import releases from "../../../../steps/artifacts/releases.json";
 import { configWith } from "../../model/sampleConfig";
 

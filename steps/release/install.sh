@@ -11,7 +11,7 @@ sha256_of() { sha256sum "$1" | cut -d' ' -f1; }
 install_program() {
     local staged
     if [ -e "$2" ] && [ -e /etc/kubernetes/kubelet.conf ]; then
-        refuse "$2 on this node is damaged or not the configured version (sha256 $(sha256_of "$2"), expected $(sha256_of "$1")); install the configured binary, or run: quorate upgrade"
+        refuse "$2 on this node is damaged or not the configured version (sha256 $(sha256_of "$2"), expected $(sha256_of "$1")); install the configured binary. To upgrade it, first run pulumi up with the versions that the host runs, then change versions"
     fi
     staged=$(staged_beside "$2")
     mkdir -p "${2%/*}"

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { type NodeRole, programs } from "../../../../steps/artifacts/catalogue";
-import { renderInstall } from "../../../../steps/artifacts/installScript";
+import { renderInstall } from "../../../../steps/release/installScript";
 import { loadScript } from "../../../../steps/hostScript";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";

@@ -1,0 +1,28 @@
+import { isNode } from "../../model/hosts";
+import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
+import { loadScript } from "../hostScript";
+import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
+import { HOST_LOCK, maintenanceScript } from "../maintenanceScript";
+
+/** Which updates of the operating system are installed. */
+export const PACKAGE_SCOPES = ["security", "all"] as const;
+export type PackageScope = (typeof PACKAGE_SCOPES)[number];
+
+/** `list` refreshes the package lists and prints one name a line. `hold` restores quorate's holds after an interrupted `install`. */
+export function packageScript(
+    verb: "list" | "install" | "hold",
+    scope: PackageScope,
+    inventory: ClusterInventory,
+    host: InventoryHost,
+): string {
+    // Each of these units has the name of its package.
+    const balancing = balancerUnits(inventory.loadBalancers.find((balancer) => balancer.host === host.name));
+    const hasLocalBalancer = isNode(host) && inventory.endpoint.localBalancerPort !== undefined;
+    const settings = {
+        verb,
+        scope,
+        held: [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
+        units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
+    };
+    return maintenanceScript(`${verb}-packages`, settings, HOST_LOCK, loadScript(__dirname, "packages.sh"));
+}

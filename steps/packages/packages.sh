@@ -1,0 +1,72 @@
+# Lists or installs the updates of $scope, `security` or `all`. Of held packages, only those in $held, which quorate holds, are upgraded.
+set -euo pipefail
+proxy=()
+[ ! -e /var/lib/quorate/proxy ] || mapfile -t proxy </var/lib/quorate/proxy
+[ ${#proxy[@]} = 0 ] || export "${proxy[@]}"
+# needrestart would restart services that the run has not taken out of rotation, and this script's own unit.
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l
+apt_options=(-q -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
+dnf_options=(-q -y)
+[ "$scope" = all ] || dnf_options+=(--security)
+
+# in_scope: of the packages on standard input, those with a newer version in a security suite, or all.
+in_scope() {
+    [ "$scope" = security ] || { cat; return; }
+    xargs -r timeout 120 apt-cache policy | awk '
+        /^[^ ]/ { name = substr($1, 1, length($1) - 1); is_newer = 1 }
+        $1 == "***" { is_newer = 0 }
+        is_newer && $3 ~ /-security(\/|$)/ { print name; is_newer = 0 }'
+}
+
+# apt_updates OPTION...: an unreachable repository is an error, because it would look like one without updates.
+apt_updates() {
+    timeout 300 apt-get "${apt_options[@]}" -o APT::Update::Error-Mode=any update >/dev/null || return
+    timeout 120 apt-get --simulate --with-new-pkgs "$@" upgrade | awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' | in_scope
+}
+
+# mark hold|unhold
+mark() { [ ${#held[@]} = 0 ] || timeout 60 apt-mark "$1" "${held[@]}" >/dev/null; }
+
+list_apt() {
+    apt_updates --ignore-hold | awk -v all=" $(timeout 60 apt-mark showhold | xargs) " -v own=" ${held[*]} " \
+        '!index(all, " " $1 " ") || index(own, " " $1 " ")'
+}
+
+install_apt() {
+    local listed packages
+    trap 'mark hold' EXIT
+    mark unhold
+    # Finishes an installation that was interrupted.
+    [ -z "$(timeout 60 dpkg --audit)" ] || timeout 1800 dpkg --force-confdef --force-confold --configure --pending >/dev/null
+    listed=$(apt_updates)
+    [ -n "$listed" ] || return 0
+    mapfile -t packages <<<"$listed"
+    timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null
+}
+
+# dnf exits with 100 when there are updates.
+list_dnf() {
+    { timeout 300 dnf "${dnf_options[@]}" check-update || [ $? = 100 ]; } |
+        awk '/^Obsoleting/ { is_over = 1 } !is_over && $1 ~ /\.(noarch|x86_64|aarch64|i686)$/ { sub(/\.[^.]*$/, "", $1); print $1 }'
+}
+
+install_dnf() { timeout 3300 dnf "${dnf_options[@]}" upgrade >/dev/null; }
+
+# Packages restart their own units at most, and the node-local load balancer has another one.
+restart_replaced() {
+    local unit pid
+    for unit in "${units[@]}"; do
+        pid=$(timeout 10 systemctl show --property=MainPID --value "$unit")
+        [[ $(readlink "/proc/$pid/exe") != *" (deleted)" ]] || timeout 120 systemctl restart "$unit"
+    done
+}
+
+if command -v apt-get >/dev/null; then
+    case $verb in list) list_apt ;; install) install_apt ;; hold) mark hold ;; esac
+elif command -v dnf >/dev/null; then
+    case $verb in list) list_dnf ;; install) install_dnf ;; esac
+else
+    echo "this host has neither apt-get nor dnf" >&2
+    exit 1
+fi
+[ "$verb" != install ] || restart_replaced

@@ -1,0 +1,19 @@
+# Puts the prepared release in place, and restarts only containerd. On a control plane, kubelet is stopped. Needs switch.sh.
+is_prepared || { echo "this run has not prepared the host" >&2; exit 1; }
+printf '%s\n' "${release[@]}" | cmp -s - "$staged_directory/release" || { echo "the release of this run is not staged" >&2; exit 1; }
+# The timer would restart the etcd member with its new manifest at a time that no health gate has checked.
+timeout 120 systemctl stop "$kubelet_return.timer" 2>/dev/null || :
+
+# Manifests first: after a power loss, kubelet must not be newer than its API server.
+for manifest in "$backup"/manifests/*.yaml; do
+    [ ! -e "$manifest" ] || replace "$manifest" "/etc/kubernetes/manifests/${manifest##*/}"
+done
+replace_all "$staged_directory/files"
+switch_to "$staged_directory/release"
+
+# kubelet may garbage-collect the images of releases before the previous one.
+[ ${#kept_images[@]} -gt 0 ] || exit 0
+for image in $(timeout 60 ctr -n k8s.io images ls -q 'labels."io.cri-containerd.pinned"==pinned'); do
+    [[ " ${kept_images[*]} " != *" ${image%:*}:"* || " ${kept_images[*]} " == *" $image "* ]] ||
+        timeout 60 ctr -n k8s.io images label "$image" io.cri-containerd.pinned= >/dev/null
+done

@@ -1,0 +1,101 @@
+import type { ClusterConfig } from "../../model/clusterConfig";
+import { STAGED_KEYS } from "../../model/release";
+import { type HostScript, loadScript, type ShellSettings } from "../hostScript";
+import { proxyEnvironment } from "../proxy";
+import { declaredRelease, releaseLines } from "./declaredRelease";
+import { shellQuote } from "../shellQuote";
+import {
+    type NodeRole,
+    type Program,
+    type Release,
+    controlPlanePrograms,
+    etcdPrograms,
+    programs,
+    releaseDownloads,
+} from "../artifacts/catalogue";
+
+/**
+ * The step that puts the programs of a node into place, each checked by sha256 before use. What a host already has is
+ * left alone. On a host that is a node already, another release is only staged: `quorate upgrade` activates it.
+ */
+export function renderInstall(role: NodeRole, config: ClusterConfig): HostScript {
+    const wanted = role === "control-plane" ? controlPlanePrograms(config) : programs();
+    const { artifacts } = config;
+    const installation =
+        artifacts.source === "bundle"
+            ? fromBundle(artifacts, wanted, "place_runc_from_bundle")
+            : fromReleases(config, downloads(config), wanted);
+    return artifactsStep(config, ["install.sh"], installation);
+}
+
+/** The same for a host that has nothing but a member of etcd. */
+export function renderEtcdInstall(config: ClusterConfig): HostScript {
+    const wanted = etcdPrograms();
+    const isWanted = ({ name }: Release): boolean => wanted.some((program) => program.name === name);
+    const { artifacts } = config;
+    const installation =
+        artifacts.source === "bundle"
+            ? fromBundle(artifacts, wanted)
+            : fromReleases(config, downloads(config).filter(isWanted), wanted);
+    return artifactsStep(config, ["install.sh", "keepPrograms.sh"], installation);
+}
+
+/** The commands that get binaries from one source, and their settings. */
+interface Installation {
+    readonly settings: ShellSettings;
+    readonly commands: readonly string[];
+}
+
+function artifactsStep(config: ClusterConfig, libraries: readonly string[], installation: Installation): HostScript {
+    const functions = [...libraries, "stage.sh"].map((name) => loadScript(__dirname, name));
+    const release = releaseLines(declaredRelease(config));
+    return {
+        step: "artifacts",
+        usesRelease: true,
+        settings: { ...installation.settings, release, staged_keys: STAGED_KEYS.join("|") },
+        body: [...functions, ...installation.commands, "record_release"].join("\n"),
+    };
+}
+
+type Bundle = Extract<ClusterConfig["artifacts"], { source: "bundle" }>;
+
+function fromBundle(
+    { directory, sha256sums }: Bundle,
+    wanted: readonly Program[],
+    ...more: readonly string[]
+): Installation {
+    return {
+        settings: { bundle: directory, bundle_sha256: sha256sums },
+        commands: [
+            "check_bundle",
+            ...wanted.map(({ inBundle, destination }) => `from_bundle ${inBundle} ${destination}`),
+            ...more,
+        ],
+    };
+}
+
+function downloads({ artifacts, versions }: ClusterConfig): readonly Release[] {
+    const checksums = artifacts.source === "bundle" ? undefined : artifacts.checksums;
+    return releaseDownloads(versions, artifacts.source === "mirror" ? artifacts.url : undefined, checksums);
+}
+
+function fromReleases(config: ClusterConfig, releases: readonly Release[], wanted: readonly Program[]): Installation {
+    return {
+        settings: { proxy: proxyEnvironment(config) },
+        commands: releases.flatMap((release) => renderDownload(release, wanted)),
+    };
+}
+
+function renderDownload({ name, url, sha256, members }: Release, wanted: readonly Program[]): readonly string[] {
+    const download = `download ${name} ${shellQuote(url)} ${sha256.amd64} ${sha256.arm64}`;
+    const destinations = new Map(wanted.map((program) => [program.name, program.destination]));
+    if (Object.keys(members).length === 0)
+        return [download, `place ${destinations.get(name) ?? `/usr/local/bin/${name}`}`];
+    return [
+        download,
+        ...Object.entries(members).flatMap(([program, member]) => {
+            const destination = destinations.get(program);
+            return destination === undefined ? [] : [`place ${destination} ${shellQuote(member)}`];
+        }),
+    ];
+}

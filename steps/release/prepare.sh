@@ -1,0 +1,33 @@
+# Backs up what the activation replaces, renders the manifests and writes the kubelet's configuration, which kubelet reads only at
+# startup. Nothing restarts. Needs the API, staged.sh and switch.sh.
+if is_prepared; then exit 0; fi
+printf '%s\n' "${release[@]}" | cmp -s - "$staged_directory/release" || { echo "the release of this run is not staged" >&2; exit 1; }
+damaged=$(damaged_files)
+[ -z "$damaged" ] || { echo "damaged: $damaged" >&2; exit 1; }
+for image in "${images[@]}"; do
+    [ -n "$(timeout 60 ctr -n k8s.io images ls -q "name==$image")" ] || { echo "the image $image is missing" >&2; exit 1; }
+done
+
+if ! has_backup; then
+    rm -f "$backup/run"
+    rm -rf "$backup"
+    mkdir -m 0700 "$backup" "$backup/files"
+    mapfile -t binaries < <(find "$staged_directory/files" -type f -printf '/%P\n')
+    for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} \
+        /etc/kubernetes/manifests/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml; do
+        [ -e "$file" ] || continue
+        mkdir -p "$backup/files${file%/*}"
+        cp -p "$file" "$backup/files$file"
+    done
+    cp -p "$active_release" "$backup/release"
+    timeout 300 sync -f "$backup"
+    echo "$run" >"$backup/run"
+    sync "$backup/run"
+fi
+
+rm -rf "$backup/manifests"
+[ ${#phases[@]} = 0 ] || render_manifests "$backup/manifests" "${phases[@]}"
+# post-upgrade removes the flags that the next kubelet no longer has.
+for phase in "${kubelet_phases[@]}"; do timeout 120 "$(next_binary kubeadm)" upgrade node phase "$phase" >/dev/null; done
+timeout 300 sync -f "$backup" /var/lib/quorate
+touch "$backup/prepared"

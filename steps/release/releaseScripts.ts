@@ -1,0 +1,146 @@
+import { versionsSchema } from "../../model/cluster/programs";
+import { isNode } from "../../model/hosts";
+import { type ClusterInventory, initialCluster, type InventoryHost, inventoryMembers } from "../../model/inventory";
+import type { Release } from "../../model/release";
+import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
+import { images } from "../artifacts/catalogue";
+import { ETCD_UNIT } from "../etcd/etcdUnit";
+import { loadScript, RELEASE_LIBRARY } from "../hostScript";
+import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { shellQuote } from "../shellQuote";
+import { releaseLines } from "./declaredRelease";
+
+/** What an upgrade may restart on a host. `control-plane` is the API server, the controller manager and the scheduler. */
+export const SERVICES = ["containerd", "kubelet", "etcd", "control-plane"] as const;
+export type Service = (typeof SERVICES)[number];
+
+/** The change of one host's release. */
+export interface ReleaseChange {
+    readonly runId: string;
+    readonly from: Release;
+    readonly to: Release;
+    readonly restarts: readonly Service[];
+}
+
+/** The workloads in kube-system whose image belongs to the release, in the order in which they are upgraded. */
+export const ADDONS = { "kube-proxy": "daemonset", flannel: "daemonset", coredns: "deployment" } as const;
+export type Addon = keyof typeof ADDONS;
+
+const load = (name: string): string => loadScript(__dirname, name);
+const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
+const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
+const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
+
+/** The image of an add-on in a release. */
+export function addonImage(release: Release, addon: Addon): string {
+    return images(versionsOf(release), "worker").find(({ name }) => name === addon)?.reference ?? "";
+}
+
+function versionsOf({ kubeletSettings: _kubelet, etcdSettings: _etcd, ...versions }: Release) {
+    return versionsSchema.parse(versions);
+}
+
+function imagesOn(inventory: ClusterInventory, host: InventoryHost, release: Release): string[] {
+    if (!isNode(host)) return [];
+    return images(versionsOf(release), host.role === "control-plane" ? host.role : "worker")
+        .filter(({ name }) => name !== "etcd" || inventory.etcd.topology === "stacked")
+        .map(({ reference }) => reference);
+}
+
+/** The phases of `kubeadm init` that render the manifests of these services. */
+function manifestSettings(inventory: ClusterInventory, host: InventoryHost, services: readonly Service[]) {
+    const phases = [
+        ...(services.includes("control-plane") ? ["control-plane all"] : []),
+        ...(services.includes("etcd") && inventory.etcd.topology === "stacked" ? ["etcd local"] : []),
+    ];
+    return { phases: host.role === "control-plane" ? phases : [], members: initialCluster(inventory) };
+}
+
+/** Prints the health, version and restart count of a host's components. */
+export function showRunningScript(inventory: ClusterInventory, host: InventoryHost): string {
+    const components = [
+        ...(isNode(host) ? ["containerd", "kubelet"] : []),
+        ...(inventoryMembers(inventory).some(({ name }) => name === host.name) ? ["etcd"] : []),
+        ...(host.role === "control-plane" ? ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] : []),
+    ];
+    return maintenanceScript(
+        "show-running",
+        { name: host.name, address: host.address, components },
+        load("running.sh"),
+    );
+}
+
+/** Prints a host's active and staged release, what is wrong with the staged one, and how the manifests would change. */
+export function inspectScript(inventory: ClusterInventory, host: InventoryHost, to: Release): string {
+    const settings = { images: imagesOn(inventory, host, to), ...manifestSettings(inventory, host, SERVICES) };
+    return maintenanceScript("inspect-release", settings, RELEASE_LIBRARY, load("staged.sh"), load("inspect.sh"));
+}
+
+/** Backs up and prepares; idempotent within a run. */
+export function prepareScript(inventory: ClusterInventory, host: InventoryHost, change: ReleaseChange): string {
+    const { runId, from, to, restarts } = change;
+    const hasNewKubelet = from.kubernetes !== to.kubernetes || from.kubeletSettings !== to.kubeletSettings;
+    const settings = {
+        run: runId,
+        restarts,
+        release: releaseLines(to),
+        images: imagesOn(inventory, host, to),
+        kubelet_phases: isNode(host) && hasNewKubelet ? ["kubelet-config", "post-upgrade"] : [],
+        ...manifestSettings(inventory, host, restarts),
+    };
+    const texts = ["staged.sh", "switch.sh", "prepare.sh"].map(load);
+    return maintenanceScript("prepare-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...texts);
+}
+
+/** Puts the prepared release in place; idempotent. */
+export function activateScript(inventory: ClusterInventory, host: InventoryHost, change: ReleaseChange): string {
+    const { runId, from, to, restarts } = change;
+    const settings = {
+        run: runId,
+        release: releaseLines(to),
+        restarts,
+        kubelet_return: KUBELET_RETURN,
+        kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
+    };
+    const texts = ["switch.sh", "activate.sh"].map(load);
+    return maintenanceScript("activate-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...texts);
+}
+
+/** Restarts these services, except containerd, which the activation restarts. */
+export function restartScript(restarts: readonly Service[]): string {
+    const settings = { restarts, ...RESTART_SETTINGS };
+    return maintenanceScript("restart-services", settings, HOST_LOCK, ...ENDING, load("restart.sh"));
+}
+
+/** Restores what a run has replaced, if anything, and restarts these services; idempotent. */
+export function rollBackScript(runId: string, restarts: readonly Service[]): string {
+    const settings = { run: runId, restarts, ...RESTART_SETTINGS };
+    const texts = ["switch.sh", "rollBack.sh", "restart.sh"].map(load);
+    return maintenanceScript("roll-back-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...ENDING, ...texts);
+}
+
+/** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */
+export function canaryScript({ name, address }: InventoryHost): string {
+    return maintenanceScript("canary", { name, address }, load("canary.sh"));
+}
+
+/** Prints the versions that are stored in the cluster. */
+export const SHOW_CLUSTER = maintenanceScript(
+    "show-cluster-release",
+    { addons: Object.entries(ADDONS).map(([name, kind]) => `${kind}/${name}`) },
+    RELEASE_LIBRARY,
+    load("showCluster.sh"),
+);
+
+/** Updates kubeadm's objects in the cluster; idempotent. */
+export const CONFIGURE_CLUSTER = maintenanceScript("configure-cluster", {}, HOST_LOCK, load("configureCluster.sh"));
+
+/** Changes only the image, so that fields of other owners stay. */
+export function setImageCommand(addon: Addon, image: string): string {
+    return `${KUBECTL} set image ${ADDONS[addon]}/${addon} ${shellQuote(`*=${image}`)}`;
+}
+
+/** Prints kubectl's line about an add-on's rollout. */
+export function rolloutCommand(addon: Addon): string {
+    return `${KUBECTL} rollout status ${ADDONS[addon]}/${addon} --watch=false`;
+}

@@ -1,0 +1,37 @@
+# What preparing, activating and rolling back a release share. Needs release.sh.
+set -euo pipefail
+# `run` names the run that made it, `release` and `files/` are what the host had before, and `manifests/` what it gets.
+backup=/usr/local/lib/quorate/previous
+
+has_backup() { [ "$(cat "$backup/run" 2>/dev/null)" = "$run" ]; }
+is_prepared() { has_backup && [ -e "$backup/prepared" ]; }
+
+# replace SOURCE DESTINATION: atomically. kubelet ignores hidden files among the manifests.
+replace() {
+    local temporary=${2%/*}/.${2##*/}.quorate
+    ! cmp -s "$1" "$2" || return 0
+    cp -p "$1" "$temporary"
+    sync "$temporary"
+    mv -f "$temporary" "$2"
+}
+
+# replace_all DIRECTORY: each file below it goes to the same path below the root.
+replace_all() {
+    local file
+    find "$1" -type f | sort | while read -r file; do replace "$file" "${file#"$1"}"; done
+}
+
+# switch_to RELEASE: makes it the active one. These files are edited, not restored, because `pulumi up` owns the rest of their text.
+switch_to() {
+    local file
+    for file in /etc/containerd/config.toml /etc/kubernetes/quorate/{cluster,etcd,addons}.yaml; do
+        [ -e "$file" ] || continue
+        with_release "$1" <"$file" >"$backup/edited"
+        chmod --reference="$file" "$backup/edited"
+        replace "$backup/edited" "$file"
+    done
+    replace "$1" "$active_release"
+    timeout 300 sync -f /etc/kubernetes /usr/local/bin "$active_release"
+    # At once: a new shim starts no container under an old daemon.
+    [[ " ${restarts[*]} " != *" containerd "* ]] || timeout 120 systemctl restart containerd
+}
