@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import type { NodeRole } from "../../steps/artifacts/catalogue";
-import { renderInstall } from "../../steps/artifacts/installScript";
+import { renderInstall } from "../../steps/release/installScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
 export interface ArtifactsArgs {

@@ -1,7 +1,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type HostConfig, etcdHosts } from "../../model/clusterConfig";
-import { renderEtcdInstall } from "../../steps/artifacts/installScript";
+import { renderEtcdInstall } from "../../steps/release/installScript";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../steps/etcd/etcdHostScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 

@@ -26,6 +26,7 @@ import { RECOVER } from "./recover/phases";
 import { recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
 import { restoreJob, undoRestoreJob } from "./restore/restore";
+import { UPGRADE } from "./upgrade/upgrade";
 
 export { certsJob } from "./certs/certs";
 export { expiredCertificatesJob, needsExpiredRenewal } from "./certs/renewExpired";
@@ -35,9 +36,10 @@ export { repairJob } from "./etcd/repair";
 export { rebootJob } from "./reboot/reboot";
 export { recoverJob } from "./recover/recover";
 export { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
+export { upgradeJob } from "./upgrade/upgrade";
 
 /** The actions that are resumed from a journal, which names them. */
-export const ROLLING_ACTIONS: readonly RollingAction[] = [REBOOT, CERTS, CERTS_IN_PLACE];
+export const ROLLING_ACTIONS: readonly RollingAction[] = [REBOOT, UPGRADE, CERTS, CERTS_IN_PLACE];
 
 /** The actions that are resumed from the host lock, which names their command. */
 export const HOST_ACTIONS: readonly Action<Context>[] = [

@@ -7,6 +7,8 @@ import { openBalancers } from "./openBalancers";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
 import { openHostControl } from "./host/hostControl";
+import { openReleaseControl } from "./host/releaseControl";
+import { openSnapshots } from "./host/snapshotProgram";
 import { freshReads } from "./kubernetes/clusterReads";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { openLeaders } from "./kubernetes/leaderLeases";
@@ -38,6 +40,10 @@ export function openClusterPorts(
     const { inventory, route, clock, timeout, warn = () => undefined } = options;
     const api = openApiCaller(access, apiServers(access, inventory), timeout);
     const hosts = openHostControl(remote, { inventory, route, api });
+    const servers = apiServers(access, inventory)
+        .slice(access.forwards === undefined ? 1 : 0)
+        .map((url) => openApiCaller(access, [url], timeout));
+    const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
         balancers: openBalancers(remote, inventory),
         virtualAddress: openVirtualAddress(remote, inventory, clock, warn),
@@ -48,6 +54,7 @@ export function openClusterPorts(
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,
         certificates: openCertificateControl(remote, { inventory, api, clock }),
+        releases: openReleaseControl(remote, { inventory, api, servers, snapshots }),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
         clock,

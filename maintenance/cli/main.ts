@@ -19,6 +19,7 @@ import { restoreCommand } from "./commands/restoreCommand";
 import { abortCommand, resumeCommand, unlockCommand } from "./commands/resumeCommand";
 import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
+import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { PACKAGE_FOLDER } from "./packageFolder";
 import { runProcess } from "./processIo";
@@ -37,7 +38,7 @@ export function program(io: Io): Command {
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), kubeconfigCommand(io)]],
         ["Inspect a cluster:", [statusCommand(io), probeCommand(io)]],
-        ["Maintain hosts:", [rebootCommand(io), certsCommand(io), etcdCommand(io)]],
+        ["Maintain hosts:", [rebootCommand(io), upgradeCommand(io), certsCommand(io), etcdCommand(io)]],
         [
             "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],

@@ -2,6 +2,7 @@ import * as actions from "../actions/actions";
 import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";
+import type { UpgradeRequest } from "../actions/upgrade/upgrade";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
 import { openClusterPorts } from "../adapters/openClusterPorts";
@@ -90,6 +91,15 @@ export async function rebootCluster(
     io: Io,
 ): Promise<number> {
     return run(actions.rebootJob(cluster, options, io), sessionOf(options, io));
+}
+
+/** `quorate upgrade`; returns the exit status. */
+export function upgradeCluster(
+    cluster: MaintenanceCluster,
+    options: UpgradeRequest & RunOptions,
+    io: Io,
+): Promise<number> {
+    return run(actions.upgradeJob(cluster, options, io), sessionOf(options, io));
 }
 
 /** `quorate certs renew`; returns the exit status. */

@@ -9,6 +9,7 @@ import type { HostControl, IngressRoute } from "./hosts";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
+import type { ReleaseControl } from "./releases";
 import type { RolloutControl } from "./rollouts";
 
 /**
@@ -26,6 +27,7 @@ export interface ClusterPorts {
     readonly etcd: EtcdControl;
     readonly hosts: HostControl;
     readonly certificates: CertificateControl;
+    readonly releases: ReleaseControl;
     readonly lease: RunLease;
     readonly mirror: RunMirror;
     readonly clock: Clock;

@@ -68,6 +68,8 @@ export interface RestoreReadings {
     traces(host: string): Promise<RestoreTraces>;
     /** Has a control plane ask its own etcd member, or one on a host of its own. @throws RemoteError when it gives no answer */
     newerThan(host: string, revision: number): Promise<NewerObjects>;
+    /** The Kubernetes version that a control plane runs, without a leading `v`; the declared one may only be staged. */
+    kubernetesVersion(host: string): Promise<string>;
     /** Of what the host's member had before the restore of that id; 0 when it had nothing. */
     formerRevision(host: string, id: string): Promise<number>;
 }

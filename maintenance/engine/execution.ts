@@ -66,8 +66,8 @@ export function takeBack(execution: Execution): Promise<number> {
     return execute(execution, "`quorate abort` again", async (run) => {
         const { finished, putBack } = await abortRun(run);
         const done = [
-            ...putBack.map((host) => `${host} was rolled back`),
-            ...finished.map((host) => `the ${run.action.noun} of ${host} had to be finished`),
+            ...putBack.map((host) => `${subjectOf(host)} was rolled back`),
+            ...finished.map((host) => `the ${run.action.noun} of ${subjectOf(host)} had to be finished`),
         ];
         const text = `run ${run.runId} is aborted; ${done.join("; ") || "nothing had to be rolled back"}`;
         return { state: "stopped", text, exitCode: EXIT.ok };

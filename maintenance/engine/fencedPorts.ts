@@ -7,6 +7,7 @@ import type { HostReadings } from "../cluster/hosts";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
+import type { ReleaseReadings } from "../cluster/releases";
 import type { RolloutReadings } from "../cluster/rollouts";
 import type { RunMirror } from "../cluster/runStore";
 import type { Guard } from "./action";
@@ -22,6 +23,7 @@ interface Readings {
     readonly etcd: Names<EtcdReadings>;
     readonly hosts: Names<HostReadings>;
     readonly certificates: Names<CertificateReadings>;
+    readonly releases: Names<ReleaseReadings>;
     readonly mirror: Names<Pick<RunMirror, "read">>;
 }
 type Names<Port> = Readonly<Record<keyof Port, true>>;
@@ -54,6 +56,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         ingressDoubt: true,
     },
     certificates: { onHost: true },
+    releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true, rollout: true },
     mirror: { read: true },
 };
 

@@ -5,6 +5,7 @@ import { InterruptedError } from "../base/interruptedError";
 import { LockLostError } from "../base/lockErrors";
 import type { Phase } from "../base/phase";
 import { RefusedError } from "../base/refusedError";
+import { RollbackError } from "../base/rollbackError";
 import type { RunReporter } from "../base/runReporter";
 import { interruptibleClock, StopRequest } from "../base/stopRequest";
 import { OwnerTurns } from "../cluster/ownerTurns";
@@ -103,6 +104,7 @@ export class HostTurn<C extends Context> {
      * @throws TurnFailed with the host as it is
      */
     async run(): Promise<TurnResult> {
+        if (this.record()?.isRollingBack) await this.putBack();
         try {
             if (this.isPastReturn()) await this.takeOutAgain();
             else {
@@ -114,7 +116,7 @@ export class HostTurn<C extends Context> {
         } catch (error) {
             const because = causeOf(error);
             if (!(because instanceof Error && this.rollsBack(error))) throw error;
-            // If the process dies during the rollback, `abort` continues it and `resume` starts over.
+            // If the process dies during the rollback, `abort` finishes it; `resume` finishes it and starts over.
             if (this.isPastReturn()) await this.mark("away");
             await this.putBack(because);
             return { kind: "put-back", because };
@@ -152,6 +154,7 @@ export class HostTurn<C extends Context> {
     private rollsBack(error: unknown): boolean {
         const { rollback } = this.sequence;
         const isFailure = error instanceof TurnFailed && !(error.cause instanceof LockLostError);
+        if (causeOf(error) instanceof RollbackError) return true;
         if (this.isPastReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
         return isReturnable(causeOf(error)) || (isFailure && rollback !== undefined);
     }

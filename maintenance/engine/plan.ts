@@ -33,6 +33,16 @@ export interface Plan {
     readonly steps: readonly Step[];
 }
 
+/** Reads the steps of any rolling action's plan from its journal. @throws ZodError */
+export function readPlan(stored: unknown): Plan {
+    const step = z.object({
+        sequence: z.string().exactOptional(),
+        role: role.exactOptional(),
+        hosts: z.array(z.string()),
+    });
+    return z.object({ steps: z.array(step) }).parse(stored);
+}
+
 /** What the journal calls a lockstep step, in place of a host's name. */
 export function lockstepKey({ sequence }: Step): string {
     return `@${sequence}`;

@@ -21,7 +21,7 @@ import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "./journal/mirroredJournal";
 import { leaseRequest } from "./lock/clusterLock";
-import { type Planned, type PlanStep, type RunPlan, withLast } from "./plan";
+import { type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
 import type { Job } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -56,7 +56,7 @@ export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): 
         summary(outcome) {
             const { finished, left } = action.words;
             if (outcome.kind !== "finished")
-                return `${outcome.why}; nothing is left half done; ${left}: ${outcome.left.join(", ")}; \`${RESUME}\` continues`;
+                return `${outcome.why}; nothing is left half done; ${left}: ${[...new Set(outcome.left.map(subjectOf))].join(", ")}; \`${RESUME}\` continues`;
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
             return `${finished}${skipped}${outcome.unwell && unhealthy}`;
@@ -91,12 +91,45 @@ export function openRolling(cluster: MaintenanceCluster, subject: string, settin
     return { context, lanes, window, lock: leaseRequest("lease", context), warn };
 }
 
-/** A new rolling run. @param hosts that the operator has named @throws ConfigError for an unknown one */
+/** A new rolling run, before it is planned. */
+interface NewRun {
+    readonly action: RollingAction;
+    readonly settings: RunSettings;
+    /** Those that the operator has named. */
+    readonly hosts: readonly string[];
+}
+
+type Planner<Result> = (ports: ClusterPorts, runId: string, report: Report) => Promise<Result>;
+
+/** A plan of any shape, with its text and the settings that it has completed. */
+interface Described {
+    readonly kind: "plan";
+    readonly plan: Plan;
+    readonly warnings: readonly string[];
+    readonly text: string;
+    readonly settings: RunSettings;
+}
+
+/** A new rolling run whose steps are named by role. @throws ConfigError for an unknown host */
 export function rollingJob(
     cluster: MaintenanceCluster,
-    { action, settings, hosts }: { action: RollingAction; settings: RunSettings; hosts: readonly string[] },
+    wanted: NewRun,
     io: Io,
-    makePlan: (ports: ClusterPorts, runId: string, report: Report) => Promise<Planned>,
+    makePlan: Planner<Planned>,
+): Job<RollingContext> {
+    return leaseJob(cluster, wanted, io, async (...given) => {
+        const planned = await makePlan(...given);
+        if (planned.kind === "refused") return planned;
+        return { ...planned, text: planText(planned.plan, wanted.action), settings: wanted.settings };
+    });
+}
+
+/** A new rolling run. @throws ConfigError for an unknown host */
+export function leaseJob(
+    cluster: MaintenanceCluster,
+    { action, settings, hosts }: NewRun,
+    io: Io,
+    makePlan: Planner<Described | Extract<Planned, { kind: "refused" }>>,
 ): Job<RollingContext> {
     const { inventory } = cluster;
     refuseUnknownHosts(hosts, inventory);
@@ -112,7 +145,15 @@ export function rollingJob(
             if (planned.kind === "refused")
                 throw new RefusedError(action.noun, planned.objections, "nothing was changed; fix this and run again");
             planned.warnings.forEach((warning) => warn(warning));
-            return { ...opened, action, plan: planned.plan, text: planText(planned.plan, action), data: planned.plan };
+            const { plan, text } = planned;
+            return {
+                ...opened,
+                context: { ...opened.context, settings: planned.settings },
+                action,
+                plan,
+                text,
+                data: plan,
+            };
         },
     };
 }

@@ -10,7 +10,7 @@ import { isCapable, paintFor } from "../report/paint";
 import { eventReporter, lineReporter, liveReporter } from "../report/runReporters";
 import { emptyView } from "../report/runView";
 import { allPhases, sequenceFor, type Sequences } from "./action";
-import type { Plan } from "./plan";
+import { lockstepKey, type Plan, subjectOf } from "./plan";
 
 const REDRAW_MILLISECONDS = 500;
 
@@ -54,14 +54,14 @@ function openLines({ stderr }: Io): Shown {
 }
 
 function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): Shown {
-    const hosts = plan.steps.flatMap((step) =>
-        step.hosts.map((host) => ({
+    const rows = plan.steps.flatMap((step) =>
+        (step.hosts.length > 0 ? step.hosts : [subjectOf(lockstepKey(step))]).map((host) => ({
             host,
             role: step.role ?? "",
             phases: allPhases(sequenceFor(sequences, step)).length,
         })),
     );
-    const live = liveReporter(emptyView(hosts), stderr, paintFor(stderr, environment), systemClock);
+    const live = liveReporter(emptyView(rows), stderr, paintFor(stderr, environment), systemClock);
     const timer = setInterval(() => live.draw(), REDRAW_MILLISECONDS);
     const close = () => {
         clearInterval(timer);

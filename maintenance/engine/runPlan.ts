@@ -88,8 +88,10 @@ export async function abortRun<C extends Context>(
         if (lossAmong(failures)) break;
     }
     if (failures.length > 0) throw fail(run, failures);
+    // A change that had to be finished may have failed its verification.
+    const failed = hostsIn(run.journal.entries, ["put-back"]).filter((key) => finished.includes(key));
     await leaveNothing(run, "aborted");
-    return { finished, putBack };
+    return { finished: finished.filter((key) => !failed.includes(key)), putBack: [...putBack, ...failed] };
 }
 
 async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<undefined> {

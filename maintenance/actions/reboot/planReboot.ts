@@ -1,9 +1,9 @@
 import type { InventoryHost } from "../../../model/inventory";
-import type { Check } from "../../checks/check";
-import { PODS, TAKE_OUT, WARNINGS } from "../../checks/checks";
-import { judge, reasons } from "../../checks/judge";
+import { PODS } from "../../checks/checks";
+import { judge } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { judgeDrains } from "../../engine/draining";
 import type { Planned, PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -31,21 +31,13 @@ export interface PlanOptions {
  * leader of etcd and the owner of the address last (TRAPS 3). Refuses when any step would not be safe as the cluster stands. Pure.
  */
 export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
-    const { policy, runId, surge } = options;
+    const { surge } = options;
     const facts = surge ? withoutSurging(asked) : asked;
     const { wanted, skipped } = selected(facts, options);
     const steps = ordered(wanted, facts, options);
-    // Blocked pods are deleted in the end then, those without room wait, and what is unwell the reboot may be meant to cure.
-    const isForced = policy === "force";
-    const checks = isForced ? TAKE_OUT.filter((check) => !PODS.includes(check)) : TAKE_OUT;
-    // Hosts of one step are away together, and those of the others are there.
-    const against = (judged: readonly Check<TakeOutFacts>[]) => [
-        ...new Set(steps.flatMap(({ hosts }) => reasons(judged, { ...facts, runId, going: hosts }))),
-    ];
-    const objections = against(checks);
+    const { objections, warnings } = judgeDrains(steps, facts, options);
     if (objections.length > 0) return { kind: "refused", objections };
     const going = steps.flatMap(({ hosts }) => hosts);
-    const warnings = [...(isForced ? against(PODS) : []), ...reasons(WARNINGS, { ...facts, runId, going })];
     const surged = surge ? surgingPods(asked, going) : [];
     return { kind: "plan", plan: { steps, skipped, ...(surged.length === 0 ? {} : { surged }) }, warnings };
 }

@@ -1,4 +1,6 @@
-import { parseInventory } from "../../../model/inventory";
+import { type ClusterInventory, inventoryHosts, parseInventory } from "../../../model/inventory";
+import { parses } from "../../../model/storedValues";
+import { Version } from "../../../model/version";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../cluster/findSnapshot";
@@ -6,7 +8,7 @@ import type { Report } from "../../cluster/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
 import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
-import { objectionsTo, otherCluster } from "./otherCluster";
+import { objectionsTo, otherCluster, versionObjections } from "./otherCluster";
 
 /** A snapshot that can be restored, and what that would change. */
 export interface SnapshotInspection {
@@ -21,6 +23,8 @@ export interface SnapshotInspection {
     readonly revision: number;
     /** UIDs of its namespaces; empty when no etcd member answers. */
     readonly uids: Readonly<Record<string, string>>;
+    /** Whether it brings back the add-ons of another Kubernetes version than the control planes run. */
+    readonly hasOtherVersion: boolean;
 }
 
 interface Wanted {
@@ -40,7 +44,7 @@ interface Wanted {
  */
 export async function inspectSnapshot(
     { inventory, snapshots }: SnapshotCluster,
-    ports: Pick<RestoreReadings, "newerThan">,
+    ports: Pick<RestoreReadings, "newerThan" | "kubernetesVersion">,
     { name, identities, options, hosts, isResumed = false }: Wanted,
     report: Report,
 ): Promise<SnapshotInspection> {
@@ -50,6 +54,8 @@ export async function inspectSnapshot(
     const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
     const isOther = snapshot.founding !== (inventory.foundingId ?? "");
     if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(whoseItIs(snapshot, isOther));
+    const running = await runningVersion(inventory, ports);
+    const taken = parses(() => Version.parse(snapshot.kubernetes)) ? Version.parse(snapshot.kubernetes).bare : running;
     const damaged: string[] = [];
     for (const place of places) {
         const found = await snapshots.checksum(place, snapshot, report).catch(errorLine);
@@ -63,16 +69,43 @@ export async function inspectSnapshot(
                 throw refuse(errorLine(error));
             });
             const theirs = isOther ? parseInventory(JSON.parse(opened.inventory), `inventory in ${name}`) : undefined;
-            const wrong = [...whatIsWrong(opened, snapshot), ...(theirs ? objectionsTo(theirs, inventory) : [])];
+            const wrong = [
+                ...whatIsWrong(opened, snapshot),
+                ...(theirs ? objectionsTo(theirs, inventory) : []),
+                ...versionObjections(taken, running),
+            ];
             if (wrong.length > 0) throw refuse(...wrong);
             const other = theirs && otherCluster(theirs, inventory);
             const plan = restorePlan(snapshot, hosts, opened.objects, today, other);
             const revision = Math.max(snapshot.database.revision, today?.revision ?? 0);
-            return { snapshot, place, identities, plan, other, revision, uids: opened.uids };
+            return {
+                snapshot,
+                place,
+                identities,
+                plan,
+                other,
+                revision,
+                uids: opened.uids,
+                hasOtherVersion: taken !== running,
+            };
         }
         damaged.push(`${place.name} has no intact copy: ${found}, expected sha256 ${snapshot.sha256}`);
     }
     throw refuse(...damaged);
+}
+
+/** The newest Kubernetes version on a control plane; the declared one if none reports any. */
+async function runningVersion(
+    inventory: ClusterInventory,
+    ports: Pick<RestoreReadings, "kubernetesVersion">,
+): Promise<string> {
+    const hosts = inventoryHosts(inventory, "control-plane");
+    const answers = await Promise.allSettled(
+        hosts.map(async ({ name }) => Version.parse(await ports.kubernetesVersion(name))),
+    );
+    const found = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    return (found.toSorted((left, right) => left.compare(right)).at(-1) ?? Version.parse(inventory.versions.kubernetes))
+        .bare;
 }
 
 /** A snapshot's name starts with CLUSTER-FOUNDING-TIME. */

@@ -1,4 +1,5 @@
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
+import { minorDistance } from "../../../model/release";
 import { Version } from "../../../model/version";
 import type { OtherCluster } from "../../cluster/restore";
 
@@ -13,21 +14,19 @@ const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> =
 
 /** Every reason against giving a cluster the state of another one. */
 export function objectionsTo(theirs: ClusterInventory, own: ClusterInventory): readonly string[] {
-    const other = Object.entries(FIXED).flatMap(([what, read]) =>
+    return Object.entries(FIXED).flatMap(([what, read]) =>
         read(theirs) === read(own)
             ? []
             : [`its ${what} was ${read(theirs)}, here it is ${read(own)}: create this cluster with the same value`],
     );
-    return [...other, ...versionObjection(theirs.versions.kubernetes, own.versions.kubernetes)];
 }
 
 /** API servers read what the minor version before them has written, and nothing newer (kubernetes.io/releases/version-skew-policy). */
-function versionObjection(theirs: string, own: string): readonly string[] {
-    const [then, now] = [Version.parse(theirs), Version.parse(own)];
-    const steps = now.minor - then.minor;
-    if (now.major === then.major && (steps === 0 || steps === 1)) return [];
+export function versionObjections(snapshot: string, running: string): readonly string[] {
+    if ([0, 1].includes(minorDistance(snapshot, running))) return [];
+    const [then, now] = [Version.parse(snapshot), Version.parse(running)];
     return [
-        `it had Kubernetes ${theirs}, this cluster has ${own}: create this one with ${theirs}, restore, then upgrade`,
+        `it had Kubernetes ${then}, this cluster has ${now}: create a cluster with ${then}, restore it there with --from-cluster, then upgrade`,
     ];
 }
 

@@ -109,20 +109,22 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
                 ? restorePlanText(inspected.plan, ports.clock.now())
                 : `Would finish the interrupted ${subject}.`,
             ...(inspected && { data: inspected.plan }),
-            result: () => resultOf(inventory.clusterName, name, settings),
+            result: () => resultOf(inventory.clusterName, name, settings, inspected?.hasOtherVersion),
         };
     };
 }
 
-function resultOf(cluster: string, snapshot: string, { id, seen }: RestoreSettings) {
+function resultOf(cluster: string, snapshot: string, { id, seen }: RestoreSettings, hasOtherVersion = false) {
     if (seen.problems.length > 0)
         throw new Error(
             `${snapshot} is restored and unlocked, but ${seen.problems.join("; ")}; check the cluster with \`quorate status\`, then keep it, restore another snapshot, or run \`${UNDO}\``,
         );
     const data: RestoreResult = { snapshot, id, awaySeconds: Math.round(seen.downtime / 1000) };
     const kept = `etcd's previous data is kept as /var/lib/etcd/before-${id} on each member's host; delete it when you no longer need it`;
+    const upgrade =
+        "\nthe snapshot is of another Kubernetes version; run `quorate upgrade` to update kubeadm's configuration and the add-ons";
     return {
-        text: `${cluster} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}`,
+        text: `${cluster} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}`,
         data,
     };
 }

@@ -1,4 +1,5 @@
 import { Duration } from "../../../model/duration";
+import { Version } from "../../../model/version";
 import { initialCluster, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
@@ -46,6 +47,8 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         traces: async (host) =>
             parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
+        kubernetesVersion: async (host) =>
+            Version.parse((await run(host, "kubeadm version -o short", "reading its Kubernetes version")).trim()).bare,
         formerRevision: async (host, id) => (await previousData(hosts.scripts, host, id)).revision,
         snapshotOfFormer: (host, id, report) =>
             (isExternal

@@ -19,7 +19,7 @@ import { ClusterLock } from "../../engine/lock/clusterLock";
 import { firstLock } from "../../engine/lock/hostLock";
 import { isAliveHere, isDeadHere } from "../../engine/lock/lease";
 import { unlock } from "../../engine/lock/unlock";
-import { planSchema } from "../../engine/plan";
+import { readPlan } from "../../engine/plan";
 import { openRolling } from "../../engine/rolling";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -55,7 +55,7 @@ export async function workOnRun(
     const { clusterName } = cluster.inventory;
     const runs = runsFolder(clusterName, io.environment);
     const { runId, begin, action } = findRun(runs, options.run, ROLLING_ACTIONS);
-    const plan = planSchema.parse(begin.plan);
+    const plan = readPlan(begin.plan);
     const opened = openRolling(cluster, `run ${runId}`, action.journal.read(begin.settings), io);
     const session = sessionOf(options, io);
     const lock = new ClusterLock(opened.lock, { clusterName, runId, isNew: false }, session);

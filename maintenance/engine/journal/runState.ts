@@ -6,6 +6,8 @@ export type HostStage = Extract<JournalEntry, { kind: "host" }>["state"];
 export interface HostRecord {
     /** Undefined before its turn. */
     readonly stage: HostStage | undefined;
+    /** A change that had started is being rolled back. */
+    readonly isRollingBack?: true;
     /** Phases that were started and neither undone nor superseded, in order. */
     readonly begun: readonly string[];
     /** The phase entry that came last, for people. */
@@ -42,7 +44,10 @@ function next(record: HostRecord, entry: Extract<JournalEntry, { host: string }>
         case "note":
             return { ...record, notes: { ...record.notes, [entry.key]: entry.value } };
         case "host":
-            return entry.state === "put-back" ? { ...UNTOUCHED, stage: "put-back" } : { ...record, stage: entry.state };
+            if (entry.state === "put-back") return { ...UNTOUCHED, stage: "put-back" };
+            if (record.stage === "back" && entry.state === "away")
+                return { ...record, stage: "away", isRollingBack: true };
+            return { ...record, stage: entry.state };
         case "phase": {
             const others = record.begun.filter((phase) => phase !== entry.phase);
             return {

@@ -1,0 +1,260 @@
+import { isNode } from "../../../model/hosts";
+import { type ClusterInventory, type InventoryHost, inventoryMembers } from "../../../model/inventory";
+import { changedKeys, minorDistance, type Release, type ReleaseKey } from "../../../model/release";
+import { type Addon, addonImage, type Service, SERVICES } from "../../../steps/release/releaseScripts";
+import { GATE } from "../../checks/checks";
+import { reasons } from "../../checks/judge";
+import { batches } from "../../checks/takeOut/batches";
+import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { judgeDrains } from "../../engine/draining";
+import { plannedHosts, type Step } from "../../engine/plan";
+import { oneByOne } from "../../engine/rolling";
+import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import type { DrainPolicy } from "../../phases/hostScope";
+import type { HostWork, UpgradeSettings } from "./settings";
+import type { HostFacts, UpgradeFacts, UpgradeWishes } from "./upgradeFacts";
+import { stagingObjections, versionObjections, versionWarnings } from "./upgradeRules";
+
+/** What decides a plan besides the facts. */
+export interface UpgradeOptions extends UpgradeWishes {
+    readonly snapshot: boolean;
+    readonly maxParallelWorkers: number;
+    readonly policy: DrainPolicy;
+    readonly surge: boolean;
+    readonly runId: string;
+}
+
+/** One value that an upgrade changes. */
+export interface VersionChange {
+    readonly component: string;
+    readonly from: string;
+    readonly to: string;
+}
+
+/** What `quorate upgrade --dry-run` prints. */
+export interface UpgradePlan {
+    readonly steps: readonly Step[];
+    readonly hosts: readonly {
+        readonly host: string;
+        readonly changes: readonly VersionChange[];
+        readonly packages: readonly string[];
+        readonly reboot: HostWork["reboot"];
+    }[];
+    /** Of kubeadm's configuration and the add-ons. */
+    readonly cluster: readonly VersionChange[];
+    /** Of the first control plane whose static pods change. */
+    readonly manifestDiff: readonly string[];
+    readonly surged: readonly string[];
+}
+
+/** A plan, or every reason why there is none. */
+export type PlannedUpgrade =
+    | { readonly kind: "refused"; readonly objections: readonly string[] }
+    | {
+          readonly kind: "plan";
+          readonly plan: UpgradePlan;
+          readonly upgrade: UpgradeSettings["upgrade"];
+          readonly warnings: readonly string[];
+      };
+
+/** The keys whose change restarts each service. */
+const RESTARTED_BY: Readonly<Record<Service, readonly ReleaseKey[]>> = {
+    containerd: ["containerd", "pause"],
+    kubelet: ["kubernetes", "kubeletSettings", "containerd", "pause"],
+    etcd: ["etcd", "etcdSettings"],
+    "control-plane": ["kubernetes"],
+};
+/** A node is drained for these, and for another minor version of Kubernetes. */
+const DRAINED_FOR: readonly ReleaseKey[] = ["containerd", "runc", "cniPlugins", "pause", "kubeletSettings"];
+
+interface Turn extends HostFacts {
+    /** A role's own sequence takes the host out of service completely. */
+    readonly sequence: InventoryHost["role"] | "control-plane-in-place" | "in-place";
+    readonly work: HostWork;
+}
+
+/** The selected hosts that have anything to do, each with the least disruptive sequence that does it. Pure. */
+export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts, wishes: UpgradeWishes): Turn[] {
+    const members = inventoryMembers(inventory);
+    return hosts.flatMap((facts) => {
+        const { host, from = to, updates, needsReboot } = facts;
+        const changed = changedKeys(from, to);
+        const isOutOfService =
+            needsReboot ||
+            updates.length > 0 ||
+            (isNode(host) &&
+                (minorDistance(from.kubernetes, to.kubernetes) !== 0 ||
+                    changed.some((key) => DRAINED_FOR.includes(key))));
+        if (!wishes.selected.includes(host.name) || !(isOutOfService || changed.length > 0)) return [];
+        const isServer = host.role === "control-plane";
+        const has = {
+            containerd: isNode(host),
+            kubelet: isNode(host),
+            etcd: members.includes(host),
+            "control-plane": isServer,
+        };
+        const own = SERVICES.filter(
+            (service) => has[service] && RESTARTED_BY[service].some((key) => changed.includes(key)),
+        );
+        // An API server stops before its etcd member does, and kubelet stops before the API server.
+        const stopsApi = isServer && (isOutOfService || own.length > 0);
+        const restarts = SERVICES.filter(
+            (each) => own.includes(each) || (stopsApi && (each === "kubelet" || each === "control-plane")),
+        );
+        const inPlace = stopsApi ? "control-plane-in-place" : own.includes("etcd") ? "etcd" : "in-place";
+        const work: HostWork = {
+            ...(changed.length > 0 && { from }),
+            restarts,
+            ...(updates.length > 0 && { packages: wishes.packages }),
+            reboot: needsReboot ? "always" : isOutOfService ? wishes.reboot : "never",
+            isIrreversible: false,
+        };
+        return [{ ...facts, sequence: isOutOfService ? host.role : inPlace, work }];
+    });
+}
+
+/** Names of the nodes that these turns drain. */
+export function drainedBy(turns: readonly Turn[]): string[] {
+    return turns.filter(({ host, sequence }) => isNode(host) && sequence === host.role).map(({ host }) => host.name);
+}
+
+/**
+ * Decides the order: a snapshot, external etcd, control planes, the cluster's own objects, workers, load balancers. Going back to an older
+ * minor version, workers come before control planes. Pure.
+ */
+export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: UpgradeOptions): PlannedUpgrade {
+    const { inventory } = health;
+    const { to } = facts;
+    const judged = options.surge ? withoutSurging(health) : health;
+    const turns = turnsOf(inventory, facts, options);
+    const cluster = clusterChanges(inventory, facts, options.selected);
+    const needsSnapshot = turns.some(
+        ({ host, from = to }) => host.role !== "worker" && (from.kubernetes !== to.kubernetes || from.etcd !== to.etcd),
+    );
+    const steps = [
+        ...(needsSnapshot && options.snapshot ? [{ sequence: "snapshot", hosts: [] }] : []),
+        ...ordered(turns, cluster.length > 0, judged, { ...options, to }),
+    ];
+    const drains = judgeDrains(
+        steps.filter(({ role, sequence }) => role === sequence),
+        judged,
+        options,
+    );
+    const objections = new Set([
+        ...facts.obstacles,
+        ...versionObjections(inventory, facts, options.selected),
+        ...facts.hosts
+            .filter(({ host }) => options.selected.includes(host.name))
+            .flatMap((host) => stagingObjections(host, to)),
+        ...(cluster.length > 0 ? facts.hosts.flatMap((host) => stagingObjections(host, to)) : []),
+        ...(needsSnapshot && options.snapshot && inventory.snapshotPolicy === null
+            ? [
+                  "the cluster takes no snapshots, so there would be no way back: set `snapshots.recipients` and run `pulumi up`, or pass --no-snapshot",
+              ]
+            : []),
+        ...steps.flatMap(({ hosts }) => reasons(GATE, { ...judged, runId: options.runId, going: hosts })),
+        ...drains.objections,
+    ]);
+    if (objections.size > 0) return { kind: "refused", objections: [...objections] };
+    const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
+    const last = lastOfEtcdMinor(inventory, facts, inOrder);
+    const work = inOrder.map(
+        ({ host, work: each }) => [host.name, { ...each, isIrreversible: host === last }] as const,
+    );
+    const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
+    return {
+        kind: "plan",
+        plan: {
+            steps,
+            hosts: inOrder.map((turn) => describe(turn, to)),
+            cluster,
+            manifestDiff: manifestDiff(inOrder),
+            surged,
+        },
+        upgrade: { to, hosts: Object.fromEntries(work) },
+        warnings: steps.length === 0 ? [] : [...versionWarnings(to), ...drains.warnings],
+    };
+}
+
+function ordered(
+    turns: readonly Turn[],
+    hasClusterStep: boolean,
+    facts: TakeOutFacts,
+    options: UpgradeOptions & { to: Release },
+): Step[] {
+    const stepsOf = (role: InventoryHost["role"], among: readonly Turn[]): Step[] =>
+        oneByOne(
+            among.map(({ host }) => host),
+            role,
+            facts,
+        ).flatMap((step) =>
+            among.filter(({ host }) => step.hosts.includes(host.name)).map(({ sequence }) => ({ ...step, sequence })),
+        );
+    const drained = turns.filter(({ sequence }) => sequence === "worker").map(({ host }) => host.name);
+    const workers = [
+        ...stepsOf(
+            "worker",
+            turns.filter(({ sequence }) => sequence !== "worker"),
+        ),
+        ...batches(drained, facts, options).map((hosts) => ({ role: "worker" as const, hosts, sequence: "worker" })),
+    ];
+    const controlPlanes = [
+        ...stepsOf("control-plane", turns),
+        ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),
+    ];
+    const isBack = turns.some(({ from }) => from && minorDistance(from.kubernetes, options.to.kubernetes) < 0);
+    const nodes = isBack ? [...workers, ...controlPlanes] : [...controlPlanes, ...workers];
+    return [...stepsOf("etcd", turns), ...nodes, ...stepsOf("load-balancer", turns)];
+}
+
+/** Empty also while a control plane keeps another release. */
+function clusterChanges(
+    inventory: ClusterInventory,
+    { to, hosts, cluster }: UpgradeFacts,
+    selected: readonly string[],
+): VersionChange[] {
+    const isLeftBehind = ({ host, from = to }: HostFacts): boolean =>
+        host.role === "control-plane" && !selected.includes(host.name) && changedKeys(from, to).length > 0;
+    if (cluster === undefined || hosts.some(isLeftBehind)) return [];
+    const { kubernetes, etcd = to.etcd } = cluster.recorded;
+    const addons = Object.entries(cluster.images).filter(
+        ([name]) => name !== "flannel" || inventory.network.mode !== "none",
+    );
+    return [
+        { component: "kubeadm-config kubernetes", from: kubernetes, to: to.kubernetes },
+        { component: "kubeadm-config etcd", from: etcd, to: to.etcd },
+        ...addons.map(([name, image]) => ({ component: name, from: image, to: addonImage(to, name as Addon) })),
+    ].filter((change) => change.from !== change.to);
+}
+
+/** The member whose start completes the upgrade of etcd to a new minor version, if this plan has it. */
+function lastOfEtcdMinor(
+    inventory: ClusterInventory,
+    { to, hosts }: UpgradeFacts,
+    turns: readonly Turn[],
+): InventoryHost | undefined {
+    const isBehind = ({ host, from = to }: HostFacts): boolean =>
+        inventoryMembers(inventory).includes(host) && minorDistance(from.etcd, to.etcd) > 0;
+    const behind = turns.filter(isBehind);
+    return behind.length === hosts.filter(isBehind).length ? behind.at(-1)?.host : undefined;
+}
+
+function describe({ host, from, updates, work }: Turn, to: Release): UpgradePlan["hosts"][number] {
+    const isUsed = (key: ReleaseKey): boolean => {
+        if (key === "etcd" || key === "etcdSettings") return work.restarts.includes("etcd");
+        return key !== "coredns" && key !== "flannel" && (isNode(host) || key === "kubernetes");
+    };
+    const changes = (from ? changedKeys(from, to) : [])
+        .filter(isUsed)
+        .map((key) => ({ component: key, from: from?.[key] ?? "", to: to[key] }));
+    return { host: host.name, changes, packages: updates, reboot: work.reboot };
+}
+
+function manifestDiff(turns: readonly Turn[]): readonly string[] {
+    const diffs = turns.map(({ releases, work }) =>
+        (releases?.manifestDiff ?? []).filter((line) =>
+            work.restarts.includes(line.startsWith("etcd.yaml") ? "etcd" : "control-plane"),
+        ),
+    );
+    return diffs.find((diff) => diff.length > 0) ?? [];
+}

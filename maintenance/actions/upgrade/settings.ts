@@ -1,0 +1,40 @@
+import { z } from "zod";
+import { releaseSchema } from "../../../model/release";
+import { PACKAGE_SCOPES } from "../../../steps/packages/packageScript";
+import { SERVICES } from "../../../steps/release/releaseScripts";
+import { readSettings, type RunSettings } from "../../engine/settings";
+import type { RollingContext } from "../../phases/hostScope";
+
+/** When a host is rebooted: if its packages or kernel require it, always, or never. */
+export const REBOOT_MODES = ["required", "always", "never"] as const;
+export type RebootMode = (typeof REBOOT_MODES)[number];
+
+const hostWork = z.object({
+    /** What the host runs; missing if that is the declared release. */
+    from: releaseSchema.optional(),
+    restarts: z.array(z.enum(SERVICES)),
+    packages: z.enum(PACKAGE_SCOPES).optional(),
+    reboot: z.enum(REBOOT_MODES),
+    /** The last etcd member to get a new minor version: its start upgrades the data of all members. */
+    isIrreversible: z.boolean(),
+});
+
+const work = z.object({ to: releaseSchema, hosts: z.record(z.string(), hostWork) });
+
+/** What an upgrade does with one host. */
+export type HostWork = z.output<typeof hostWork>;
+
+/** Stored in the journal, so that a resumed run has the same target whatever has been declared since. */
+export interface UpgradeSettings extends RunSettings {
+    readonly upgrade: z.output<typeof work>;
+}
+
+/** What the phases of an upgrade get. */
+export interface UpgradeContext extends RollingContext {
+    readonly settings: UpgradeSettings;
+}
+
+/** From the journal. @throws ZodError for the settings of another version */
+export function readUpgradeSettings(stored: unknown): UpgradeSettings {
+    return { ...readSettings(stored), ...z.object({ upgrade: work }).parse(stored) };
+}

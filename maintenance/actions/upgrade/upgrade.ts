@@ -1,0 +1,154 @@
+import type { PackageScope } from "../../../steps/packages/packageScript";
+import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
+import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
+import type { Sequences } from "../../engine/action";
+import { DRAIN, DRAINING, type DrainRequest, drainSettings } from "../../engine/draining";
+import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import { writeSettings } from "../../engine/settings";
+import { settleBefore } from "../../engine/settle";
+import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { handOverAddress } from "../../phases/address/handOverAddress";
+import { releaseAddress } from "../../phases/address/releaseAddress";
+import { stopApiServer } from "../../phases/apiServer/stopApiServer";
+import { memberBack } from "../../phases/etcd/memberBack";
+import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
+import { gate } from "../../phases/gate/gate";
+import type { RollingContext } from "../../phases/hostScope";
+import { cordon } from "../../phases/node/cordon";
+import { nodeBack } from "../../phases/node/nodeBack";
+import { nodeReady } from "../../phases/node/nodeReady";
+import { proveNetwork } from "../../phases/node/proveNetwork";
+import { uncordon } from "../../phases/node/uncordon";
+import { balancerBack } from "../../phases/traffic/balancerBack";
+import { proveIngress } from "../../phases/traffic/proveIngress";
+import { restoreApi } from "../../phases/traffic/restoreApi";
+import { restoreIngress } from "../../phases/traffic/restoreIngress";
+import { withdrawApi } from "../../phases/traffic/withdrawApi";
+import { configureCluster, rollOut, takeSnapshot } from "./clusterPhases";
+import { activateRelease, installPackages, prepareRelease, restartHost, verifyRelease } from "./hostPhases";
+import { drainedBy, planUpgrade, turnsOf } from "./planUpgrade";
+import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
+import { gatherUpgradeFacts } from "./upgradeFacts";
+import { upgradeText } from "./upgradeText";
+
+/** What the operator asks of `quorate upgrade`. */
+export interface UpgradeRequest extends DrainRequest {
+    readonly packages?: PackageScope;
+    readonly reboot: RebootMode;
+    readonly snapshot: boolean;
+}
+
+const before = gate("gate");
+const again = gate("gate-again", { afterDrain: true });
+const againInPlace = gate("gate-again");
+
+const SEQUENCES: Sequences<UpgradeContext> = {
+    snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
+    etcd: {
+        away: [[before], [prepareRelease], [installPackages], [moveLeaderAway], [again], [activateRelease]],
+        change: restartHost,
+        back: [[verifyRelease], [memberBack]],
+    },
+    "control-plane": {
+        away: [
+            [before],
+            [prepareRelease],
+            [handOverAddress],
+            ...DRAIN,
+            // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
+            [installPackages],
+            [moveLeaderAway, withdrawApi],
+            [stopApiServer({ withIngress: true })],
+            [again],
+            [activateRelease],
+        ],
+        change: restartHost,
+        back: [
+            [verifyRelease],
+            [nodeReady],
+            [nodeBack, balancerBack, proveNetwork, proveIngress],
+            [restoreIngress, restoreApi],
+            [releaseAddress],
+            [uncordon],
+        ],
+    },
+    "control-plane-in-place": {
+        away: [
+            [before],
+            [prepareRelease],
+            [cordon],
+            [moveLeaderAway, withdrawApi],
+            [stopApiServer({ withIngress: false })],
+            [againInPlace],
+            [activateRelease],
+        ],
+        change: restartHost,
+        back: [[verifyRelease], [nodeBack], [restoreApi], [uncordon]],
+    },
+    cluster: {
+        lockstep: true,
+        away: [],
+        change: configureCluster,
+        back: Object.keys(ADDONS).map((addon) => [rollOut(addon as Addon)]),
+    },
+    worker: {
+        away: [[before], [prepareRelease], ...DRAIN, [installPackages], [again], [activateRelease]],
+        change: restartHost,
+        back: [[verifyRelease], [nodeReady], [nodeBack, proveNetwork, proveIngress], [restoreIngress], [uncordon]],
+    },
+    "in-place": { away: [[before], [prepareRelease], [activateRelease]], change: restartHost, back: [[verifyRelease]] },
+    "load-balancer": {
+        away: [[before], [handOverAddress], [installPackages], [again]],
+        change: restartHost,
+        back: [[balancerBack], [releaseAddress]],
+    },
+};
+
+/** `quorate upgrade`: activates the staged release, installs package updates and reboots, with at most one drain for each host. */
+export const UPGRADE: RollingAction = {
+    ...rollingAction({
+        ...DRAINING,
+        name: "upgrade",
+        noun: "upgrade",
+        command: "quorate upgrade",
+        sequences: SEQUENCES,
+        words: {
+            would: "Would upgrade",
+            nothing: "Nothing to upgrade.",
+            finished: "all hosts of the plan are upgraded",
+            left: "not upgraded",
+        },
+    }),
+    journal: { write: writeSettings, read: readUpgradeSettings },
+};
+
+/** @throws ConfigError for an unknown host */
+export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {
+    const { inventory } = cluster;
+    const { host: hosts, role: roles } = request;
+    const selected = inventory.hosts
+        .filter(
+            ({ name, role }) =>
+                (hosts.length === 0 || hosts.includes(name)) && (roles.length === 0 || roles.includes(role)),
+        )
+        .map(({ name }) => name);
+    const asked = drainSettings(request);
+    return leaseJob(cluster, { action: UPGRADE, settings: asked, hosts }, io, async (ports, runId, report) => {
+        if (inventory.release === undefined) {
+            const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
+            throw new RefusedError("upgrade", ["the hosts have not recorded their active release"], next);
+        }
+        const options = { ...request, selected, runId };
+        const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports);
+        const drained = drainedBy(turnsOf(inventory, facts, options));
+        const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report } };
+        const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+        const planned = planUpgrade(await settleBefore(gather, ports, report), facts, options);
+        if (planned.kind === "refused") return planned;
+        const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
+        return { ...planned, settings, text: upgradeText(planned.plan) };
+    });
+}

@@ -1,0 +1,95 @@
+import pLimit from "p-limit";
+import { type ClusterInventory, inventoryHosts, type InventoryHost } from "../../../model/inventory";
+import { changedKeys, minorDistance, type Release } from "../../../model/release";
+import { StoredFormatError } from "../../../model/storedFormat";
+import type { PackageScope } from "../../../steps/packages/packageScript";
+import { errorLine } from "../../base/errorLine";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { ClusterRelease, HostReleases } from "../../cluster/releases";
+import type { RebootMode } from "./settings";
+
+/** Hosts that are asked at once. */
+const PARALLEL = 20;
+
+/** What the operator asks for besides the declared release. */
+export interface UpgradeWishes {
+    readonly packages?: PackageScope | undefined;
+    readonly reboot: RebootMode;
+    /** Names of the selected hosts. */
+    readonly selected: readonly string[];
+}
+
+/** One host before an upgrade. */
+export interface HostFacts {
+    readonly host: InventoryHost;
+    /** Missing on a load balancer. */
+    readonly releases?: HostReleases;
+    /** Its active release, with the versions that its components report where those are not the declared ones. */
+    readonly from?: Release;
+    readonly updates: readonly string[];
+    readonly needsReboot: boolean;
+}
+
+/** What the plan of an upgrade is made from, besides the cluster's health. */
+export interface UpgradeFacts {
+    readonly to: Release;
+    /** Those that answered. */
+    readonly hosts: readonly HostFacts[];
+    readonly cluster: ClusterRelease | undefined;
+    /** Failed queries, and what the API says against the upgrade. */
+    readonly obstacles: readonly string[];
+}
+
+/** Asks every host and the API. A failed query becomes an obstacle. @throws StoredFormatError */
+export async function gatherUpgradeFacts(
+    inventory: ClusterInventory,
+    to: Release,
+    wishes: UpgradeWishes,
+    ports: ClusterPorts,
+): Promise<UpgradeFacts> {
+    const obstacles: string[] = [];
+    const noted = (error: unknown): undefined => {
+        if (error instanceof StoredFormatError) throw error;
+        obstacles.push(errorLine(error));
+    };
+    const limit = pLimit(PARALLEL);
+    const [controlPlane] = inventoryHosts(inventory, "control-plane");
+    const [cluster, ...answers] = await Promise.all([
+        ports.releases.cluster(controlPlane?.name ?? "").catch(noted),
+        ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports).catch(noted))),
+    ]);
+    const hosts = answers.filter((answer) => answer !== undefined);
+    const before = hosts.flatMap(({ host, from }) => (host.role === "control-plane" && from ? [from] : []));
+    if (before.some((from) => changedKeys(from, to).includes("kubernetes"))) {
+        const isNewMinor = before.some((from) => minorDistance(from.kubernetes, to.kubernetes) > 0);
+        const found = await ports.releases.apiObstacles(isNewMinor ? to.kubernetes : undefined).catch(noted);
+        obstacles.push(...(found ?? []));
+    }
+    return { to, hosts, cluster, obstacles };
+}
+
+async function askHost(
+    host: InventoryHost,
+    to: Release,
+    wishes: UpgradeWishes,
+    ports: ClusterPorts,
+): Promise<HostFacts> {
+    const { packages, reboot, selected } = wishes;
+    const isSelected = selected.includes(host.name);
+    const updates = isSelected && packages ? await ports.releases.updates(host.name, packages) : [];
+    const needsReboot =
+        isSelected &&
+        (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
+    if (host.role === "load-balancer") return { host, updates, needsReboot };
+    const [releases, running] = await Promise.all([
+        ports.releases.inspect(host.name, to),
+        ports.releases.running(host.name),
+    ]);
+    // A run that lost its lock may have activated a release without restarting anything.
+    const stale = running.versions.filter(({ key, version }) => version !== to[key] && /^\d+\.\d+\.\d+/.test(version));
+    const from = releases.active && {
+        ...releases.active,
+        ...Object.fromEntries(stale.map(({ key, version }) => [key, version])),
+    };
+    return { host, releases, ...(from && { from }), updates, needsReboot };
+}

@@ -1,0 +1,48 @@
+import { groupBy } from "../../../model/groupBy";
+import type { Step } from "../../engine/plan";
+import type { UpgradePlan, VersionChange } from "./planUpgrade";
+
+const CLUSTER_STEPS: Readonly<Record<string, string>> = {
+    snapshot: "an etcd snapshot",
+    cluster: "kubeadm's configuration and the add-ons",
+};
+/** Their values are hashes. */
+const SETTINGS: Readonly<Record<string, string>> = {
+    kubeletSettings: "kubelet settings",
+    etcdSettings: "etcd settings",
+};
+const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [] } as const;
+
+/** The plan as text, without a final newline. Hosts with the same changes share their lines. */
+export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: UpgradePlan): string {
+    if (steps.length === 0) return "Nothing to upgrade.";
+    const width = String(steps.length).length;
+    const changes = groupBy(hosts, (host) => {
+        const lines = [
+            ...host.changes.map(changeText),
+            ...(host.packages.length === 0 ? [] : [`packages: ${host.packages.join(", ")}`]),
+            ...REBOOTS[host.reboot],
+        ];
+        return indented(lines.length > 0 ? lines : ["command-line tools only"]);
+    });
+    return [
+        "Would upgrade, one step at a time:",
+        ...steps.map((step, index) => `  ${String(index + 1).padStart(width)}. ${stepText(step)}`),
+        ...[...changes].map(([lines, same]) => `${same.map(({ host }) => host).join(", ")}:\n${lines}`),
+        ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
+        ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
+        ...surged.map((deployment) => `New pod first: ${deployment}`),
+    ].join("\n");
+}
+
+function stepText({ hosts, role, sequence = "" }: Step): string {
+    return CLUSTER_STEPS[sequence] ?? `${hosts.join(", ")} (${role}${sequence === role ? "" : ", no drain"})`;
+}
+
+function changeText({ component, from, to }: VersionChange): string {
+    return SETTINGS[component] ?? `${component}: ${from} -> ${to}`;
+}
+
+function indented(lines: readonly string[]): string {
+    return lines.map((line) => `  ${line}`).join("\n");
+}

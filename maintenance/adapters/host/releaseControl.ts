@@ -1,0 +1,122 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
+import { Version } from "../../../model/version";
+import { packageScript } from "../../../steps/packages/packageScript";
+import * as scripts from "../../../steps/release/releaseScripts";
+import { findSnapshot } from "../../cluster/findSnapshot";
+import type { ReleaseControl } from "../../cluster/releases";
+import type { Report } from "../../cluster/report";
+import type { Snapshots } from "../../cluster/snapshots";
+import type { ApiCaller } from "../kubernetes/apiCaller";
+import { removedApisInUse } from "../kubernetes/upgradeObstacles";
+import { webhooksWithoutBackend } from "../kubernetes/webhookBackends";
+import { inventoryHost } from "../ssh/inventoryHost";
+import type { Remote } from "../ssh/remote";
+import { openHostScripts } from "./hostScripts";
+import { parseClusterRelease, parseReleases, parseRunning } from "./releaseOutput";
+
+const SHORT = Duration.seconds(90);
+/** For scripts that read or copy a release's binaries, or refresh package lists. */
+const LONG = Duration.parse("10m");
+const INSTALLATION = Duration.parse("1h");
+
+/** What it needs besides SSH. */
+export interface ReleaseControlOptions {
+    readonly inventory: ClusterInventory;
+    readonly api: ApiCaller;
+    /** One for each API server. */
+    readonly servers: readonly ApiCaller[];
+    readonly snapshots: Snapshots;
+}
+
+/** Releases and OS packages, over SSH. */
+export function openReleaseControl(remote: Remote, options: ReleaseControlOptions): ReleaseControl {
+    const { inventory, api, servers, snapshots } = options;
+    const { run, change } = openHostScripts(remote, inventory, SHORT);
+    const at = (name: string): InventoryHost => inventoryHost(inventory, name);
+    const detached = (host: string, unit: string, what: string, script: string, report: Report, deadline = LONG) =>
+        change(host, { unit: `quorate-${unit}`, what, script, deadline }, report);
+    return {
+        async inspect(host, to) {
+            const script = scripts.inspectScript(inventory, at(host), to);
+            return parseReleases(await run(host, script, "inspecting the staged release", LONG), host);
+        },
+        running: async (host) =>
+            parseRunning(await run(host, scripts.showRunningScript(inventory, at(host)), "checking its components")),
+        cluster: async (host) =>
+            parseClusterRelease(await run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions")),
+        async updates(host, scope) {
+            const script = packageScript("list", scope, inventory, at(host));
+            return (await run(host, script, "listing package updates", LONG)).split("\n").filter(Boolean);
+        },
+        apiObstacles: async (newMinor) => [
+            ...(newMinor === undefined ? [] : await removedApisInUse(api, servers, Version.parse(newMinor))),
+            ...(await webhooksWithoutBackend(api)),
+        ],
+        async rollout(host, addon) {
+            const status = (await run(host, scripts.rolloutCommand(addon), `checking the rollout of ${addon}`)).trim();
+            return status.endsWith("successfully rolled out") ? "" : status;
+        },
+        snapshot: (label, report) => verifiedSnapshot(snapshots, inventory, label, report),
+        prepare: (host, release, report) =>
+            detached(
+                host,
+                "prepare-release",
+                "preparing the release",
+                scripts.prepareScript(inventory, at(host), release),
+                report,
+            ),
+        activate: (host, release, report) =>
+            detached(
+                host,
+                "activate-release",
+                "activating the release",
+                scripts.activateScript(inventory, at(host), release),
+                report,
+            ),
+        restart: (host, services, report) =>
+            detached(host, "restart-services", "restarting services", scripts.restartScript(services), report),
+        rollBack: (host, runId, services, report) =>
+            detached(
+                host,
+                "roll-back-release",
+                "rolling the release back",
+                scripts.rollBackScript(runId, services),
+                report,
+            ),
+        canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
+        installUpdates: (host, scope, report) =>
+            detached(
+                host,
+                "install-packages",
+                "installing packages",
+                packageScript("install", scope, inventory, at(host)),
+                report,
+                INSTALLATION,
+            ),
+        holdPackages: async (host) =>
+            void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages")),
+        configureCluster: (host, report) =>
+            detached(host, "configure-cluster", "updating kubeadm's objects", scripts.CONFIGURE_CLUSTER, report),
+        setImage: async (host, addon, image) =>
+            void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
+    };
+}
+
+async function verifiedSnapshot(
+    snapshots: Snapshots,
+    inventory: ClusterInventory,
+    label: string,
+    report: Report,
+): Promise<string> {
+    const name = await snapshots.create(undefined, report, label);
+    const { snapshot, places } = findSnapshot(await snapshots.contents(), inventory, name);
+    for (const place of places) {
+        const found = await snapshots.checksum(place, snapshot, report);
+        if (found !== snapshot.sha256)
+            throw new Error(
+                `${name} in ${place.name} has sha256 ${found}, expected ${snapshot.sha256}; check that store`,
+            );
+    }
+    return name;
+}

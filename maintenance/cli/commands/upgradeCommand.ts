@@ -1,0 +1,50 @@
+import { Command, Option } from "commander";
+import type { UpgradeRequest } from "../../actions/upgrade/upgrade";
+import type { Io } from "../../base/io";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
+import { examples } from "../options/examples";
+import { addHostArguments, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+
+const WHAT: readonly Option[] = [
+    new Option("--packages <scope>", "also install these updates of the operating system, with apt or dnf").choices([
+        "security",
+        "all",
+    ]),
+    new Option("--reboot <when>", "reboot hosts whose packages or kernel require it, all hosts, or none")
+        .choices(["required", "always", "never"])
+        .default("required"),
+    new Option("--no-snapshot", "take no etcd snapshot before a new version of Kubernetes or etcd"),
+];
+
+/** `quorate upgrade`: activates the release that `pulumi up` has staged, and patches the operating system. */
+export function upgradeCommand(io: Io): Command {
+    const command = new Command("upgrade")
+        .summary("upgrade Kubernetes, etcd, containerd and OS packages without downtime")
+        .description(
+            "Activates the release that `pulumi up` has staged: on etcd hosts, control planes, add-ons and workers, in this order. Packages and the reboot share each host's drain. A host whose components fail in the new release is rolled back, and the run stops.\nConfirmation, preflight checks, measurement and resume work as in `quorate reboot`.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addHostArguments(command);
+    // A skipped control plane would leave workers newer than its API server.
+    const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);
+    [
+        ...inGroup("What to upgrade:", WHAT),
+        ...inGroup("Which hosts:", selectionOptions()),
+        ...NEW_RUN_OPTIONS,
+        ...drainOptions(policy),
+        ...RUN_OPTIONS,
+    ].forEach((option) => command.addOption(option));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
+            ["cp1 --stack prod", "only the first control plane"],
+            ["--stack prod --packages security --yes", "monthly patches, and a reboot where they require one"],
+        ]),
+    );
+    return command.action(async (_hosts: unknown, options: UpgradeRequest & RunOptions) => {
+        const { upgradeCluster, withCluster } = require("../session") as typeof import("../session");
+        io.exit(await withCluster(options, io, (cluster) => upgradeCluster(cluster, options, io)));
+    });
+}

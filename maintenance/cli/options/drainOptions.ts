@@ -1,0 +1,55 @@
+import { InvalidArgumentError, Option } from "commander";
+import { ROLES } from "../../../model/cluster/hosts";
+import { inGroup } from "./commonOptions";
+import { durationOption, limitOption, listOption } from "./optionValues";
+import { hostOption } from "./runOptions";
+
+const PROOFS: readonly Option[] = [
+    new Option(
+        "--ingress-path <path>",
+        "path that a rebooted host's ingress controller must serve (default: a route of some Ingress)",
+    ),
+    new Option("--ingress-host <name>", "Host header for that path"),
+    durationOption("--sessions-timeout <duration>", "timeout for open connections to an ingress controller", "30s"),
+    limitOption(
+        "--drain-timeout <duration>",
+        "timeout for an eviction that makes no progress, after the pod's grace period",
+        "5m",
+    ),
+    limitOption("--volumes-timeout <duration>", "timeout for volumes to detach", "2m"),
+    limitOption("--boot-timeout <duration>", "timeout for the host to boot", "10m"),
+    limitOption("--ready-timeout <duration>", "timeout for each readiness check: node, pods, network", "5m"),
+];
+
+/** `--host` and `--role` */
+export function selectionOptions(): readonly Option[] {
+    return [
+        hostOption(),
+        listOption("--role <role...>", "only hosts of these roles, separated by commas or spaces", "all", ROLES),
+    ];
+}
+
+/** `--policy` */
+export function policyOption(meaning: string, choices: readonly string[]): Option {
+    return new Option("--policy <policy>", meaning).choices(choices).default("block");
+}
+
+/** The options of a command that drains nodes, in their groups. */
+export function drainOptions(policy: Option): readonly Option[] {
+    const course = [
+        new Option("--max-parallel-workers <count>", "largest batch; PodDisruptionBudgets and capacity may lower it")
+            .argParser(wholeNumber)
+            .default(1),
+        policy,
+        new Option("--surge", "move a Deployment's only pod with a rollout, which starts the new pod first").default(
+            false,
+        ),
+        new Option("--take-address-back", "move the VIP back to the load balancer that had it").default(false),
+    ];
+    return [...inGroup("The run:", course), ...inGroup("Verification and timeouts:", PROOFS)];
+}
+
+function wholeNumber(text: string): number {
+    if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
+    throw new InvalidArgumentError("expected a whole number, 1 or more");
+}

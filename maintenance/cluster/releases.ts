@@ -1,0 +1,79 @@
+import type { Release } from "../../model/release";
+import type { PackageScope } from "../../steps/packages/packageScript";
+import type { Addon, ReleaseChange, Service } from "../../steps/release/releaseScripts";
+import type { Report } from "./report";
+
+/** The keys of a release whose version a binary or a server reports. */
+export type ReportedKey = "kubernetes" | "etcd" | "containerd";
+
+/** A binary or a process that reports the version of a key. */
+export interface ReportedVersion {
+    readonly component: string;
+    readonly key: ReportedKey;
+    readonly version: string;
+}
+
+/** The releases on a host. */
+export interface HostReleases {
+    /** Undefined until a `pulumi up` has recorded it. */
+    readonly active: Release | undefined;
+    readonly staged: Release | undefined;
+    /** Paths of staged binaries that do not have their checksum. */
+    readonly damaged: readonly string[];
+    readonly missingImages: readonly string[];
+    /** Of the binaries that would run after the activation. */
+    readonly binaries: readonly ReportedVersion[];
+    /** Each line starts with a manifest's name, then `-` or `+`. */
+    readonly manifestDiff: readonly string[];
+}
+
+/** What runs on a host. */
+export interface RunningComponents {
+    readonly versions: readonly ReportedVersion[];
+    /** Why each of the other components fails its health check. */
+    readonly unhealthy: readonly string[];
+    /** Restart counts by systemd unit and by static pod; a changed manifest has another key. */
+    readonly restarts: Readonly<Record<string, number>>;
+}
+
+/** The part of a release that is stored in etcd. */
+export interface ClusterRelease {
+    /** In kubeadm's ClusterConfiguration, which has no version of external etcd. */
+    readonly recorded: { readonly kubernetes: string; readonly etcd?: string };
+    readonly images: Readonly<Partial<Record<Addon, string>>>;
+}
+
+/** What an upgrade reads. */
+export interface ReleaseReadings {
+    inspect(host: string, to: Release): Promise<HostReleases>;
+    running(host: string): Promise<RunningComponents>;
+    cluster(controlPlane: string): Promise<ClusterRelease>;
+    /** Names of the packages that have an update. Refreshes the host's package lists. */
+    updates(host: string, scope: PackageScope): Promise<readonly string[]>;
+    /** Why workloads would break: webhooks without a backend and, before a new minor version, removed APIs in use. */
+    apiObstacles(newMinor: string | undefined): Promise<readonly string[]>;
+    /** The progress of an add-on's rollout; empty when it is complete. */
+    rollout(controlPlane: string, addon: Addon): Promise<string>;
+}
+
+/** What an upgrade changes. */
+export interface ReleaseChanges {
+    /** Takes a snapshot, compares each stored copy with its checksum, and returns its name. */
+    snapshot(label: string, report: Report): Promise<string>;
+    prepare(host: string, change: ReleaseChange, report: Report): Promise<void>;
+    activate(host: string, change: ReleaseChange, report: Report): Promise<void>;
+    restart(host: string, services: readonly Service[], report: Report): Promise<void>;
+    /** Restores the files that this run has replaced, and restarts these services. */
+    rollBack(host: string, runId: string, services: readonly Service[], report: Report): Promise<void>;
+    /** @throws RemoteError unless a write, a read, a watch and a pod log succeed through the host's own API server */
+    canary(controlPlane: string): Promise<void>;
+    installUpdates(host: string, scope: PackageScope, report: Report): Promise<void>;
+    /** Holds quorate's packages again after an interrupted installation. */
+    holdPackages(host: string): Promise<void>;
+    /** Writes kubeadm's configuration and RBAC rules. */
+    configureCluster(controlPlane: string, report: Report): Promise<void>;
+    setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
+}
+
+/** Releases and OS packages. */
+export interface ReleaseControl extends ReleaseReadings, ReleaseChanges {}

@@ -1,0 +1,128 @@
+import { Duration } from "../../model/duration";
+import { isNode } from "../../model/hosts";
+import type { InventoryHost } from "../../model/inventory";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import { until } from "../base/until";
+import type { Check } from "../checks/check";
+import { PODS, TAKE_OUT, WARNINGS } from "../checks/checks";
+import { reasons } from "../checks/judge";
+import { batches } from "../checks/takeOut/batches";
+import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
+import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import type { DrainPolicy } from "../phases/hostScope";
+import { cordon } from "../phases/node/cordon";
+import { evictRest } from "../phases/pods/evictRest";
+import { evictStorage } from "../phases/pods/evictStorage";
+import { surge } from "../phases/pods/surge";
+import { volumesDetached } from "../phases/pods/volumesDetached";
+import { withdrawIngress } from "../phases/traffic/withdrawIngress";
+import type { Action, Steps } from "./action";
+import { plannedHosts, type Step } from "./plan";
+import type { PlanRun } from "./runPlan";
+import type { RunSettings } from "./settings";
+
+/** What the operator asks of an action that drains nodes. */
+export interface DrainRequest extends Pick<
+    RunSettings,
+    "policy" | "takeAddressBack" | "surge" | "window" | "hookBefore" | "hookAfter"
+> {
+    readonly host: readonly string[];
+    readonly role: readonly InventoryHost["role"][];
+    readonly maxParallelWorkers: number;
+    readonly ingressHost?: string;
+    readonly ingressPath?: string;
+    readonly sessionsTimeout: Duration;
+    readonly drainTimeout: Duration;
+    readonly volumesTimeout: Duration;
+    readonly bootTimeout: Duration;
+    readonly readyTimeout: Duration;
+}
+
+/** Takes a node out of ingress rotation and drains it. */
+export const DRAIN: Steps = [[withdrawIngress], [cordon], [surge], [evictStorage], [evictRest], [volumesDetached]];
+
+/** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
+export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch"> = {
+    // The taint keeps pods off nodes that are still to be drained, so that they move only once (TRAPS 34).
+    async markPending(run, hosts, isPending) {
+        const refusal = await setTaints(run, hosts, isPending);
+        const result = isPending
+            ? "pods may move to hosts that are still to be drained"
+            : `${hosts.join(", ")}: pods still avoid it`;
+        if (refusal !== "") run.reporter.warn(`${result}: ${refusal}`);
+    },
+    async cleanUp(run) {
+        await until({
+            what: "the taints of the run to be removed",
+            deadline: Duration.seconds(60),
+            clock: run.ports.clock,
+            observe: () => setTaints(run, plannedHosts(run.plan), false),
+            satisfied: (refusal) => refusal === "",
+            describe: (refusal) => refusal,
+        });
+    },
+    // Pods have moved since the plan was made.
+    async nextBatch({ inventory, ports, runId }, left) {
+        const wanted = { drained: left, sentinelOf: [], underWay: [] };
+        const facts = await gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted).catch(
+            () => undefined,
+        );
+        // A single host may go whenever its gate passes.
+        if (facts === undefined) return left.slice(0, 1);
+        return batches(left, facts, { maxParallelWorkers: left.length, runId })[0] ?? [];
+    },
+};
+
+/** Returns why the API refused; empty on success. The plan also knows nodes that have left the configuration. @throws LockLostError */
+async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isPending: boolean): Promise<string> {
+    const steps = plan.steps.filter(({ role, sequence = role }) => role && sequence === role && isNode({ role }));
+    const nodes = plannedHosts({ steps }).filter((name) => hosts.includes(name));
+    try {
+        if (nodes.length > 0) await ports.nodes.setAvoided(nodes, isPending);
+        return "";
+    } catch (error) {
+        if (error instanceof LockLostError) throw error;
+        return errorLine(error);
+    }
+}
+
+/** Every reason against draining the hosts of these steps, and what the operator should know beforehand. Pure. */
+export function judgeDrains(
+    steps: readonly Step[],
+    facts: TakeOutFacts,
+    { policy, runId }: { readonly policy: DrainPolicy; readonly runId: string },
+): { readonly objections: readonly string[]; readonly warnings: readonly string[] } {
+    // Blocked pods are deleted in the end then, those without capacity wait, and the run may be meant to fix what is unhealthy.
+    const isForced = policy === "force";
+    // Hosts of one step are away together, and those of the others are there.
+    const against = (checks: readonly Check<TakeOutFacts>[]): string[] => [
+        ...new Set(steps.flatMap(({ hosts }) => reasons(checks, { ...facts, runId, going: hosts }))),
+    ];
+    const going = plannedHosts({ steps });
+    return {
+        objections: against(isForced ? TAKE_OUT.filter((check) => !PODS.includes(check)) : TAKE_OUT),
+        warnings: [...(isForced ? against(PODS) : []), ...reasons(WARNINGS, { ...facts, runId, going })],
+    };
+}
+
+/** The settings that a request asks for. */
+export function drainSettings(request: DrainRequest): RunSettings {
+    const { window, hookBefore, hookAfter, ingressHost: hostHeader, ingressPath: path } = request;
+    return {
+        policy: request.policy,
+        takeAddressBack: request.takeAddressBack,
+        surge: request.surge,
+        window,
+        hookBefore,
+        hookAfter,
+        route: (path ?? hostHeader) === undefined ? undefined : { path: path ?? "/", hostHeader },
+        deadlines: {
+            sessions: request.sessionsTimeout,
+            drain: request.drainTimeout,
+            volumes: request.volumesTimeout,
+            boot: request.bootTimeout,
+            ready: request.readyTimeout,
+        },
+    };
+}
