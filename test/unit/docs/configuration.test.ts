@@ -29,8 +29,8 @@ describe("the guide to one's own hosts", () => {
 });
 
 describe("the guide to changes", () => {
-    it("shows what is said when all nodes would change at once", () => {
-        const changed = configWith((input) => (input.versions.kubernetes = "v1.36.4"));
+    it("shows the message for a refused change", () => {
+        const changed = configWith((input) => (input.network.domain = "other.local"));
         assert.throws(() => refuseUnsafeChanges(changed, clusterInventory(configWith(), "sha256:00")), {
             message: fenced("docs/guide/changing.md", "refused").trimEnd(),
         });

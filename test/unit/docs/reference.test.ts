@@ -75,10 +75,8 @@ describe("the reference of the configuration", () => {
             (error) => {
                 assert.ok(error instanceof ConfigError);
                 const refused = error.problems.map((problem) => problem.path.replace(/\[\d+\]/, "[]"));
-                // These two are compared with what is installed, by the host itself (steps/release/install.sh).
-                const byHosts = ["versions.runc", "versions.cniPlugins"];
                 const said = cluster.filter(({ schema }) => schema.later === "refused").map((key) => key.path);
-                assert.deepEqual([...refused, ...byHosts].sort(), said.sort());
+                assert.deepEqual(refused.sort(), said.sort());
                 return true;
             },
         );
