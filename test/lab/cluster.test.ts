@@ -3,6 +3,7 @@ import { created } from "./cluster/created";
 import { rebooted } from "./cluster/rebooted";
 import { renewed } from "./cluster/renewed";
 import { restored } from "./cluster/restored";
+import { upgraded } from "./cluster/upgraded";
 import { COLD_BUILD_MS, ClusterLab, orSkip } from "./clusterLab";
 import { RATE } from "./probing";
 
@@ -27,5 +28,6 @@ describe("a cluster on the lab", function () {
     describe("once it is made", () => created(lab));
     describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
     describe("when its certificates are renewed", () => renewed(lab, RATE.light));
+    describe("when it is upgraded", () => upgraded(lab, RATE.light));
     describe("when it is restored from a snapshot", () => restored(lab));
 });

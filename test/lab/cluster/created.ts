@@ -102,19 +102,6 @@ export function created(lab: ClusterLab): void {
         }
     });
 
-    it("refuses another Kubernetes version at preview, names quorate upgrade, and changes nothing", async () => {
-        lab.configure((cluster) => ({ ...cluster, versions: { ...cluster.versions, kubernetes: "v1.36.4" } }));
-        try {
-            const { status, stdout, stderr } = await lab.pulumi("preview");
-            assert.notEqual(status, 0);
-            assert.match(stderr + stdout, /the cluster runs v1\.36\.3, but v1\.36\.4.*quorate upgrade --to v1\.36\.4/s);
-        } finally {
-            lab.configure((cluster) => ({ ...cluster, versions: { ...cluster.versions, kubernetes: "v1.36.3" } }));
-        }
-        const { status } = await lab.pulumi("preview", "--expect-no-changes");
-        assert.equal(status, 0);
-    });
-
     it("refuses a wrong configuration with every error at once", async () => {
         const right: unknown[] = [];
         lab.configure((cluster) => {

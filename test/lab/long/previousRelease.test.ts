@@ -1,23 +1,17 @@
 import assert from "node:assert/strict";
 import { copyFileSync, rmSync } from "node:fs";
 import { projectDirectory, stackConfigFile, workloadsStackName } from "../../../lab/cluster/pulumi";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { until } from "../../../lab/wait";
 import { Beside } from "../cluster/beside";
 import { healthy } from "../cluster/healthy";
 import { assertRestored, enableSnapshots, type MarkedSnapshot, markedSnapshot, restore } from "../cluster/restored";
 import { journal, runs } from "../cluster/runFolders";
 import { bootIds, HOSTS, lockHolder, nothingLeft } from "../cluster/traces";
+import { assertNothingToUpgrade, PROCESSES, ROUTE } from "../cluster/upgraded";
 import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { whileProbing } from "../probing";
 import { releasedCheckout } from "../releasedCheckout";
-
-const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
-/** The process of every container and of every service that requests pass through. */
-const PROCESSES = `
-if [ -S /run/containerd/containerd.sock ]; then ctr -n k8s.io tasks ls | awk '$3 == "RUNNING" { print $1, $2 }' | sort; fi
-systemctl show --property=Id,MainPID kubelet containerd haproxy keepalived`;
 
 /** One cluster for all of it, in this order. It follows docs/guide/updating-quorate.md. */
 describe("a cluster of the previous release", function () {
@@ -70,6 +64,7 @@ describe("a cluster of the previous release", function () {
         const preview = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(preview.status, 0, preview.stderr + preview.stdout);
         await healthy(lab);
+        await assertNothingToUpgrade(lab);
     });
 
     // Not under load: the reboot has replaced every pod of the snapshot, so the application is down until they are recreated.

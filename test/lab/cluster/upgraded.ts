@@ -1,0 +1,117 @@
+import assert from "node:assert/strict";
+import path from "node:path";
+import { type ReleaseName, releaseVersions } from "../../../lab/artifacts/labReleases";
+import { ensureReleaseConfig } from "../../../lab/cluster/stackConfig";
+import { applicationHost } from "../../../lab/cluster/workloadsConfig";
+import { prepareLab } from "../../../lab/prepare";
+import { Progress } from "../../../lab/progress";
+import type { ClusterLab } from "../clusterLab";
+import { applied } from "../preparedCluster";
+import { countedText, underLoad } from "../probing";
+import { journal } from "./runFolders";
+import { bootIds, nothingLeft } from "./traces";
+
+export const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
+
+/** The process of every container and of every service that requests pass through. */
+export const PROCESSES = `
+if [ -S /run/containerd/containerd.sock ]; then ctr -n k8s.io tasks ls | awk '$3 == "RUNNING" { print $1, $2 }' | sort; fi
+systemctl show --property=Id,MainPID kubelet containerd haproxy keepalived quorate-etcd`;
+
+/** An upgrade that needs no second build of anything. @param rate requests a second to the application */
+export function upgraded(lab: ClusterLab, rate: number): void {
+    it("activates an etcd setting, patches and reboots two hosts, and fails no request", async () => {
+        lab.configure((cluster) => ({ ...cluster, etcd: { ...cluster.etcd, quotaBackendBytes: 4 * 2 ** 30 } }));
+        await applied(lab);
+        const quota = (host) => lab.on(host, "pgrep -af '^etcd ' | grep -o 'quota-backend-bytes=[0-9]*'");
+        assert.equal(await quota("cp1"), `quota-backend-bytes=${8 * 2 ** 30}`);
+        await offerUpdates(lab, ["w1", "lb1"]);
+        for (const host of ["cp1", "cp2", "cp3", "w2", "w3", "lb2"])
+            await lab.on(host, "rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*");
+        const before = await bootIds(lab);
+        await upgrade(lab, "--packages", "security", ...underLoad(rate));
+        const after = await bootIds(lab);
+        assert.deepEqual(
+            [...before.keys()].filter((host) => before.get(host) !== after.get(host)),
+            ["lb1", "w1"],
+        );
+        for (const host of ["cp1", "cp2", "cp3"]) assert.equal(await quota(host), `quota-backend-bytes=${4 * 2 ** 30}`);
+        await assertPatched(lab, ["w1", "lb1"]);
+        await nothingLeft(lab);
+    });
+}
+
+/** Creates the lab's cluster with the older release. */
+export async function olderCluster(lab: ClusterLab, profile = "default"): Promise<void> {
+    await prepareLab(new Progress(), "older");
+    await lab.start();
+    const { status, stdout, stderr } = await lab.lab("up", "--release", "older", "--profile", profile);
+    assert.equal(status, 0, stderr + stdout);
+    await lab.readEnvironment();
+}
+
+/** Edits `versions` and `artifacts`, and runs `pulumi up`. */
+export async function stage(lab: ClusterLab, release: ReleaseName): Promise<string> {
+    const config = await ensureReleaseConfig(release);
+    lab.configure((cluster) => ({ ...cluster, ...config }));
+    return (await applied(lab)).stdout;
+}
+
+/** Runs `quorate upgrade`, which must succeed. */
+export async function upgrade(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
+    const { status, stdout, stderr } = await lab.quorate("upgrade", ...ROUTE, ...options);
+    assert.equal(status, 0, stderr + stdout);
+    if (!options.includes("--no-probe")) console.log(`      ${countedText(lab)}`);
+}
+
+export async function offerUpdates(lab: ClusterLab, hosts: readonly string[]): Promise<void> {
+    for (const host of hosts) {
+        assert.equal((await lab.copy(path.join(__dirname, "updates.sh"), host, "/root/updates.sh")).status, 0);
+        await lab.on(host, "bash /root/updates.sh");
+    }
+}
+
+/** The last run has installed the updates, except the one that the operator holds, and has drained and booted each host once. */
+export async function assertPatched(lab: ClusterLab, hosts: readonly string[]): Promise<void> {
+    const started = journal(lab).filter((entry) => entry.kind === "phase" && entry.state === "started");
+    for (const host of hosts) {
+        const versions = await lab.on(host, "dpkg-query -W patched $(apt-mark showhold)");
+        assert.match(versions, /^patched\t2$/m);
+        assert.match(versions, /^kept\t1$/m);
+        if (host.startsWith("lb")) assert.match(versions, /^haproxy\t.*\+test1\nkeepalived\t.*\+test1$/m);
+        const count = (phase) => started.filter((entry) => entry.host === host && entry.phase === phase).length;
+        assert.equal(count("restart"), 1, host);
+        assert.ok(count("evict-rest") <= 1, host);
+    }
+}
+
+/** The release whose binaries, files and processes a node has, all of them. @throws for a mixture */
+export async function releaseOf(lab: ClusterLab, host: string): Promise<ReleaseName> {
+    const found = await lab.on(
+        host,
+        `grep -E '^(kubernetes|etcd|containerd)=' /var/lib/quorate/release; kubeadm version -o short; etcdctl version | head -n 1
+        for unit in kubelet containerd; do $unit --version; /proc/$(systemctl show -p MainPID --value $unit)/exe --version; done
+        grep -h pause: /etc/containerd/config.toml
+        grep -hs -e 'image:' -e kubernetesVersion -e imageTag /etc/kubernetes/manifests/* /etc/kubernetes/quorate/cluster.yaml
+        for pid in $(pgrep -f '^(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) '); do /proc/$pid/exe --version | head -n 1; done`,
+    );
+    const release = (["older", "current"] as const).find((name) => {
+        const { kubernetes, etcd, containerd, pause } = releaseVersions(name);
+        return found
+            .split("\n")
+            .every((line) => [kubernetes, etcd, containerd, pause].some((version) => line.includes(version)));
+    });
+    assert.ok(release, `${host} has parts of several releases:\n${found}`);
+    return release;
+}
+
+export async function assertEmptyPreview(lab: ClusterLab): Promise<void> {
+    const { status, stdout, stderr } = await lab.pulumi("preview", "--expect-no-changes");
+    assert.equal(status, 0, stderr + stdout);
+}
+
+/** Hosts, kubeadm's configuration and the add-ons have the declared release. */
+export async function assertNothingToUpgrade(lab: ClusterLab): Promise<void> {
+    const { stdout, stderr } = await lab.quorate("upgrade", "--dry-run");
+    assert.equal(stdout, "Nothing to upgrade.\n", stderr);
+}
