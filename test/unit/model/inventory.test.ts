@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError } from "../../../model/configError";
 import { INVENTORY_SCHEMA_VERSION, inventoryHosts, parseInventory } from "../../../model/inventory";
+import { RELEASE_KEYS } from "../../../model/release";
 import { configWith } from "./sampleConfig";
 
 const sample = () => clusterInventory(configWith(), "sha256:00");
@@ -87,6 +88,9 @@ describe("an inventory", () => {
         "network.services": ({ network }, text) => (network.services = text),
         "network.domain": ({ network }, text) => (network.domain = text),
         caHash: (inventory, text) => (inventory.caHash = text),
+        ...Object.fromEntries(
+            RELEASE_KEYS.map((key) => [`release.${key}`, ({ release }, text) => (release[key] = text)]),
+        ),
     };
     function full() {
         const hostKey = sample().hosts[0]!.ssh.hostKey;

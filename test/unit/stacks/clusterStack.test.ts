@@ -103,8 +103,8 @@ describe("the cluster stack", () => {
     });
 
     it("keeps the versions that the cluster was made with where the configuration names none", async () => {
-        const before = { ...clusterInventory(configWith(), "sha256:0a") };
-        const recorded = { ...before, versions: { ...before.versions, etcd: "3.6.8" } };
+        const before = configWith((input) => (input.versions.etcd = "3.6.8"));
+        const recorded = clusterInventory(before, "sha256:0a");
         const unnamed = changed((input) => delete (input.versions as { etcd?: string }).etcd);
         const { inventory } = await up(unnamed, recorded);
         assert.ok(inventory);
@@ -135,8 +135,8 @@ describe("the cluster stack", () => {
         assert.equal((await next(late.inventory, 365)).script, late.script);
     });
 
-    it("refuses a changed Kubernetes version before anything is registered", async () => {
-        const recorded = clusterInventory(configWith(), "sha256:0a");
+    it("refuses a changed Kubernetes version that hosts cannot stage yet, before anything is registered", async () => {
+        const { release: _release, ...recorded } = clusterInventory(configWith(), "sha256:0a");
         await assert.rejects(
             up(
                 changed((input) => (input.versions.kubernetes = "v1.36.2")),
@@ -146,7 +146,7 @@ describe("the cluster stack", () => {
                 assert.ok(pulumi.RunError.isInstance(error), "without a stack trace");
                 assert.match(
                     error.message,
-                    /^quorate:cluster: 1 problem\n {2}versions\.kubernetes: .*quorate upgrade --to v1\.36\.2/,
+                    /^quorate:cluster: 1 problem\n {2}versions\.kubernetes: .*First run `pulumi up` with v1\.36\.3/,
                 );
                 return true;
             },

@@ -1,9 +1,17 @@
 import assert from "node:assert/strict";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
-import type { ClusterConfigInput } from "../../../model/clusterConfig";
-import { identityHolder, joiningHosts, refuseUnsafeChanges } from "../../../stacks/recorded";
-import { OTHER_HOST_KEY, configWith, hostInput, onControlPlanes, withExternalEtcd } from "../model/sampleConfig";
+import { type ClusterConfigInput, parseClusterConfig } from "../../../model/clusterConfig";
+import { withRecordedVersions } from "../../../stacks/config";
+import { identityHolder, joiningHosts, refuseUnsafeChanges, stagingNotice } from "../../../stacks/recorded";
+import {
+    OTHER_HOST_KEY,
+    configWith,
+    hostInput,
+    inputWith,
+    onControlPlanes,
+    withExternalEtcd,
+} from "../model/sampleConfig";
 
 const recorded = () => clusterInventory(configWith(), "sha256:00");
 const without =
@@ -23,37 +31,93 @@ function problems(action: () => void): readonly ConfigProblem[] {
 const refused = (change: (input: ClusterConfigInput) => void) =>
     problems(() => refuseUnsafeChanges(configWith(change), recorded()));
 
-describe("a changed configuration", () => {
-    it("is refused when it exchanges Kubernetes everywhere at once, and names quorate upgrade", () => {
-        assert.deepEqual(
-            refused((input) => (input.versions.kubernetes = "v1.36.4")),
-            [
-                {
-                    path: "versions.kubernetes",
-                    message:
-                        "the cluster runs v1.36.3, but v1.36.4 is configured; `pulumi up` would change all nodes at once. " +
-                        "Revert to v1.36.3 and run: quorate upgrade --to v1.36.4",
-                },
-            ],
-        );
-    });
+/** As quorate 0.1.0 has recorded it. */
+const withoutRelease = () => ({ ...recorded(), release: undefined });
+const refusedBeforeAdoption = (change: (input: ClusterConfigInput) => void) =>
+    problems(() => refuseUnsafeChanges(configWith(change), withoutRelease()));
 
-    it("is refused for a downgrade as well", () => {
-        assert.equal(refused((input) => (input.versions.kubernetes = "v1.35.8")).length, 1);
-    });
+describe("a changed version", () => {
+    const addWorker = (input: ClusterConfigInput) => input.hosts.push(hostInput("worker", "w4", 34));
+    const notice = (change: (input: ClusterConfigInput) => void) => stagingNotice(configWith(change), recorded());
 
     for (const [name, version] of [
+        ["kubernetes", "v1.36.4"],
+        ["kubernetes", "v1.35.8"],
         ["etcd", "3.6.9"],
         ["containerd", "2.3.3"],
     ] as const) {
-        it(`is refused when it exchanges ${name}`, () => {
-            const [problem, ...others] = refused((input) => (input.versions[name] = version));
-            assert.deepEqual(others, []);
-            assert.equal(problem?.path, `versions.${name}`);
-            assert.match(problem?.message ?? "", new RegExp(`run: quorate upgrade --${name} ${version}$`));
+        const change = (input: ClusterConfigInput) => (input.versions[name] = version);
+
+        it(`${name} ${version} is staged, with a notice that names quorate upgrade`, () => {
+            assert.deepEqual(refused(change), []);
+            assert.match(notice(change) ?? "", new RegExp(`only stages .*\\(${name}\\); run \`quorate upgrade\``));
+        });
+
+        it(`${name} ${version} is refused until the hosts have recorded what they run`, () => {
+            const [problem, ...others] = refusedBeforeAdoption(change);
+            assert.deepEqual([problem?.path, others], [`versions.${name}`, []]);
+            assert.match(problem?.message ?? "", /First run `pulumi up` with \S+, so that the hosts record what they/);
         });
     }
 
+    it("is refused together with a new host if Kubernetes or etcd is higher", () => {
+        const found = refused((input) => {
+            addWorker(input);
+            input.versions = { kubernetes: "v1.36.4", etcd: "3.6.14", containerd: "2.3.5" };
+        });
+        assert.deepEqual(
+            found.map(({ path }) => path),
+            ["versions.kubernetes", "versions.etcd"],
+        );
+        assert.equal(
+            found[0]?.message,
+            "the cluster runs v1.36.3, but v1.36.4 is configured. First run `pulumi up` with v1.36.3, so that w4 can " +
+                "join; then change the version, and run `pulumi up` and `quorate upgrade`",
+        );
+    });
+
+    it("may be reverted together with a new host", () => {
+        const revert = (input: ClusterConfigInput) => {
+            addWorker(input);
+            input.versions.kubernetes = "v1.35.8";
+        };
+        assert.deepEqual(refused(revert), []);
+    });
+
+    it("has a notice for the kubelet's settings, and none where nothing is staged", () => {
+        assert.match(notice((input) => (input.kubelet = { shutdownGracePeriod: "3m" })) ?? "", /\(kubeletSettings\)/);
+        const images = { pause: "3.10", coredns: "1.13.1", flannel: "0.27.4" };
+        assert.equal(
+            notice((input) => Object.assign(input.versions, images)),
+            undefined,
+        );
+        for (const before of [recorded(), withoutRelease(), undefined])
+            assert.equal(stagingNotice(configWith(), before), undefined);
+    });
+
+    it("is remembered for every component once the configuration no longer names it", () => {
+        const versions = {
+            kubernetes: "v1.35.8",
+            etcd: "3.6.9",
+            containerd: "2.3.3",
+            runc: "1.3.0",
+            cniPlugins: "1.8.0",
+            pause: "3.10",
+            coredns: "1.13.1",
+            flannel: "0.27.4",
+        };
+        const before = configWith((input) => (input.versions = versions));
+        const next = (named: object) => {
+            const input = inputWith((input) => (input.versions = { kubernetes: "v1.35.8", ...named }));
+            return parseClusterConfig(withRecordedVersions(input, clusterInventory(before, "sha256:00"))).versions;
+        };
+        assert.deepEqual(Object.keys(before.versions).sort(), Object.keys(versions).sort());
+        assert.deepEqual(next({}), before.versions);
+        assert.equal(next({ runc: "1.4.3" }).runc.bare, "1.4.3");
+    });
+});
+
+describe("a changed configuration", () => {
     for (const [path, change, message] of [
         [
             "name",
@@ -149,7 +213,7 @@ describe("a changed configuration", () => {
     });
 
     it("is refused with everything at once", () => {
-        const paths = refused((input) => {
+        const paths = refusedBeforeAdoption((input) => {
             input.name = "other";
             input.versions.kubernetes = "v1.36.4";
             input.versions.etcd = "3.6.9";

@@ -55,7 +55,7 @@ describe("the images of a node", () => {
     it("are pulled again when another one has their name", () => {
         host().write("/images", `${PROXY} ${OTHER}\n`);
         assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), [`image ${PROXY}`]);
-        assert.match(host().read("/images"), new RegExp(`^${PROXY} ${DIGEST}$`, "m"));
+        assert.match(host().read("/images"), new RegExp(`^${PROXY} ${DIGEST} io.cri-containerd.pinned=pinned$`, "m"));
     });
 
     it("are left as they are from a bundle, whose own sums were checked", () => {

@@ -14,7 +14,7 @@ const MANIFESTS = "/etc/kubernetes/manifests";
  */
 function prepare(host: BashHost, wanted: Readonly<Record<string, string>>): void {
     fakeCluster(host, { members: [{ name: "cp1", address: "10.89.0.21" }] });
-    for (const name of ["member", "formed"]) host.write(`/etc/kubernetes/quorate/${name}`, "");
+    for (const name of ["member", "formed", "cluster.yaml"]) host.write(`/etc/kubernetes/quorate/${name}`, "");
     for (const component of COMPONENTS) {
         host.write(`${MANIFESTS}/${component}.yaml`, "old\n");
         host.write(`/running/${component}`, "old\n");

@@ -10,7 +10,7 @@ import { type BashHost, bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 
 const sha256 = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
-const install = (body: string) => `${loadScript(`${__dirname}/../../../../steps/artifacts`, "install.sh")}\n${body}`;
+const install = (body: string) => `${loadScript(`${__dirname}/../../../../steps/release`, "install.sh")}\n${body}`;
 
 /** Puts a whole bundle onto a host; answers the checksum of its SHA256SUMS. */
 function bundle(host: BashHost, change: Readonly<Record<string, string>> = {}): string {
@@ -34,7 +34,8 @@ describe("programs from a bundle", () => {
     it("are put into place, executable, and nothing happens the second time", () => {
         const step = fromBundle(bundle(host()));
         const placed = host().changes({ ...step });
-        assert.deepEqual(placed, [...programs().map(({ destination }) => destination), "/usr/local/bin/runc"]);
+        const binaries = [...programs().map(({ destination }) => destination), "/usr/local/bin/runc"];
+        assert.deepEqual(placed, [...binaries, "/var/lib/quorate/release"]);
         assert.equal(host().mode("/usr/local/bin/kubelet"), "0755");
         assert.equal(host().read("/opt/cni/bin/bridge"), "program cni/bridge\n");
         assert.deepEqual(host().changes({ ...step }), []);
