@@ -95,7 +95,6 @@ function renderFile({ path: target, mode, content, isVersioned }: HostFile): str
     if (content.split("\n").includes(FILE_END))
         throw new Error(`${target}: the line ${FILE_END} cannot stand in a file`);
     const text = content.endsWith("\n") || content === "" ? content : `${content}\n`;
-    const [put, input] = [`put_file ${mode} ${shellQuote(target)}`, `<<'${FILE_END}'`];
-    const command = isVersioned ? `with_release "$active_release" ${input} | ${put}` : `${put} ${input}`;
-    return `${command}\n${text}${FILE_END}`;
+    const put = isVersioned ? "put_versioned" : "put_file";
+    return `${put} ${mode} ${shellQuote(target)} <<'${FILE_END}'\n${text}${FILE_END}`;
 }

@@ -5,6 +5,7 @@ import { type HostScript, loadScript } from "../hostScript";
 import { POD_NETWORK_UNITS, podNetworkFiles } from "../network/podNetworkFiles";
 import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { proxyDropIn, proxyDropInPath, proxyEnvironment } from "../proxy";
+import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig } from "./containerdConfig";
 import { shutdownDelay } from "./shutdownDelay";
 
@@ -24,6 +25,8 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
             registry: artifacts.source === "mirror" ? artifacts.imageRegistry : "",
             proxy,
             proxy_file: proxyDropInPath("containerd.service"),
+            // Reruns the step when a revert of the staged keys activates the images that were staged with them.
+            release: releaseLines(declaredRelease(config)),
             units: network.mode === "none" ? [] : POD_NETWORK_UNITS,
         },
         files: [

@@ -99,13 +99,13 @@ runs_as_written() {
 }
 
 read_recorded() {
-    as_admin kubectl --namespace kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' | recorded_release | keep recorded
+    as_admin kubectl --namespace kube-system get configmap kubeadm-config --ignore-not-found -o 'jsonpath={.data.ClusterConfiguration}' | recorded_release | keep recorded
 }
 
 # Only `quorate upgrade` changes the versions in it, once all control planes run them.
 upload_configuration() {
     local file=$kubernetes/quorate/cluster.yaml
-    if [ -d "$staged_directory" ]; then
+    if [ -e $kubernetes/quorate/formed ]; then
         wait_for 60 "the cluster to report its versions" read_recorded
         with_release "$private/recorded" <$file | keep upload.yaml
         file=$private/upload.yaml

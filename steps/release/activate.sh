@@ -11,9 +11,9 @@ done
 replace_all "$staged_directory/files"
 switch_to "$staged_directory/release"
 
-# kubelet may garbage-collect the images of releases before the previous one.
+# kubelet may garbage-collect the images of releases before the previous one. A failure here is no reason for a rollback.
 [ ${#kept_images[@]} -gt 0 ] || exit 0
 for image in $(timeout 60 ctr -n k8s.io images ls -q 'labels."io.cri-containerd.pinned"==pinned'); do
     [[ " ${kept_images[*]} " != *" ${image%:*}:"* || " ${kept_images[*]} " == *" $image "* ]] ||
-        timeout 60 ctr -n k8s.io images label "$image" io.cri-containerd.pinned= >/dev/null
+        timeout 60 ctr -n k8s.io images label "$image" io.cri-containerd.pinned= >/dev/null || echo "could not unpin $image" >&2
 done

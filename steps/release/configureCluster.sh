@@ -1,6 +1,6 @@
 # Writes kubeadm's RBAC rules and configuration for this control plane's release, which all control planes run by now.
 set -euo pipefail
-configuration=$(mktemp -p /run)
+configuration=$(mktemp /run/quorate-configuration.XXXXXX)
 trap 'rm -f "$configuration"' EXIT
 # The phase also creates a token, which nobody needs.
 sed '/^kind: InitConfiguration$/a bootstrapTokens: [{ttl: 1s}]' /etc/kubernetes/quorate/cluster.yaml >"$configuration"

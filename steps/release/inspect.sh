@@ -15,7 +15,7 @@ present=$(timeout 60 ctr -n k8s.io images ls -q) || exit
 for image in "${images[@]}"; do grep -qxF "$image" <<<"$present" || echo "missing $image"; done
 [ ${#phases[@]} -gt 0 ] || exit 0
 
-scratch=$(mktemp -d -p /run) || exit
+scratch=$(mktemp -d /run/quorate-inspect.XXXXXX) || exit
 trap 'rm -rf "$scratch"' EXIT
 render_manifests "$scratch" "${phases[@]}" || exit
 for manifest in "$scratch"/*.yaml; do

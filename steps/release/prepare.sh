@@ -12,10 +12,11 @@ if ! has_backup; then
     rm -f "$backup/run"
     rm -rf "$backup"
     mkdir -m 0700 "$backup" "$backup/files"
+    : >"$backup/absent"
     mapfile -t binaries < <(find "$staged_directory/files" -type f -printf '/%P\n')
     for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} \
         /etc/kubernetes/manifests/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml; do
-        [ -e "$file" ] || continue
+        [ -e "$file" ] || { echo "$file" >>"$backup/absent"; continue; }
         mkdir -p "$backup/files${file%/*}"
         cp -p "$file" "$backup/files$file"
     done
@@ -29,5 +30,7 @@ rm -rf "$backup/manifests"
 [ ${#phases[@]} = 0 ] || render_manifests "$backup/manifests" "${phases[@]}"
 # post-upgrade removes the flags that the next kubelet no longer has.
 for phase in "${kubelet_phases[@]}"; do timeout 120 "$(next_binary kubeadm)" upgrade node phase "$phase" >/dev/null; done
-timeout 300 sync -f "$backup" /var/lib/quorate
+[ ${#kubelet_phases[@]} = 0 ] || timeout 300 sync -f /var/lib/kubelet
+timeout 300 sync -f "$backup"
 touch "$backup/prepared"
+sync "$backup"

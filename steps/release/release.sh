@@ -1,6 +1,6 @@
 # A host's active release is a file on the host, because a restore takes etcd back in time.
 active_release=/var/lib/quorate/release
-# `release` is written last; `files/` has the binaries that differ from the installed ones, and SHA256SUMS their checksums.
+# `release` names it; `files/` has the binaries that differ from the installed ones, and SHA256SUMS their checksums.
 staged_directory=/usr/local/lib/quorate/staged
 
 # with_release FILE: copies standard input with the versions of that release; unchanged if there is no such file.
@@ -16,6 +16,14 @@ with_release() {
         esac
     done <"$1"
     sed "${edits[@]}"
+}
+
+# put_versioned MODE PATH: put_file, with the versions of the active release. In a pipe, a failure would leave an empty file.
+# shellcheck disable=SC2317 # not every script writes such a file
+put_versioned() {
+    local text
+    text=$(with_release "$active_release")
+    put_file "$@" <<<"$text"
 }
 
 # recorded_release: turns kubeadm's ClusterConfiguration on standard input into the lines of a release that it determines.

@@ -4,7 +4,10 @@ rm -f "$backup/prepared"
 if [[ " ${restarts[*]} " == *" control-plane "* ]]; then
     timeout 120 systemctl stop kubelet
     # They serve nobody, and must not answer the readiness check of their successors.
-    end_servers 'kube-apiserver|kube-controller-manager|kube-scheduler' 5
+    end_servers 'kube-apiserver|kube-controller-manager|kube-scheduler' 5 || exit 1
 fi
-replace_all "$backup/files"
+# Manifests last: after a power loss, kubelet must not be newer than its API server.
+replace_all "$backup/files" ! -path '*/manifests/*'
+replace_all "$backup/files" -path '*/manifests/*'
+xargs -r rm -f <"$backup/absent"
 switch_to "$backup/release"

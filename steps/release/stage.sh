@@ -12,30 +12,44 @@ if [ -e "$active_release" ]; then
     fi
 fi
 
-# A release that has just been activated stays staged: its upgrade may still be rolled back and repeated.
-if [ -d "$staged_directory" ] && { $is_staging || ! declared | cmp -s - "$staged_directory/release"; }; then
-    changed "staged release removed"
+remove_staged() {
     rm -f "$staged_directory/release"
     rm -rf "$staged_directory"
-fi
+}
+
+# A release is assembled here, and replaces the staged one only when it is complete.
+assembled=$staged_directory.part
+rm -rf "$assembled"
 
 if $is_staging; then
-    changed "release staged"
-    mkdir -p "$staged_directory/files"
+    mkdir -p "$assembled/files"
+    : >"$assembled/SHA256SUMS"
     install_program() {
         remember_file "$2"
-        install -D -m 0755 "$1" "$staged_directory/files$2" ||
-            refuse "could not stage $2; check whether the disk is full: df $staged_directory"
-        printf '%s  %s\n' "$(sha256_of "$1")" "files$2" >>"$staged_directory/SHA256SUMS"
+        install -D -m 0755 "$1" "$assembled/files$2" ||
+            refuse "could not stage $2; check whether the disk is full: df $assembled"
+        printf '%s  %s\n' "$(sha256_of "$1")" "files$2" >>"$assembled/SHA256SUMS"
     }
+# A release that has just been activated stays staged: its upgrade may still be rolled back and repeated.
+elif [ -d "$staged_directory" ] && ! declared | cmp -s - "$staged_directory/release"; then
+    changed "staged release removed"
+    remove_staged
 fi
 
 # record_release: follows the last binary.
 record_release() {
-    if $is_staging; then
-        limited 600 sync -f "$staged_directory"
-        declared | put_file 0644 "$staged_directory/release"
-    else
+    if ! $is_staging; then
         declared | put_file 0644 "$active_release"
+        return
     fi
+    declared >"$assembled/release"
+    if diff -rq "$assembled" "$staged_directory" >/dev/null 2>&1; then
+        rm -rf "$assembled"
+        return
+    fi
+    changed "release staged"
+    limited 600 sync -f "$assembled"
+    remove_staged
+    mv "$assembled" "$staged_directory"
+    sync "${staged_directory%/*}"
 }

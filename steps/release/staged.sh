@@ -1,10 +1,11 @@
 # What is staged on a host, and the static pod manifests that it would produce. Needs release.sh.
 
-# damaged_files: prints each staged binary that is missing or does not have its checksum.
-damaged_files() {
-    [ -e "$staged_directory/SHA256SUMS" ] || return 0
-    (cd "$staged_directory" || exit; sha256sum --check --quiet SHA256SUMS 2>/dev/null || :) | sed "s|^\(.*\): FAILED.*|$staged_directory/\1|"
-}
+# damaged_files: prints each staged binary that is missing, is not listed, or does not have its checksum.
+damaged_files() (
+    cd "$staged_directory" || exit
+    { cat SHA256SUMS || :; find files -type f -exec sha256sum {} + || :; } 2>/dev/null |
+        sort | uniq -u | sed "s|^[^ ]*  |$staged_directory/|" | sort -u
+)
 
 # next_binary NAME: the path of the binary that runs after the activation.
 next_binary() {

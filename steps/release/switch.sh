@@ -1,6 +1,6 @@
 # What preparing, activating and rolling back a release share. Needs release.sh.
 set -euo pipefail
-# `run` names the run that made it, `release` and `files/` are what the host had before, and `manifests/` what it gets.
+# `run` names the run that made it, `release` and `files/` are what the host had before, `absent` lists what it lacked, and `manifests/` what it gets.
 backup=/usr/local/lib/quorate/previous
 
 has_backup() { [ "$(cat "$backup/run" 2>/dev/null)" = "$run" ]; }
@@ -15,10 +15,10 @@ replace() {
     mv -f "$temporary" "$2"
 }
 
-# replace_all DIRECTORY: each file below it goes to the same path below the root.
+# replace_all DIRECTORY [TEST...]: each file below it that passes these tests of find goes to the same path below the root.
 replace_all() {
     local file
-    find "$1" -type f | sort | while read -r file; do replace "$file" "${file#"$1"}"; done
+    find "$1" -type f "${@:2}" | sort | while read -r file; do replace "$file" "${file#"$1"}"; done
 }
 
 # switch_to RELEASE: makes it the active one. These files are edited, not restored, because `pulumi up` owns the rest of their text.
