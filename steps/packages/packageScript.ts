@@ -24,5 +24,5 @@ export function packageScript(
         held: [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    return maintenanceScript(`${verb}-packages`, settings, HOST_LOCK, loadScript(__dirname, "packages.sh"));
+    return maintenanceScript("packages", settings, HOST_LOCK, loadScript(__dirname, "packages.sh"));
 }

@@ -5,8 +5,9 @@ proxy=()
 [ ${#proxy[@]} = 0 ] || export "${proxy[@]}"
 # needrestart would restart services that the run has not taken out of rotation, and this script's own unit.
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l
-apt_options=(-q -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
-dnf_options=(-q -y)
+# With a pseudo-terminal, the errors of dpkg would go to standard output.
+apt_options=(-q -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
+dnf_options=(-q -y --refresh '--setopt=*.skip_if_unavailable=False')
 [ "$scope" = all ] || dnf_options+=(--security)
 
 # in_scope: of the packages on standard input, those with a newer version in a security suite, or all.
@@ -33,7 +34,7 @@ list_apt() {
 }
 
 install_apt() {
-    local listed packages
+    local listed packages automatic status=0
     trap 'mark hold' EXIT
     mark unhold
     # Finishes an installation that was interrupted.
@@ -41,16 +42,20 @@ install_apt() {
     listed=$(apt_updates)
     [ -n "$listed" ] || return 0
     mapfile -t packages <<<"$listed"
-    timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null
+    # apt-get marks what it is asked for as manually installed, which autoremove would then keep forever.
+    automatic=$(timeout 60 apt-mark showauto "${packages[@]}")
+    timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null || status=$?
+    xargs -r timeout 60 apt-mark auto <<<"$automatic" >/dev/null
+    return $status
 }
 
 # dnf exits with 100 when there are updates.
 list_dnf() {
-    { timeout 300 dnf "${dnf_options[@]}" check-update || [ $? = 100 ]; } |
+    { timeout 300 dnf check-update "${dnf_options[@]}" || [ $? = 100 ]; } |
         awk '/^Obsoleting/ { is_over = 1 } !is_over && $1 ~ /\.(noarch|x86_64|aarch64|i686)$/ { sub(/\.[^.]*$/, "", $1); print $1 }'
 }
 
-install_dnf() { timeout 3300 dnf "${dnf_options[@]}" upgrade >/dev/null; }
+install_dnf() { timeout 3300 dnf upgrade "${dnf_options[@]}" >/dev/null; }
 
 # Packages restart their own units at most, and the node-local load balancer has another one.
 restart_replaced() {

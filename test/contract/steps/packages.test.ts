@@ -1,0 +1,122 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { type PackageScope, packageScript } from "../../../steps/packages/packageScript";
+import { sampleInventory } from "../../fakes/sampleCluster";
+import { bashHost } from "../../unit/steps/bashHost";
+import { aptHost, installed, runWithApt, type TestPackage } from "./aptHost";
+import { freePort } from "./freePort";
+
+const inventory = sampleInventory();
+const lb1 = inventory.hosts.find(({ name }) => name === "lb1")!;
+const script = (verb: "list" | "install" | "hold", scope: PackageScope) => packageScript(verb, scope, inventory, lb1);
+
+const BALANCER: readonly TestPackage[] = [
+    { name: "haproxy", suite: "stable-security", isHeld: true },
+    { name: "keepalived", suite: "stable", isHeld: true },
+];
+
+describe("package updates with apt", () => {
+    const host = bashHost();
+    const run = (text: string) => {
+        const { code, stdout, stderr } = runWithApt(host(), text);
+        assert.equal(code, 0, stderr);
+        return stdout.split("\n").filter(Boolean).sort();
+    };
+    before(function () {
+        if (!existsSync("/usr/bin/apt-get")) this.skip();
+    });
+    beforeEach(() => host().fake("systemctl", "echo 0"));
+
+    it("are those of the scope, with quorate's held packages, which are held again, and without the user's", () => {
+        aptHost(host(), [
+            ...BALANCER,
+            { name: "openssl", suite: "stable-security" },
+            { name: "editor", suite: "stable" },
+            { name: "database", suite: "stable-security", isHeld: true },
+        ]);
+        run("apt-mark auto openssl");
+        assert.deepEqual(run(script("list", "security")), ["haproxy", "openssl"]);
+        assert.deepEqual(run(script("list", "all")), ["editor", "haproxy", "keepalived", "openssl"]);
+        run(script("install", "security"));
+        const secure = { haproxy: "2 held", keepalived: "1 held", openssl: "2", editor: "1", database: "1 held" };
+        assert.deepEqual(installed(host()), secure);
+        run(script("install", "all"));
+        assert.deepEqual(installed(host()), { ...secure, keepalived: "2 held", editor: "2" });
+        assert.deepEqual(run("apt-mark showauto"), ["openssl"]);
+    });
+
+    it("are an error when a repository is unreachable, and the holds stay", async () => {
+        aptHost(host(), BALANCER);
+        host().write("/etc/apt/sources.list", `deb [trusted=yes] http://127.0.0.1:${await freePort()} stable main\n`);
+        for (const verb of ["list", "install"] as const) {
+            const { code, stderr } = runWithApt(host(), script(verb, "all"));
+            assert.notEqual(code, 0);
+            assert.match(stderr, /Failed to fetch http:\/\/127\.0\.0\.1/);
+        }
+        assert.deepEqual(installed(host()), { haproxy: "1 held", keepalived: "1 held" });
+    });
+
+    it("name the package that fails, and finish its installation in the next run", () => {
+        const postinst = `test -e ${host().at("/repaired")}`;
+        aptHost(host(), [...BALANCER, { name: "broken", suite: "stable", postinst }]);
+        const { code, stderr } = runWithApt(host(), script("install", "all"));
+        assert.notEqual(code, 0);
+        assert.match(stderr, /error processing package broken/);
+        assert.equal(installed(host())["haproxy"], "2 held");
+        host().write("/repaired", "");
+        run(script("install", "all"));
+        assert.doesNotMatch(host().read("/var/lib/dpkg/status"), /half-configured/);
+    });
+
+    it("leave quorate's packages held after an interrupted installation is rolled back", () => {
+        aptHost(
+            host(),
+            BALANCER.map((each) => ({ ...each, isHeld: false })),
+        );
+        run(script("hold", "all"));
+        assert.deepEqual(installed(host()), { haproxy: "1 held", keepalived: "1 held" });
+    });
+});
+
+/** In the format of dnf 4, which wraps the line after a long name. */
+const CHECK_UPDATE = `
+Security: kernel-core-5.14.0-503.el9.x86_64 is an installed security update
+haproxy.x86_64                     2.4.22-4.el9          appstream
+python3.11-setuptools-wheel-long.noarch
+                                   65.5.1-4.el9          appstream
+Obsoleting Packages
+grub2-tools.x86_64                 1:2.06-94.el9         baseos
+    grub2-tools.x86_64             1:2.06-80.el9         @baseos
+`;
+
+describe("package updates with dnf", () => {
+    const host = bashHost();
+    const run = (text: string, dnf: string) => {
+        host().fake("systemctl", "echo 0");
+        host().fake("dnf", dnf);
+        return host().runWith(["awk", "cat", "flock", "readlink", "timeout"], text);
+    };
+    const dnfCalls = () =>
+        host()
+            .read("/calls")
+            .match(/^dnf .*/gm) ?? [];
+
+    it("are listed by name", () => {
+        const { code, stdout } = run(script("list", "all"), `cat <<'END'${CHECK_UPDATE}END\nexit 100`);
+        assert.deepEqual([code, stdout], [0, "haproxy\npython3.11-setuptools-wheel-long\n"]);
+        assert.deepEqual(run(script("list", "all"), ""), { code: 0, stdout: "", stderr: "" });
+    });
+
+    it("are limited to the scope", () => {
+        for (const scope of ["security", "all"] as const) assert.equal(run(script("install", scope), "").code, 0);
+        assert.deepEqual(
+            dnfCalls().map((call) => / upgrade\b/.test(call) && call.includes("--security")),
+            [true, false],
+        );
+    });
+
+    it("come from fresh metadata, and an unreachable repository is an error whatever its configuration says", () => {
+        assert.notEqual(run(script("list", "all"), "exit 1").code, 0);
+        assert.match(dnfCalls()[0] ?? "", /--refresh .*--setopt=\*\.skip_if_unavailable=False/);
+    });
+});
