@@ -1,14 +1,21 @@
 import assert from "node:assert/strict";
 import { LockLostError } from "../../../../maintenance/base/lockErrors";
 import { RefusedError } from "../../../../maintenance/base/refusedError";
+import { RollbackError } from "../../../../maintenance/base/rollbackError";
 import { tellAll } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { memoryJournal } from "../../../../maintenance/engine/journal/journalFile";
-import { runPlan } from "../../../../maintenance/engine/runPlan";
+import { runState } from "../../../../maintenance/engine/journal/runState";
+import { abortRun, runPlan } from "../../../../maintenance/engine/runPlan";
 import { fakeClock } from "../../../fakes/fakeClock";
 
 /** Runs a sequence of the phases a, b, change and verify on a lockstep step. Returns what was done. */
-async function runWith(changes: Record<string, object>, more: object = {}, entries: object[] = []) {
+async function runWith(
+    changes: Record<string, object>,
+    more: object = {},
+    entries: object[] = [],
+    work: typeof runPlan | typeof abortRun = runPlan,
+) {
     const log: string[] = [];
     const phase = (name: string) => ({
         ...{ name, purpose: "change", title: () => name },
@@ -33,8 +40,8 @@ async function runWith(changes: Record<string, object>, more: object = {}, entri
         journal,
     };
     const plan = { steps: [{ sequence: "test", hosts: [] }] };
-    const end = await runPlan({ ...run, plan, reporter: tellAll([]), stop: new StopRequest() } as never).then(
-        ({ kind }) => kind,
+    const end = await work({ ...run, plan, reporter: tellAll([]), stop: new StopRequest() } as never).then(
+        (outcome) => ("kind" in outcome ? outcome.kind : outcome),
         String,
     );
     return { log, end, entries: [...journal.entries] };
@@ -68,15 +75,45 @@ describe("a sequence", () => {
         assert.deepEqual([log, end], [["a", "b", "change", "undo change", "undo b", "undo a"], "failed"]);
     });
 
-    it("starts over when it is resumed in the middle of that rollback", async () => {
+    it("finishes that rollback and starts over when it is resumed in the middle of it", async () => {
         const stuck = await runWith({ verify: fails(), b: { undo: fails().run } }, { rollback: "always" });
         assert.match(stuck.end, /failed in phase undo-b/);
         assert.deepEqual((await runWith({}, { rollback: "always" }, stuck.entries)).log, [
+            "undo b",
+            "undo a",
             "a",
             "b",
             "change",
             "verify",
         ]);
+    });
+
+    for (const [phase, expected] of [
+        ["b", ["a", "undo b", "undo a"]],
+        ["change", ["a", "b", "undo change", "undo b", "undo a"]],
+        ["verify", ["a", "b", "change", "undo change", "undo b", "undo a"]],
+    ] as const)
+        it(`is rolled back when ${phase} throws RollbackError`, async () => {
+            const { log, end } = await runWith({ [phase]: fails(new RollbackError("broken")) });
+            assert.deepEqual([log, end], [expected, "failed"]);
+        });
+
+    it("records an unfinished rollback, which abort finishes without repeating the change", async () => {
+        const stuck = await runWith({ verify: fails(new RollbackError("crashed")), b: { undo: fails().run } });
+        assert.match(stuck.end, /undo-b: broken; it was being rolled back, because crashed/);
+        assert.equal(runState(stuck.entries)["@test"].isRollingBack, true);
+        const { log, end, entries } = await runWith({}, {}, stuck.entries, abortRun);
+        assert.deepEqual([log, end], [["undo b", "undo a"], { finished: [], putBack: ["@test"] }]);
+        assert.equal(runState(entries)["@test"].isRollingBack, undefined);
+    });
+
+    it("is reported as rolled back when abort has to finish it and its verification fails", async () => {
+        const stuck = await runWith({ verify: fails() });
+        const { log, end } = await runWith({ verify: fails(new RollbackError("broken")) }, {}, stuck.entries, abortRun);
+        assert.deepEqual(
+            [log.slice(-3), end],
+            [["undo change", "undo b", "undo a"], { finished: [], putBack: ["@test"] }],
+        );
     });
 
     it("rolls nothing back without its lock", async () => {

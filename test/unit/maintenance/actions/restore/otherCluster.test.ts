@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { objectionsTo, otherCluster } from "../../../../../maintenance/actions/restore/otherCluster";
-import type { ClusterInventory } from "../../../../../model/inventory";
+import { objectionsTo, otherCluster, versionObjections } from "../../../../../maintenance/actions/restore/otherCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("another cluster's state", () => {
     const own = sampleInventory();
-    const at = (kubernetes: string): ClusterInventory => ({ ...own, versions: { ...own.versions, kubernetes } });
 
     it("fits where addresses and networks are the same", () => {
         assert.deepEqual(objectionsTo(own, own), []);
@@ -26,10 +24,10 @@ describe("another cluster's state", () => {
     });
 
     it("is read by API servers of its minor version and the next one", () => {
-        assert.deepEqual(objectionsTo(at("v1.36.9"), at("v1.36.3")), []);
-        assert.deepEqual(objectionsTo(at("v1.35.0"), at("v1.36.3")), []);
-        assert.match(objectionsTo(at("v1.34.0"), at("v1.36.3"))[0] ?? "", /create this one with v1\.34\.0/);
-        assert.equal(objectionsTo(at("v1.37.0"), at("v1.36.3")).length, 1);
+        assert.deepEqual(versionObjections("v1.36.9", "v1.36.3"), []);
+        assert.deepEqual(versionObjections("v1.35.0", "v1.36.3"), []);
+        assert.match(versionObjections("v1.34.0", "v1.36.3")[0] ?? "", /create a cluster with v1\.34\.0/);
+        assert.equal(versionObjections("v1.37.0", "v1.36.3").length, 1);
     });
 
     it("names the nodes that are there again, and those that are not", () => {

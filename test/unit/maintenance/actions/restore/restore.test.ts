@@ -104,6 +104,31 @@ describe("a restore", () => {
         assert.deepEqual(world.changes.slice(-10), ["renewSecrets cp1", ...restarts]);
     });
 
+    describe("with v1.36.3 declared", () => {
+        const all = (version: string) => ({ cp1: version, cp2: version, cp3: version });
+        for (const [snapshot, running, expected] of [
+            ["v1.36.3", all("1.36.3"), "accepted"],
+            ["v1.35.4", all("1.36.3"), "accepted with a hint"],
+            ["v1.36.1", all("1.36.3"), "accepted with a hint"],
+            ["v1.34.3", all("1.36.3"), "refused"],
+            ["v1.37.0", all("1.36.3"), "refused"],
+            ["v1.35.4", all("1.35.4"), "accepted"],
+            ["v1.34.3", all("1.35.4"), "accepted with a hint"],
+            ["v1.36.3", all("1.35.4"), "refused"],
+            ["v1.34.3", { ...all("1.35.4"), cp2: "1.36.3" }, "refused"],
+            ["v1.35.4", { cp3: "1.35.4" }, "accepted"],
+            ["v1.34.3", {}, "refused"],
+        ] as const)
+            it(`of ${snapshot} onto ${Object.values(running).join(", ") || "unknown versions"} is ${expected}`, async () => {
+                Object.assign(world, { snapshotVersion: snapshot, kubernetes: running });
+                const { code, out, error } = await world.run(restore);
+                if (expected === "refused") {
+                    assert.ok(error.includes(`it had Kubernetes ${snapshot}, this cluster has`), error);
+                    assert.deepEqual([code, world.changes, world.locks], [4, [], []]);
+                } else assert.deepEqual([code, out.includes("run `quorate upgrade`")], [0, expected !== "accepted"]);
+            });
+    });
+
     describe("that was interrupted", () => {
         it("is refused, and stays locked, when a host cannot stage the data", async () => {
             await killAt(world, restore, /^makeData/);

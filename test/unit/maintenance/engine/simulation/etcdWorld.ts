@@ -88,6 +88,10 @@ export class EtcdWorld {
     usedShare = 0.1;
     /** Of the snapshot's cluster. */
     founding: string;
+    /** The Kubernetes version in the snapshot's manifest. */
+    snapshotVersion = "v1.36.3";
+    /** The version on each control plane that reports one. */
+    kubernetes: Record<string, string> = {};
     watchResponse = '{"code":410}';
     isReconciled = false;
     private hasRenewedSecrets = false;
@@ -261,6 +265,7 @@ export class EtcdWorld {
                 founding: this.founding,
                 caHash: "sha256:0a",
                 host: "cp1",
+                kubernetes: this.snapshotVersion,
             },
             ...{ takenAt: "2026-11-28T09:00:00Z", database: { revision: 7 }, databaseSha256: "0b", sha256: "0c" },
         });
@@ -399,6 +404,8 @@ export class EtcdWorld {
             },
             restore: {
                 traces: read(traces),
+                kubernetesVersion: async (host: string) =>
+                    this.kubernetes[host] ?? Promise.reject(new Error("no kubeadm")),
                 newerThan: () => Promise.reject(new Error("no member responds")),
                 claim: change("claim", (host, lock, instead) => {
                     if ([undefined, lock.holder, instead?.holder].includes(host.lock?.holder)) host.lock = lock;
