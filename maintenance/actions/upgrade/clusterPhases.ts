@@ -44,6 +44,9 @@ export function rollOut(addon: Addon): Phase<Scope> {
         async run(scope) {
             const { ports, settings, progress } = scope;
             const host = controlPlane(scope);
+            // Some pod networks replace kube-proxy.
+            if ((await ports.releases.cluster(host.name)).images[addon] === undefined)
+                return progress.report(`the cluster has no ${addon}`);
             await ports.releases.setImage(host.name, addon, addonImage(settings.upgrade.to, addon));
             // A DaemonSet's rollout takes as long as the cluster is large, so the deadline is for each new state.
             const seen = new Set<string>();

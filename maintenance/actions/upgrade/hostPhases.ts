@@ -1,30 +1,24 @@
-import { Duration } from "../../../model/duration";
-import type { Release } from "../../../model/release";
 import type { ReleaseChange } from "../../../steps/release/releaseScripts";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
-import { DeadlineError, until } from "../../base/until";
-import type { RunningComponents } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
 import { seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
+import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import type { HostWork, UpgradeContext } from "./settings";
+import { verificationFailure } from "./verification";
 
 type Scope = HostScope<UpgradeContext>;
 
 /** In the notes: how the host is restarted, written before it is. */
 const RESTART = "restart";
 type Restart = "reboot" | "services" | "services restarted";
-
-/** With kubelet's back-off, three restarts take about 40 s. A boot causes one or two. */
-const CRASH_LOOP = 3;
-/** How long no component may have restarted. */
-const STEADY = Duration.seconds(5);
 
 const workOf = ({ settings, host }: Scope): HostWork => settings.upgrade.hosts[host.name] as HostWork;
 const reportTo =
@@ -43,6 +37,19 @@ function changeOf(scope: Scope): ReleaseChange {
 /** A script that has run to its end has left the host in a known state; one whose connection broke may still be running. */
 function hasFailed(error: unknown): error is RemoteError {
     return error instanceof RemoteError && error.exit !== undefined;
+}
+
+/** The error for a release that has failed on the host: a RollbackError wherever a rollback is possible. */
+function releaseFailure(scope: Scope, why: string): Error {
+    if (workOf(scope).isIrreversible && restartOf(scope) !== undefined)
+        return new Error(`${why}; it is not rolled back, because etcd may have upgraded its data`);
+    return changesRelease(scope) ? new RollbackError(`${scope.host.name} was rolled back: ${why}`) : new Error(why);
+}
+
+function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
+    return (error) => {
+        throw hasFailed(error) ? releaseFailure(scope, errorLine(error)) : error;
+    };
 }
 
 /** Comes before the drain, so that a release that cannot be activated stops nothing. */
@@ -82,14 +89,20 @@ export const activateRelease: Phase<Scope> = {
     async run(scope) {
         await scope.ports.releases
             .activate(scope.host.name, changeOf(scope), reportTo(scope))
-            .catch((error: unknown) => {
-                throw hasFailed(error) ? new RollbackError(errorLine(error)) : error;
-            });
+            .catch(rethrowAsReleaseFailure(scope));
     },
     async undo(scope) {
         const { host, ports, runId } = scope;
         // A member that has never restarted still runs the previous release.
         const restarts = workOf(scope).restarts.filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
+        const warn = (error: unknown): void => {
+            if (error instanceof LockLostError) throw error;
+            scope.progress.warn(`${errorLine(error)}; rolling back anyway`);
+        };
+        // Since the restart, the member may have become the leader, and the API server may have returned to rotation.
+        if (restarts.includes("etcd")) await seeLeaderElsewhere(scope).catch(warn);
+        if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope))
+            await withdrawApi.run(scope).catch(warn);
         await ports.releases.rollBack(host.name, runId, restarts, reportTo(scope));
     },
 };
@@ -113,7 +126,8 @@ export const restartHost: Phase<Scope> = {
         const { restarts } = workOf(scope);
         await scope.confirmOut();
         if (restarts.includes("etcd")) await seeLeaderElsewhere(scope);
-        if (restarts.length > 0) await ports.releases.restart(host.name, restarts, reportTo(scope));
+        if (restarts.length > 0)
+            await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
         // Without a boot, containers that are still there are not stale.
         const ownWork = notedOwnWork(scope);
         if (ownWork !== undefined) await noteOwnWork(scope, { ...ownWork, containers: [] });
@@ -139,73 +153,6 @@ export const verifyRelease: Phase<Scope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
     async run(scope) {
         const failure = await verificationFailure(scope);
-        if (failure === "") return;
-        if (workOf(scope).isIrreversible)
-            throw new Error(`${failure}; it is not rolled back, because etcd may have upgraded its data`);
-        throw changesRelease(scope)
-            ? new RollbackError(`${scope.host.name} was rolled back: ${failure}`)
-            : new Error(failure);
+        if (failure !== "") throw releaseFailure(scope, failure);
     },
 };
-
-/** Empty on success. A crash loop ends the wait early. */
-async function verificationFailure(scope: Scope): Promise<string> {
-    const { host, ports, settings } = scope;
-    const watch = watchRestarts(() => ports.clock.monotonic());
-    let looping: readonly string[] = [];
-    const observe = async (): Promise<readonly string[]> => {
-        const running = await ports.releases.running(host.name);
-        const restarts = watch(running.restarts);
-        looping = restarts.looping;
-        const wrong = [...looping, ...running.unhealthy, ...otherVersions(running, settings.upgrade.to)];
-        if (wrong.length > 0) return wrong;
-        if (!restarts.isSteady) return [`a component has restarted within the last ${STEADY}`];
-        if (host.role === "control-plane") await ports.releases.canary(host.name);
-        return [];
-    };
-    try {
-        const wrong = await until({
-            what: `the components of ${host.name} to be healthy`,
-            deadline: settings.deadlines.ready,
-            clock: ports.clock,
-            observe: () =>
-                observe().catch((error: unknown) => {
-                    if (error instanceof RemoteError) return [errorLine(error)];
-                    throw error;
-                }),
-            satisfied: (found) => found.length === 0 || looping.length > 0,
-            describe: (found) => found.join("; "),
-            report: reportTo(scope),
-        });
-        return wrong.join("; ");
-    } catch (error) {
-        if (error instanceof DeadlineError) return error.message;
-        throw error;
-    }
-}
-
-function otherVersions({ versions }: RunningComponents, to: Release): string[] {
-    return versions
-        .filter(({ key, version }) => version !== to[key])
-        .map(({ component, key, version }) => `${component} is ${version}, expected ${to[key]}`);
-}
-
-type Counts = RunningComponents["restarts"];
-
-/** Compares each count with the first and the last one that was seen. Keys vanish when kubelet removes old logs. */
-function watchRestarts(now: () => number): (counts: Counts) => { looping: string[]; isSteady: boolean } {
-    let first: Counts = {};
-    let last: Counts = {};
-    let changedAt = now();
-    return (counts) => {
-        if (Object.keys(counts).some((key) => counts[key] !== last[key])) changedAt = now();
-        [first, last] = [{ ...counts, ...first }, counts];
-        const looping = Object.entries(counts)
-            .filter(([key, count]) => count - (first[key] ?? 0) >= CRASH_LOOP)
-            .map(
-                ([key]) =>
-                    `${key.split("/").at(-1)} is crash-looping (see ${key.includes("/") ? key : `journalctl -u ${key}`})`,
-            );
-        return { looping, isSteady: now() - changedAt >= STEADY.milliseconds };
-    };
-}

@@ -3,6 +3,7 @@ import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { Action } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import type { TakeOutSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Random } from "./random";
 import { Killed, openSession, type Fate } from "./simSession";
 import type { World } from "./world";
@@ -27,6 +28,7 @@ interface Drive {
     readonly fates: (attempt: number) => Fate;
     /** A reboot when left out. */
     readonly action?: Action;
+    readonly settings?: TakeOutSettings;
     /** What happens between two drivers. */
     readonly meanwhile?: () => void;
 }
@@ -35,7 +37,7 @@ interface Drive {
 export async function driveToTheEnd(
     world: World,
     dice: Random,
-    { plan, entries = [], fates, meanwhile, action = REBOOT }: Drive,
+    { plan, entries = [], fates, meanwhile, action = REBOOT, settings }: Drive,
 ): Promise<void> {
     for (let attempt = 0; ; attempt++) {
         try {
@@ -43,6 +45,7 @@ export async function driveToTheEnd(
                 pid: 100 + attempt,
                 fate: fates(attempt),
                 action,
+                settings,
             });
             if ((await session.run(plan)).kind === "finished") return;
         } catch (error) {

@@ -3,6 +3,7 @@ import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
 import type { Random } from "./random";
 import { pods } from "./simPods";
+import { withReleases } from "./simReleases";
 import { rollouts } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
@@ -39,7 +40,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             if (random.chance(world.apiErrors)) return Promise.reject(new Error("connection refused"));
             return Promise.resolve(work(...args));
         };
-    return {
+    const ports: Omit<ClusterPorts, "releases"> = {
         balancers: balancers(world, request),
         virtualAddress: {
             owners: request(() => [world.addressOwner]),
@@ -112,6 +113,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             },
         },
     };
+    return world.releases ? withReleases(world, ports, request) : (ports as ClusterPorts);
 }
 
 /** Makes a request to the world of what it does there. */

@@ -40,6 +40,8 @@ export interface Fate {
     readonly killedAt?: { readonly entry: number; readonly written: boolean };
     /** Killed right after this entry of its own. */
     readonly killedAfter?: (entry: JournalEntry) => boolean;
+    /** Killed right after this change of its own, counted from 0. */
+    readonly killedAfterChange?: number;
     /** Called after each entry. */
     readonly onEntry?: (entry: JournalEntry, count: number, stop: StopRequest) => void;
 }
@@ -57,9 +59,14 @@ export async function openSession(
     world: World,
     random: Random,
     entries: JournalEntry[],
-    options: { readonly pid: number; readonly fate?: Fate; readonly action?: Action },
+    options: {
+        readonly pid: number;
+        readonly fate?: Fate;
+        readonly action?: Action;
+        readonly settings?: TakeOutSettings;
+    },
 ): Promise<Session> {
-    const { action = REBOOT } = options;
+    const { action = REBOOT, settings = SETTINGS } = options;
     let isDead = false;
     const alive = () => {
         if (isDead) throw new Killed();
@@ -73,7 +80,7 @@ export async function openSession(
         isAlive: () => false,
         hasEnded: () => false,
     });
-    const { killedAt, killedAfter, onEntry } = options.fate ?? {};
+    const { killedAt, killedAfter, killedAfterChange, onEntry } = options.fate ?? {};
     let count = 0;
     const journal: Journal = {
         entries,
@@ -90,11 +97,18 @@ export async function openSession(
             return Promise.resolve();
         },
     };
-    const fenced = fencedPorts(ports, (change) => lock.guard(change));
+    let changes = 0;
+    const fenced = fencedPorts(ports, (change) =>
+        lock.guard(() => {
+            const result = change();
+            if (killedAfterChange === changes++) isDead = true;
+            return result;
+        }),
+    );
     const run = (plan: RunPlan): PlanRun => ({
         runId: RUN_ID,
         inventory: world.inventory,
-        settings: { ...SETTINGS, surge: world.surge },
+        settings: { ...settings, surge: world.surge },
         ports: fenced,
         journal: mirroredJournal(journal, fenced.mirror, { runId: RUN_ID }),
         reporter: SILENT,

@@ -6,6 +6,7 @@ import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../
 import { memberOn } from "../../../../../steps/cluster/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import type { Random } from "./random";
+import type { SimReleases } from "./simReleases";
 
 /** What goes wrong with a host when it is told to reboot. */
 export type BootTrouble = "none" | "never-back" | "same-boot-id" | "not-ready";
@@ -62,6 +63,8 @@ export interface World {
     readonly ingress: Map<string, ServerAdminState>;
     /** Hosts whose API server gets no new connections. */
     readonly apiDrained: Set<string>;
+    /** Only in a cluster that is upgraded. */
+    releases?: SimReleases;
     now: number;
     leader: string;
     addressOwner: string;

@@ -94,7 +94,8 @@ export function brokenByRenewal(world: World, going: SimHost): string[] {
     return brokenByServersEnd(world, going, "renewed");
 }
 
-function brokenByServersEnd(world: World, going: SimHost, what: string): string[] {
+/** What stopping the etcd member and the API server of a host would break. */
+export function brokenByServersEnd(world: World, going: SimHost, what: string): string[] {
     const { name } = going.host;
     const alike = [...world.hosts.values()].filter(
         (other) =>

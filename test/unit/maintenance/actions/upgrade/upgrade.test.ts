@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { readUpgradeSettings } from "../../../../../maintenance/actions/upgrade/settings";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { writeSettings } from "../../../../../maintenance/engine/settings";
+import type { Release } from "../../../../../model/release";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
+import { stage } from "../../engine/simulation/simReleases";
+import { SETTINGS } from "../../engine/simulation/simSession";
+import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/simulation/simUpgrade";
+import { quietWorld } from "../../engine/simulation/world";
+
+function staged(change: Partial<Release>) {
+    const world = quietWorld(sampleInventory());
+    return { world, ...stage(world, OLD_RELEASE, { ...OLD_RELEASE, ...change }) };
+}
+
+const isPhase = (phase: string, state: string) => (entry: JournalEntry) =>
+    entry.kind === "phase" && entry.phase === phase && entry.state === state;
+
+describe("an upgrade", () => {
+    for (const fault of ["activation", "restart"] as const)
+        it(`rolls a host back whose ${fault} fails, and stops`, async () => {
+            const { world, hosts, staged: to } = staged(NEXT_MINOR);
+            hosts.cp2!.fault = fault;
+            assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
+            assertConsistent(world);
+            assert.deepEqual(hostsWith(world, to), []);
+        });
+
+    it("takes an API server out of rotation again before a resumed run rolls it back", async () => {
+        const { world, hosts, staged: to } = staged({ kubernetes: "1.35.5" });
+        const { run } = await upgradeOf(world);
+        await assert.rejects(run({ killedAfter: isPhase("restore-api", "finished") }));
+        hosts.cp2!.fault = "canary";
+        assert.equal((await run()).kind, "failed");
+        assertConsistent(world);
+        assert.deepEqual(hostsWith(world, to), []);
+    });
+
+    it("transfers etcd leadership before a rollback restarts the member", async () => {
+        const { world, hosts } = staged(NEXT_MINOR);
+        hosts.cp2!.fault = "canary";
+        const onEntry = (entry: JournalEntry) => void (isPhase("restart", "finished")(entry) && (world.leader = "cp2"));
+        assert.equal((await (await upgradeOf(world)).run({ onEntry })).kind, "failed");
+        assertConsistent(world);
+    });
+
+    for (const fault of ["canary", "restart"] as const)
+        it(`does not roll back the last member of a new etcd minor version after a ${fault} failure`, async () => {
+            const { world, hosts, staged: to } = staged({ etcd: "3.7.5" });
+            const onEntry = (entry: JournalEntry) => {
+                if (isPhase("activate-release", "finished")(entry) && entry.host === "cp1") hosts.cp1!.fault = fault;
+            };
+            await assert.rejects((await upgradeOf(world)).run({ onEntry }), /not rolled back, because etcd may have/);
+            assert.deepEqual(hostsWith(world, to), ["cp1", "cp2", "cp3"]);
+        });
+
+    it("leaves out an add-on that the operator has removed", async () => {
+        const { world, images } = staged({ kubernetes: "1.35.5" });
+        delete images["kube-proxy"];
+        assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
+        assert.equal(world.releases!.snapshots, 1);
+    });
+
+    it("reads from its journal the settings that it has written", async () => {
+        const { world, hosts } = staged(NEXT_MINOR);
+        hosts.lb1!.updates = ["haproxy"];
+        const { upgrade } = await planIn(world, { packages: "security" });
+        const settings = { ...SETTINGS, window: "Sat 02:00-04:00", hookAfter: "true", upgrade };
+        const stored = JSON.parse(JSON.stringify(writeSettings(settings)));
+        assert.deepEqual(readUpgradeSettings(stored), settings);
+        assert.throws(() => readUpgradeSettings({ ...stored, upgrade: { ...upgrade, to: {} } }), /kubernetes/);
+    });
+});

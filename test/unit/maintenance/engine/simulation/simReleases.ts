@@ -1,0 +1,277 @@
+import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { ReportedKey, RunningComponents } from "../../../../../maintenance/cluster/releases";
+import { isNode } from "../../../../../model/hosts";
+import { minorDistance, type Release, type ReleaseKey } from "../../../../../model/release";
+import { type Addon, addonImage, ADDONS, type Service } from "../../../../../steps/release/releaseScripts";
+import type { Request } from "./simPorts";
+import type { SimHost, World } from "./world";
+import { brokenByServersEnd, isApiStopped, isBalancer, isMemberUp, isReady, isUp } from "./worldRules";
+
+/** What the scripts in steps/release and steps/packages keep on a host. */
+export interface SimInstallation {
+    files: Release;
+    /** The files from which each of its services was started. */
+    readonly running: Partial<Record<Service, Release>>;
+    backup?: Release;
+    isPrepared: boolean;
+    updates: string[];
+    /** Whether the updates bring a kernel. */
+    hasKernelUpdate: boolean;
+    needsReboot: boolean;
+    cordons: number;
+    /** Of its API server. */
+    startedAt: number;
+    /** How the staged release fails there. */
+    fault?: "crash-loop" | "canary" | "activation" | "restart";
+}
+
+export interface SimReleases {
+    readonly staged: Release;
+    readonly hosts: Record<string, SimInstallation>;
+    recorded: { kubernetes: string; etcd?: string };
+    readonly images: Partial<Record<Addon, string>>;
+    snapshots: number;
+}
+
+/** What each service reads only at startup. */
+export const READ_AT_STARTUP: Record<Service, readonly ReleaseKey[]> = {
+    containerd: ["containerd", "pause"],
+    kubelet: ["kubernetes", "kubeletSettings"],
+    etcd: ["etcd", "etcdSettings"],
+    "control-plane": ["kubernetes"],
+};
+const REPORTED: Record<Service, readonly [component: string, key: ReportedKey]> = {
+    containerd: ["containerd", "containerd"],
+    kubelet: ["kubelet", "kubernetes"],
+    etcd: ["etcd", "etcd"],
+    "control-plane": ["kube-apiserver", "kubernetes"],
+};
+const START_MILLISECONDS = 6000;
+/** Seconds after its first start at which kubelet's back-off restarts a container that exits. */
+const BACK_OFF = [2, 14, 36, 78, 160, 322];
+
+/** The objects in etcd of a cluster that runs this release. */
+export function clusterObjects({ inventory }: World, release: Release) {
+    return {
+        recorded: {
+            kubernetes: release.kubernetes,
+            ...(inventory.etcd.topology === "stacked" && { etcd: release.etcd }),
+        },
+        images: Object.fromEntries(Object.keys(ADDONS).map((addon) => [addon, addonImage(release, addon as Addon)])),
+    };
+}
+
+/** Has every host run one release, with another one staged. */
+export function stage(world: World, active: Release, staged: Release): SimReleases {
+    const installation = ({ host, isMember }: SimHost): SimInstallation => ({
+        files: active,
+        running: {
+            ...(isNode(host) && { containerd: active, kubelet: active }),
+            ...(isMember && { etcd: active }),
+            ...(host.role === "control-plane" && { "control-plane": active }),
+        },
+        ...{ isPrepared: false, updates: [], hasKernelUpdate: false, needsReboot: false, cordons: 0, startedAt: 0 },
+    });
+    const hosts = Object.fromEntries([...world.hosts].map(([name, host]) => [name, installation(host)]));
+    return (world.releases = { staged, hosts, snapshots: 0, ...clusterObjects(world, active) });
+}
+
+function hasFault({ releases }: World, name: string, ...faults: SimInstallation["fault"][]): boolean {
+    const { fault, running } = releases!.hosts[name]!;
+    return faults.includes(fault) && running["control-plane"] === releases!.staged;
+}
+
+function startServices(world: World, name: string, services: readonly Service[]): void {
+    const { hosts } = world.releases!;
+    const [host, own] = [world.hosts.get(name)!, hosts[name]!];
+    for (const service of services) if (own.running[service]) own.running[service] = own.files;
+    if (services.includes("control-plane")) own.startedAt = world.now;
+    if (hasFault(world, name, "crash-loop")) host.readyAt = Infinity;
+    if (hasFault(world, name, "crash-loop", "canary") && !world.apiDrained.has(name))
+        world.violations.push(`the faulty API server of ${name} started in rotation`);
+    // The kubelet of a control plane connects to its own API server only.
+    for (const [node, { running }] of Object.entries(hosts))
+        for (const [
+            server,
+            {
+                running: { "control-plane": api },
+            },
+        ] of Object.entries(hosts)) {
+            const isClient = running.kubelet && (!running["control-plane"] || node === server);
+            if (api && isClient && minorDistance(api.kubernetes, running.kubelet!.kubernetes) > 0)
+                world.violations.push(`kubelet of ${node} is newer than the API server of ${server}`);
+        }
+}
+
+/** restart.sh */
+function restart(world: World, name: string, services: readonly Service[]): void {
+    const host = world.hosts.get(name)!;
+    const { files, running } = world.releases!.hosts[name]!;
+    const startsPods = services.includes("kubelet") && running["control-plane"] !== undefined;
+    const isReplaced =
+        startsPods && running.etcd && READ_AT_STARTUP.etcd.some((key) => running.etcd![key] !== files[key]);
+    if (services.includes("etcd") || isReplaced) {
+        world.violations.push(...brokenByServersEnd(world, host, "restarted etcd"));
+        if (!isNode(host.host)) host.readyAt = world.now + START_MILLISECONDS;
+        startServices(world, name, ["etcd"]);
+    }
+    if (startsPods) {
+        host.apiStoppedAt = undefined;
+        host.readyAt = world.now + START_MILLISECONDS;
+        if (host.ingressReadyAt > world.now) host.ingressReadyAt = host.readyAt + 2000;
+    }
+    if (services.includes("kubelet")) startServices(world, name, ["kubelet", "control-plane"]);
+}
+
+/** running.sh */
+function components(world: World, name: string): RunningComponents {
+    const host = world.hosts.get(name)!;
+    const { running, startedAt } = world.releases!.hosts[name]!;
+    const isHealthy = (service: Service) =>
+        service === "etcd" ? isMemberUp(world, host) : service === "containerd" || isReady(world, host);
+    const services = Object.keys(running) as Service[];
+    const crashes = BACK_OFF.filter((seconds) => world.now >= Math.max(startedAt, host.upAt) + seconds * 1000).length;
+    return {
+        versions: services.filter(isHealthy).map((service) => {
+            const [component, key] = REPORTED[service];
+            return { component, key, version: running[service]![key] };
+        }),
+        unhealthy: services.filter((each) => !isHealthy(each)).map((each) => `${REPORTED[each][0]}: refused`),
+        restarts: { "/var/log/pods/api/kube-apiserver": hasFault(world, name, "crash-loop") ? crashes : 0 },
+    };
+}
+
+/** Adds releases and packages to the ports, and to what boots a host or starts its kubelet. */
+export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">, request: Request): ClusterPorts {
+    const releases = world.releases!;
+    const broken = (what: string) => void world.violations.push(what);
+    const script =
+        <Args extends unknown[], Result>(work: (own: SimInstallation, name: string, ...args: Args) => Result) =>
+        async (name: string, ...args: Args) =>
+            request(() => {
+                if (!isUp(world, world.hosts.get(name)!)) throw new RemoteError(name, "no response");
+                return work(releases.hosts[name]!, name, ...args);
+            })();
+    const failed = (name: string, what: string) => new RemoteError(name, `${what} failed with exit status 1`, 1);
+    const switchTo = (name: string, release: Release, services: readonly Service[]) => {
+        releases.hosts[name]!.files = release;
+        if (!services.includes("containerd")) return;
+        if (world.hosts.get(name)!.cordonedBy === undefined) broken(`containerd of ${name} restarted without a drain`);
+        startServices(world, name, ["containerd"]);
+    };
+    /** The effect is immediate, so that no kill separates it from the request. */
+    const also =
+        <Args extends unknown[], Result>(
+            port: (name: string, ...args: Args) => Promise<Result>,
+            effect: (own: SimInstallation, name: string, before: SimHost, ...args: Args) => void,
+        ) =>
+        (name: string, ...args: Args) => {
+            const before = { ...world.hosts.get(name)! };
+            const result = port(name, ...args);
+            effect(releases.hosts[name]!, name, before, ...args);
+            return result;
+        };
+    return {
+        ...ports,
+        nodes: {
+            ...ports.nodes,
+            cordon: also(ports.nodes.cordon, (own, name, { cordonedBy }) => {
+                if (world.hosts.get(name)!.cordonedBy !== cordonedBy) own.cordons++;
+            }),
+        },
+        balancers: {
+            ...ports.balancers,
+            setApi: also(ports.balancers.setApi, (_own, name) => {
+                if (!world.apiDrained.has(name) && hasFault(world, name, "crash-loop", "canary"))
+                    broken(`the faulty API server of ${name} gets traffic`);
+            }),
+        },
+        hosts: {
+            ...ports.hosts,
+            rebootRequired: script((own) => own.needsReboot),
+            reboot: also(ports.hosts.reboot, (own, name, { boots }) => {
+                if (world.hosts.get(name)!.boots === boots) return;
+                own.needsReboot = false;
+                startServices(world, name, Object.keys(own.running) as Service[]);
+            }),
+            stopApiServer: also(ports.hosts.stopApiServer, (_own, name) => {
+                if (!world.apiDrained.has(name)) broken(`the API server of ${name} stopped in rotation`);
+            }),
+            startApiServer: also(ports.hosts.startApiServer, (_own, name, before) => {
+                if (before.apiStoppedAt !== undefined) startServices(world, name, ["kubelet", "control-plane"]);
+                const { readyAt } = world.hosts.get(name)!;
+                if (readyAt === Infinity) throw failed(name, "starting the API server");
+                world.now = Math.max(world.now, readyAt);
+            }),
+        },
+        releases: {
+            inspect: script(({ files }) => ({
+                active: files,
+                staged: releases.staged,
+                ...{ damaged: [], missingImages: [], binaries: [], manifestDiff: [] },
+            })),
+            running: script((_own, name) => components(world, name)),
+            cluster: script(() => ({ recorded: releases.recorded, images: { ...releases.images } })),
+            updates: script((own) => own.updates),
+            apiObstacles: request(() => []),
+            rollout: script(() => ""),
+            snapshot: request(() => `snapshot-${++releases.snapshots}`),
+            prepare: script((own) => {
+                own.backup ??= own.files;
+                own.isPrepared = true;
+            }),
+            activate: script((own, name, { restarts }) => {
+                const host = world.hosts.get(name)!;
+                if (!own.isPrepared) throw failed(name, "activating an unprepared release");
+                if (restarts.includes("control-plane") && !isApiStopped(world, host))
+                    broken(`manifests of ${name} replaced while its kubelet runs`);
+                // The timer that starts kubelet is cancelled.
+                if (isApiStopped(world, host)) host.apiStoppedAt = Infinity;
+                switchTo(name, releases.staged, restarts);
+                if (own.fault === "activation") throw failed(name, "activating the release");
+            }),
+            restart: script((own, name, services) => {
+                if (own.fault === "restart") throw failed(name, "restarting services");
+                restart(world, name, services);
+            }),
+            rollBack: script((own, name, _runId, services) => {
+                if (own.backup === undefined) return;
+                own.isPrepared = false;
+                if (services.includes("control-plane")) {
+                    if (!world.apiDrained.has(name)) broken(`the API server of ${name} rolled back in rotation`);
+                    world.hosts.get(name)!.apiStoppedAt = Infinity;
+                }
+                switchTo(name, own.backup, services);
+                restart(world, name, services);
+            }),
+            canary: script((_own, name) => {
+                if (!isReady(world, world.hosts.get(name)!) || hasFault(world, name, "canary"))
+                    throw failed(name, "verifying its API server");
+            }),
+            installUpdates: script((own, name) => {
+                if (own.updates.length === 0) return;
+                const host = world.hosts.get(name)!;
+                if (world.addressOwner === name) broken(`packages installed on ${name} while it has the address`);
+                if ([...world.pods.values()].some(({ node }) => node === name))
+                    broken(`packages installed on ${name} before its drain`);
+                // A restarted HAProxy forgets what servers are set to (TRAPS 20).
+                for (const server of isBalancer(world, host) ? world.ingress.keys() : [])
+                    if (server.startsWith(`${name}/`)) world.ingress.set(server, "ready");
+                own.updates = [];
+                own.needsReboot ||= own.hasKernelUpdate;
+            }),
+            holdPackages: script(() => undefined),
+            configureCluster: script(({ files }) => {
+                for (const [name, { running }] of Object.entries(releases.hosts))
+                    if ((running["control-plane"] ?? files).kubernetes !== files.kubernetes)
+                        broken(`kubeadm's configuration updated before the API server of ${name}`);
+                releases.recorded = clusterObjects(world, files).recorded;
+            }),
+            setImage: script((_own, name, addon: Addon, image: string) => {
+                if (releases.images[addon] === undefined) throw failed(name, `setting the image of ${addon}`);
+                releases.images[addon] = image;
+            }),
+        },
+    };
+}

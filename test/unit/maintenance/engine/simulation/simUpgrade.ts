@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import {
+    drainedBy,
+    planUpgrade,
+    turnsOf,
+    type UpgradeOptions,
+} from "../../../../../maintenance/actions/upgrade/planUpgrade";
+import { UPGRADE } from "../../../../../maintenance/actions/upgrade/upgrade";
+import { gatherUpgradeFacts, type UpgradeFacts } from "../../../../../maintenance/actions/upgrade/upgradeFacts";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { readPlan } from "../../../../../maintenance/engine/plan";
+import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { Duration } from "../../../../../model/duration";
+import type { Release } from "../../../../../model/release";
+import type { Service } from "../../../../../steps/release/releaseScripts";
+import { assertNothingBroken, assertNothingLeft } from "./invariants";
+import { random } from "./random";
+import { simPorts } from "./simPorts";
+import { READ_AT_STARTUP } from "./simReleases";
+import { type Fate, openSession, RUN_ID, SETTINGS } from "./simSession";
+import type { World } from "./world";
+
+/** The default of --ready-timeout. */
+const READY = Duration.parse("5m");
+
+/** Plans the upgrade of a world to its staged release. @param edit changes what the hosts have reported */
+export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, edit = (facts: UpgradeFacts) => facts) {
+    const { inventory, surge } = world;
+    const ports = simPorts(world, random(1), () => undefined);
+    const options: UpgradeOptions = {
+        ...{ selected: [...world.hosts.keys()], reboot: "required", snapshot: true, maxParallelWorkers: 1 },
+        ...{ policy: "block", surge, runId: RUN_ID, ...more },
+    };
+    const facts = edit(await gatherUpgradeFacts(inventory, world.releases!.staged, options, ports));
+    const drained = drainedBy(turnsOf(inventory, facts, options));
+    const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
+    return planUpgrade(await gatherTakeOutFacts(inventory, ports, wanted), facts, options);
+}
+
+/** A planned upgrade, with the plan and the settings as they are read from a journal. Each call of `run` or `abort` is a new process. */
+export async function upgradeOf(world: World, options: Partial<UpgradeOptions> = {}, dice = random(1)) {
+    const planned = await planIn(world, options);
+    assert.ok(planned.kind === "plan", JSON.stringify(planned));
+    const stored = (value: unknown) => JSON.parse(JSON.stringify(value));
+    const asked = { ...SETTINGS, deadlines: { ...SETTINGS.deadlines, ready: READY }, upgrade: planned.upgrade };
+    const drive = {
+        action: UPGRADE,
+        plan: readPlan(stored(planned.plan)),
+        settings: UPGRADE.journal.read(stored(UPGRADE.journal.write(asked))),
+        entries: [] as JournalEntry[],
+    };
+    let pid = 10;
+    const open = (fate: Fate) => openSession(world, dice, drive.entries, { ...drive, pid: pid++, fate });
+    return {
+        drive,
+        run: async (fate: Fate = {}) => (await open(fate)).run(drive.plan),
+        abort: async (fate: Fate = {}) => (await open(fate)).abort(drive.plan),
+    };
+}
+
+/** Nothing was broken, every host is in service, and its processes are those of its files. */
+export function assertConsistent(world: World): void {
+    assertNothingBroken(world);
+    assertNothingLeft(world);
+    for (const [name, { files, running }] of Object.entries(world.releases!.hosts))
+        for (const [service, started] of Object.entries(running))
+            for (const key of READ_AT_STARTUP[service as Service])
+                assert.equal(started[key], files[key], `${key} of ${service} on ${name}`);
+}
+
+/** Names of the hosts that have the files of a release. Load balancers have none. */
+export function hostsWith(world: World, release: Release): string[] {
+    return Object.entries(world.releases!.hosts)
+        .filter(([, { files, running }]) => files === release && Object.keys(running).length > 0)
+        .map(([name]) => name);
+}
