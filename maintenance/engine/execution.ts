@@ -10,7 +10,7 @@ import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
 import { type Notice, notify } from "./notify";
-import { type Plan, subjectOf } from "./plan";
+import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { RESUME } from "./rolling";
 import { type Display, openDisplay } from "./runDisplay";
 import { abortRun, leaveNothing, type PlanRun, type RunOutcome, runPlan } from "./runPlan";
@@ -164,11 +164,16 @@ function judgeMeasurement({ code, summary, report }: Measured, exitCode: number,
 }
 
 /** Adds what to do about a run that keeps its lock. */
-function withAdvice<C extends Context>(error: unknown, { action, journal, runId }: PlanRun<C>, next: string): unknown {
+function withAdvice<C extends Context>(
+    error: unknown,
+    { action, journal, runId, plan }: PlanRun<C>,
+    next: string,
+): unknown {
     const isOver = error instanceof LockLostError || journal.entries.at(-1)?.kind === "end";
     if (isOver || action.goOn !== RESUME) return error;
     const unlock = `release the lock with \`quorate unlock --run ${runId}\``;
-    const stuck = (error instanceof TurnFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"])).join(", ");
+    const subjects = error instanceof TurnFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"]);
+    const stuck = subjects.filter((subject) => plannedHosts(plan).includes(subject)).join(", ");
     const advice =
         action.journal === undefined || stuck === ""
             ? `fix the cause, then run ${next}; if a host is permanently lost, ${unlock}`

@@ -4,12 +4,15 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { UPGRADE } from "../../../../maintenance/actions/upgrade/upgrade";
 import { carryOut } from "../../../../maintenance/engine/execution";
 import { plannedHosts, type RunPlan } from "../../../../maintenance/engine/plan";
 import { readSettings, writeSettings } from "../../../../maintenance/engine/settings";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { sampleInventory } from "../../../fakes/sampleCluster";
+import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { assertNothingLeft } from "../engine/simulation/invariants";
+import { stage } from "../engine/simulation/simReleases";
 import { SETTINGS } from "../engine/simulation/simSession";
 import { quietWorld, type World } from "../engine/simulation/world";
 import { blindLaneSources } from "../probe/observe/simLaneSources";
@@ -29,6 +32,18 @@ describe("a run with everything around it", () => {
     afterEach(() => rmSync(folder, { recursive: true }));
 
     const start = (world: World, change: Change = {}) => simExecution(world, folder, PLAN, change);
+
+    it("does not call the cluster a lost host when a step without hosts fails", async () => {
+        const world = quietWorld(sampleInventory());
+        stage(world, OLD_RELEASE, OLD_RELEASE);
+        const { execution } = await start(world);
+        world.hosts.get("cp1")!.upAt = Infinity;
+        const plan = { steps: [{ sequence: "cluster", hosts: [] }] };
+        await assert.rejects(
+            carryOut({ ...execution, action: UPGRADE, plan }),
+            /keeps its lock: fix the cause, then run/,
+        );
+    });
 
     it("ends with 0, the lock free, and its events where the prober finds them", async () => {
         const world = quietWorld(sampleInventory());
