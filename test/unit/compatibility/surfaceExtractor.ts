@@ -36,6 +36,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "snapshot pull": ["runSnapshotPull.ts", "dataText"],
     "snapshot verify": ["runSnapshotVerify.ts", "dataText"],
     status: ["runStatus.ts", "dataText"],
+    "upgrade --dry-run": "UpgradePlan",
 };
 
 /** The program of each stack. */
