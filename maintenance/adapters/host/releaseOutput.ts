@@ -22,7 +22,7 @@ export function parseReleases(output: string, host: string): HostReleases {
             const key = name as ReportedKey;
             return { component: BINARIES[key], key, version: versionIn(text) };
         }),
-        manifestDiff: linesOf(output, "diff").map((line) => line.replace(/ ([+-])\s+/, " $1 ")),
+        manifestDiff: linesOf(output, "diff").map((line) => line.replace(/ ([+-])\s+(- )?/, " $1 ")),
     };
 }
 

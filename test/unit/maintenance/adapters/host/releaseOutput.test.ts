@@ -41,7 +41,7 @@ describe("the output of the release scripts", () => {
                 { component: "etcdctl", key: "etcd", version: "cannot execute binary file" },
                 { component: "containerd", key: "containerd", version: "2.3.4-rc.1" },
             ],
-            manifestDiff: ["etcd.yaml + - --quota-backend-bytes=1"],
+            manifestDiff: ["etcd.yaml + --quota-backend-bytes=1"],
         });
     });
 
