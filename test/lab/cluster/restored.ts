@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { ensurePrograms } from "../../../lab/programs";
+import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
@@ -24,6 +26,7 @@ export const snapshotKey = (lab: ClusterLab): string => path.join(lab.state, "sn
 
 /** Gives the cluster a snapshot policy without a store. */
 export async function enableSnapshots(lab: ClusterLab): Promise<void> {
+    await ensurePrograms(["age"], new Progress());
     const { identity, recipient } = ageKeys();
     writeFileSync(snapshotKey(lab), identity, { mode: 0o600 });
     lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
