@@ -11,7 +11,7 @@ config:
     name: shop
 
     versions:
-      # The only required version. Cannot be changed here later: all nodes would change at once.
+      # The only required version. To change it later, see docs/guide/upgrade.md.
       kubernetes: v1.36.3
 
     hosts:

@@ -40,9 +40,6 @@ export function openClusterPorts(
     const { inventory, route, clock, timeout, warn = () => undefined } = options;
     const api = openApiCaller(access, apiServers(access, inventory), timeout);
     const hosts = openHostControl(remote, { inventory, route, api });
-    const servers = apiServers(access, inventory)
-        .slice(access.forwards === undefined ? 1 : 0)
-        .map((url) => openApiCaller(access, [url], timeout));
     const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
         balancers: openBalancers(remote, inventory),
@@ -54,7 +51,7 @@ export function openClusterPorts(
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,
         certificates: openCertificateControl(remote, { inventory, api, clock }),
-        releases: openReleaseControl(remote, { inventory, api, servers, snapshots }),
+        releases: openReleaseControl(remote, { inventory, api, snapshots }),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
         clock,

@@ -30,12 +30,23 @@ is_voter() {
     return 1
 }
 
+# A new host gets the declared version, which the members run only after `quorate upgrade`.
+refuse_other_minor() {
+    local declared running
+    [ -e /var/lib/quorate/release ] || return 0
+    declared=$(sed -n 's/^etcd=\([0-9]*\.[0-9]*\).*/\1/p' /var/lib/quorate/release)
+    running=$(etcdctl_at "$(healthy_clients)" endpoint status -w fields | sed -n 's/^"Version" : "\([0-9]*\.[0-9]*\).*/\1/p' | sort -u | xargs)
+    [[ " $running " == *" $declared "* ]] ||
+        refuse "the etcd members run $running, not the declared $declared; run quorate upgrade, or declare the version that runs, then run pulumi up again"
+}
+
 join() {
     local founding
     founding=$(cat $quorate/founding 2>/dev/null) || refuse "the cluster's identity is not on this host; run pulumi up again without --target"
     [ "$founding" = none ] || refuse "the cluster is not bootstrapped yet and $name is not one of etcd's initial members ($founding); finish the first up without $name, then add it"
     make_etcd_certificates etcd-healthcheck-client
     wait_for "$settling" "the etcd members to be healthy" others_whole
+    refuse_other_minor
     changed "etcd member joined"
     remove_the_departed
     # A join that broke off goes on with the member that it has added.

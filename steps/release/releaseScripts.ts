@@ -1,6 +1,7 @@
 import { versionsSchema } from "../../model/cluster/programs";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, initialCluster, type InventoryHost, inventoryMembers } from "../../model/inventory";
+import { PORTS } from "../../model/ports";
 import type { Release } from "../../model/release";
 import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
 import { images } from "../artifacts/catalogue";
@@ -143,4 +144,10 @@ export function setImageCommand(addon: Addon, image: string): string {
 /** Prints kubectl's line about an add-on's rollout. */
 export function rolloutCommand(addon: Addon): string {
     return `${KUBECTL} rollout status ${ADDONS[addon]}/${addon} --watch=false`;
+}
+
+/** Prints the samples of a control plane's own API server that name deprecated APIs in use. */
+export function deprecatedApisCommand({ address }: InventoryHost): string {
+    const metrics = `${KUBECTL} --server https://${address}:${PORTS.apiServer} get --raw /metrics`;
+    return `set -o pipefail; ${metrics} | sed -n '/^apiserver_requested_deprecated_apis/p'`;
 }

@@ -48,6 +48,9 @@ describe("etcd on hosts of its own", function () {
         members().kill("e3");
         const changed = withEtcdHosts(1, 2, 4);
         all(members().found(changed, "none"));
+        members().host("e4").write("/var/lib/quorate/release", "format=1\netcd=3.7.5\n");
+        assert.match(members().turns(changed).at(-1)!.stderr, /the etcd members run 3\.6, not the declared 3\.7/);
+        members().host("e4").write("/var/lib/quorate/release", "format=1\netcd=3.6.99\n");
         all(members().turns(changed));
         assert.equal(members().list("e4"), voters("e1", "e2", "e4"));
     });

@@ -5,16 +5,11 @@ import { removedApisInUse } from "../../maintenance/adapters/kubernetes/upgradeO
 import { Duration } from "../../model/duration";
 import { Version } from "../../model/version";
 
-// No API that a quorate cluster serves is removed in these versions, so the table has a custom resource. Arguments: URLs of the API servers.
+// No API that a quorate cluster serves is removed in these versions, so the table has a custom resource. Arguments: each API server's metrics.
 const access = readKubeconfig({ subject: "KUBECONFIG", text: readFileSync(process.env["KUBECONFIG"]!, "utf8") });
-const callerOf = (url: string) => openApiCaller(access, [url], Duration.seconds(30));
+const api = openApiCaller(access, [access.server], Duration.seconds(30));
 const table = [{ apiVersion: "example.org/v1beta1", resource: "widgets", removedIn: "1.36" }];
-void removedApisInUse(
-    callerOf(access.server),
-    process.argv.slice(2).map(callerOf),
-    Version.parse("1.36.3"),
-    table,
-).then((found) => {
+void removedApisInUse(api, process.argv.slice(2), Version.parse("1.36.3"), table).then((found) => {
     console.log(found.join("\n"));
     process.exit(0);
 });

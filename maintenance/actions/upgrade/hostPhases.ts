@@ -5,6 +5,7 @@ import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
+import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
 import { seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
@@ -156,3 +157,14 @@ export const verifyRelease: Phase<Scope> = {
         if (failure !== "") throw releaseFailure(scope, failure);
     },
 };
+
+/** A check whose timeout rolls a new release back. Only for checks that come before the host's return to rotation. */
+export function orRollBack(check: Phase<Scope>): Phase<Scope> {
+    return {
+        ...check,
+        run: (scope) =>
+            check.run(scope).catch((error: unknown) => {
+                throw error instanceof DeadlineError ? releaseFailure(scope, error.message) : error;
+            }),
+    };
+}

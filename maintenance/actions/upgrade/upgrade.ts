@@ -28,7 +28,7 @@ import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { configureCluster, rollOut, takeSnapshot } from "./clusterPhases";
-import { activateRelease, installPackages, prepareRelease, restartHost, verifyRelease } from "./hostPhases";
+import { activateRelease, installPackages, orRollBack, prepareRelease, restartHost, verifyRelease } from "./hostPhases";
 import { drainedBy, planUpgrade, turnsOf } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { gatherUpgradeFacts } from "./upgradeFacts";
@@ -68,8 +68,8 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         change: restartHost,
         back: [
             [verifyRelease],
-            [nodeReady],
-            [nodeBack, balancerBack, proveNetwork, proveIngress],
+            [orRollBack(nodeReady)],
+            [nodeBack, balancerBack, proveNetwork, proveIngress].map(orRollBack),
             [restoreIngress, restoreApi],
             [releaseAddress],
             [uncordon],
@@ -86,7 +86,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [activateRelease],
         ],
         change: restartHost,
-        back: [[verifyRelease], [nodeBack], [restoreApi], [uncordon]],
+        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordon]],
     },
     cluster: {
         lockstep: true,
@@ -97,7 +97,13 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     worker: {
         away: [[before], [prepareRelease], ...DRAIN, [installPackages], [again], [activateRelease]],
         change: restartHost,
-        back: [[verifyRelease], [nodeReady], [nodeBack, proveNetwork, proveIngress], [restoreIngress], [uncordon]],
+        back: [
+            [verifyRelease],
+            [orRollBack(nodeReady)],
+            [nodeBack, proveNetwork, proveIngress].map(orRollBack),
+            [restoreIngress],
+            [uncordon],
+        ],
     },
     "in-place": { away: [[before], [prepareRelease], [activateRelease]], change: restartHost, back: [[verifyRelease]] },
     "load-balancer": {

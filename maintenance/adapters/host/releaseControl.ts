@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { Version } from "../../../model/version";
 import { packageScript } from "../../../steps/packages/packageScript";
 import * as scripts from "../../../steps/release/releaseScripts";
@@ -24,18 +24,23 @@ const INSTALLATION = Duration.parse("1h");
 export interface ReleaseControlOptions {
     readonly inventory: ClusterInventory;
     readonly api: ApiCaller;
-    /** One for each API server. */
-    readonly servers: readonly ApiCaller[];
     readonly snapshots: Snapshots;
 }
 
 /** Releases and OS packages, over SSH. */
 export function openReleaseControl(remote: Remote, options: ReleaseControlOptions): ReleaseControl {
-    const { inventory, api, servers, snapshots } = options;
+    const { inventory, api, snapshots } = options;
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const at = (name: string): InventoryHost => inventoryHost(inventory, name);
     const detached = (host: string, unit: string, what: string, script: string, report: Report, deadline = LONG) =>
         change(host, { unit: `quorate-${unit}`, what, script, deadline }, report);
+    // Over SSH: the operator's machine may reach only the endpoint, and each API server counts for itself.
+    const metrics = (): Promise<string[]> =>
+        Promise.all(
+            inventoryHosts(inventory, "control-plane").map((host) =>
+                run(host.name, scripts.deprecatedApisCommand(host), "reading its API server's metrics"),
+            ),
+        );
     return {
         async inspect(host, to) {
             const script = scripts.inspectScript(inventory, at(host), to);
@@ -50,7 +55,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             return (await run(host, script, "listing package updates", LONG)).split("\n").filter(Boolean);
         },
         apiObstacles: async (newMinor) => [
-            ...(newMinor === undefined ? [] : await removedApisInUse(api, servers, Version.parse(newMinor))),
+            ...(newMinor === undefined ? [] : await removedApisInUse(api, await metrics(), Version.parse(newMinor))),
             ...(await webhooksWithoutBackend(api)),
         ],
         async rollout(host, addon) {

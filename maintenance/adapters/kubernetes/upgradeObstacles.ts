@@ -1,7 +1,7 @@
 import type { V1APIGroup, V1APIResourceList, V1ObjectMeta } from "@kubernetes/client-node";
 import { Version } from "../../../model/version";
 import { orUndefined, type ApiCaller } from "./apiCaller";
-import { readBody, readJson } from "./apiRead";
+import { readJson } from "./apiRead";
 import { readEach } from "./clusterReads";
 import { listPages } from "./listPages";
 
@@ -45,20 +45,19 @@ const CLIENTS =
 
 /**
  * One objection for each API that `target` no longer serves and that clients or objects still use.
- * @param servers one caller for each API server, because each has its own metrics
+ * @param metrics the text of each API server's `/metrics`
  * @throws ApiError, NoAnswerError
  */
 export async function removedApisInUse(
     api: ApiCaller,
-    servers: readonly ApiCaller[],
+    metrics: readonly string[],
     target: Version,
     table: readonly RemovedApi[] = REMOVED_APIS,
 ): Promise<string[]> {
     const isRemoved = ({ removedIn }: RemovedApi) =>
         /^\d+\.\d+$/.test(removedIn) && Version.parse(`${removedIn}.0-0`).compare(target) <= 0;
     const removed = table.filter(isRemoved);
-    const metrics = await readEach(servers, (server) => readBody(server, { path: "/metrics", accept: "text/plain" }));
-    const requested = metrics.flatMap((body) => requestedApis(body.toString()));
+    const requested = metrics.flatMap(requestedApis);
     // The table comes last, so that its release overrides the metric's.
     const apis = new Map([...requested.filter(isRemoved), ...removed].map((one) => [nameOf(one), one]));
     const objections = await readEach([...apis], async ([name, one]) => {

@@ -11,7 +11,7 @@ export function resumeCommand(io: Io): Command {
     return continuing(new Command("resume"), [["--stack prod", "finish the interrupted run"]])
         .summary("finish an interrupted run")
         .description(
-            "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot or certificate renewal started on this machine, with the plan and settings that it started with.",
+            "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot, upgrade or certificate renewal started on this machine, with the plan and settings that it started with.",
         )
         .addOption(
             new Option("--key <file>", "age secret key, for a restore that has not staged its data yet").helpGroup(

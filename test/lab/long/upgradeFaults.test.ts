@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
+import { deprecatedApisCommand } from "../../../steps/release/releaseScripts";
 import { TYPESCRIPT } from "../../runner/typescript";
 import { Beside } from "../cluster/beside";
 import { addHosts } from "../cluster/inventory";
@@ -105,8 +106,10 @@ describe("an upgrade that goes wrong", function () {
         await create(WIDGETS);
         await lab.on("cp1", `${KUBECTL} wait --for condition=Established crd/widgets.example.org`);
         await create({ apiVersion: "example.org/v1beta1", kind: "Widget", metadata: { name: "legacy" }, size: 1 });
-        const servers = ["cp1", "cp2", "cp3"].map((host) => `https://${findHost(host).address}:6443`);
-        const { stdout, stderr } = await lab.program("node", ...TYPESCRIPT, "test/lab/removedApiDriver.ts", ...servers);
+        const metrics = await Promise.all(
+            ["cp1", "cp2", "cp3"].map((host) => lab.on(host, deprecatedApisCommand(findHost(host)))),
+        );
+        const { stdout, stderr } = await lab.program("node", ...TYPESCRIPT, "test/lab/removedApiDriver.ts", ...metrics);
         assert.match(stdout, /legacy/, stderr);
         assert.match(stdout, /k8s\.io\/deprecated/, stderr);
     });

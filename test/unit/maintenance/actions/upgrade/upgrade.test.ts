@@ -28,6 +28,14 @@ describe("an upgrade", () => {
             assert.deepEqual(hostsWith(world, to), []);
         });
 
+    it("rolls a worker back whose pod network fails with new CNI plugins", async () => {
+        const { world, hosts, staged: to } = staged({ cniPlugins: "1.9.9" });
+        hosts.w1!.fault = "pod network";
+        assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
+        assertConsistent(world);
+        assert.deepEqual(hostsWith(world, to), ["cp1", "cp2", "cp3"]);
+    });
+
     it("takes an API server out of rotation again before a resumed run rolls it back", async () => {
         const { world, hosts, staged: to } = staged({ kubernetes: "1.35.5" });
         const { run } = await upgradeOf(world);

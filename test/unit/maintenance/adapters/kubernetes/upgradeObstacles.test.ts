@@ -39,9 +39,8 @@ describe("obstacles to an upgrade", () => {
         const TABLE = [{ apiVersion: "shop.test/v1beta1", resource: "carts", removedIn: "1.37" }];
         const sample = (resource: string, release: string, subresource = "") =>
             `apiserver_requested_deprecated_apis{group="shop.test",removed_release="${release}",resource="${resource}",subresource="${subresource}",version="v1beta1"} 1\n`;
-        const metrics = (...samples: string[]) => ({
-            "/metrics": { body: `# TYPE apiserver_requested_deprecated_apis gauge\n${samples.join("")}up 1\n` },
-        });
+        const metrics = (...samples: string[]) =>
+            `# TYPE apiserver_requested_deprecated_apis gauge\n${samples.join("")}up 1\n`;
         const cart = (name: string, version = "v1beta1") => ({
             metadata: {
                 namespace: "shop",
@@ -63,9 +62,9 @@ describe("obstacles to an upgrade", () => {
         });
 
         it("reports each API once that any server has seen requested and that the target lacks", async () => {
-            const first = await open(metrics(sample("a", "1.37"), sample("later", "1.38"), sample("never", "")));
-            const second = await open(metrics(sample("a", "1.37", "status"), sample("b", "1.9")));
-            const objections = await removedApisInUse(first, [first, second], TARGET);
+            const first = metrics(sample("a", "1.37"), sample("later", "1.38"), sample("never", ""));
+            const second = metrics(sample("a", "1.37", "status"), sample("b", "1.9"));
+            const objections = await removedApisInUse(await open({}), [first, second], TARGET);
             assert.deepEqual(
                 objections.map((objection) => objection.split(",")[0]),
                 ["Kubernetes 1.37 removes shop.test/v1beta1 a", "Kubernetes 1.9 removes shop.test/v1beta1 b"],
@@ -91,25 +90,33 @@ describe("obstacles to an upgrade", () => {
         });
 
         it("joins clients and objects, and takes the release from the table if the metric has none", async () => {
-            const api = await open({ ...served(cart("a")), ...metrics(sample("carts", "")) });
-            const objections = await removedApisInUse(api, [api], Version.parse("1.37.0-rc.1"), TABLE);
+            const api = await open(served(cart("a")));
+            const objections = await removedApisInUse(
+                api,
+                [metrics(sample("carts", ""))],
+                Version.parse("1.37.0-rc.1"),
+                TABLE,
+            );
             assert.equal(objections.length, 1);
             assert.match(objections[0]!, /^Kubernetes 1.37 .* clients have requested it .* write shop\/a/);
         });
 
         it("accepts an API that the target still serves, that is unused, or that is not served today", async () => {
-            const used = await open({ ...served(cart("a")), ...metrics(sample("carts", "1.37")) });
-            assert.deepEqual(await removedApisInUse(used, [used], Version.parse("1.36.9"), TABLE), []);
+            const used = await open(served(cart("a")));
+            assert.deepEqual(
+                await removedApisInUse(used, [metrics(sample("carts", "1.37"))], Version.parse("1.36.9"), TABLE),
+                [],
+            );
             const unused = await open(served(cart("a", "v1")));
             assert.deepEqual(await removedApisInUse(unused, [], TARGET, TABLE), []);
             const disabled = await open({ ...served(cart("a")), "/apis/shop.test/v1beta1": MISSING });
             assert.deepEqual(await removedApisInUse(disabled, [], TARGET, TABLE), []);
         });
 
-        for (const path of ["/metrics", "/apis/shop.test/v1beta1", "/apis/shop.test/v1/carts"]) {
+        for (const path of ["/apis/shop.test/v1beta1", "/apis/shop.test/v1/carts"]) {
             it(`fails if ${path} cannot be read`, async () => {
-                const api = await open({ ...served(), ...metrics(), [path]: FORBIDDEN });
-                await assert.rejects(removedApisInUse(api, [api], TARGET, TABLE), /403/);
+                const api = await open({ ...served(), [path]: FORBIDDEN });
+                await assert.rejects(removedApisInUse(api, [], TARGET, TABLE), /403/);
             });
         }
     });

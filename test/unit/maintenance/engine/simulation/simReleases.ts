@@ -23,7 +23,7 @@ export interface SimInstallation {
     /** Of its API server. */
     startedAt: number;
     /** How the staged release fails there. */
-    fault?: "crash-loop" | "canary" | "activation" | "restart";
+    fault?: "crash-loop" | "canary" | "activation" | "restart" | "pod network";
 }
 
 export interface SimReleases {
@@ -189,6 +189,13 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
         },
         hosts: {
             ...ports.hosts,
+            podNetworkProof: async (name: string) => {
+                const { fault, files } = releases.hosts[name]!;
+                const proof = await ports.hosts.podNetworkProof(name);
+                return fault === "pod network" && files === releases.staged
+                    ? { passed: false, seen: "no route" }
+                    : proof;
+            },
             rebootRequired: script((own) => own.needsReboot),
             reboot: also(ports.hosts.reboot, (own, name, { boots }) => {
                 if (world.hosts.get(name)!.boots === boots) return;
