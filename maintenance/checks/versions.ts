@@ -1,8 +1,8 @@
 import type { Observation } from "../facts/clusterFacts";
-import { observedVersions } from "../facts/observedVersions";
-import { problem, type Check } from "./check";
+import { observedVersions, runsActiveRelease } from "../facts/observedVersions";
+import { problem, type Check, warning } from "./check";
 
-/** Everything runs in the declared version. */
+/** Everything runs in the declared version. One that waits for its upgrade is only a warning. */
 export const versions: Check<Observation> = {
     name: "versions",
     title: "every component has the declared version",
@@ -10,12 +10,14 @@ export const versions: Check<Observation> = {
     findings: (observation) =>
         observedVersions(observation)
             .filter(({ matches }) => !matches)
-            .map(({ host, component, found, expected }) =>
-                problem({
-                    subject: host,
-                    found: `${component} is ${found}`,
-                    expected,
-                    next: "run `quorate upgrade`, or declare the version that runs",
-                }),
-            ),
+            .map((version) => {
+                const { host, component, found, expected } = version;
+                const finding = { subject: host, found: `${component} is ${found}`, expected };
+                return runsActiveRelease(observation, version)
+                    ? warning({ ...finding, next: "run `quorate upgrade` to activate the staged release" })
+                    : problem({
+                          ...finding,
+                          next: "if an upgrade was interrupted, finish it; otherwise declare the version that runs",
+                      });
+            }),
 };

@@ -1,4 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
+import type { Release } from "../../model/release";
 import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { CertificateFacts } from "../cluster/certificates";
 import type { RestoreClaim } from "../cluster/restore";
@@ -41,6 +42,8 @@ export interface ClusterFacts {
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
     readonly podBridges: ByHost<readonly string[]>;
+    /** Of nodes and etcd hosts; undefined where none is recorded. */
+    readonly activeReleases: ByHost<Release | undefined>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }
 

@@ -48,6 +48,9 @@ export async function gatherFacts(
         etcdData: askEach(members, timeout, (host) => ports.hosts.hasEtcdData(host)),
         snapshots: askEach(takingSnapshots, timeout, (host) => ports.snapshots.last(host)),
         podBridges: askEach(bridged, timeout, (host) => ports.hosts.podBridge(host)),
+        activeReleases: askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
+            ports.hosts.activeRelease(host),
+        ),
         apiServers,
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
         balancerAddresses: askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),

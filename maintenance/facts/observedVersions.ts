@@ -30,6 +30,13 @@ export function observedVersions({ inventory, facts }: Observation): ObservedVer
     });
 }
 
+/** Whether a component runs its host's active release, so that another declared version is only staged. */
+export function runsActiveRelease({ facts }: Observation, { host, component, found }: ObservedVersion): boolean {
+    const active = valueOf(facts.activeReleases[host]);
+    const key = component === "etcd" || component === "containerd" ? component : "kubernetes";
+    return active !== undefined && sameVersion(active[key], found);
+}
+
 function sameVersion(declared: string, found: string): boolean {
     try {
         return Version.parse(declared).equals(Version.parse(found));

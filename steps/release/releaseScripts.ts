@@ -71,6 +71,14 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
     );
 }
 
+/** Prints a host's active release, as {@link inspectScript} does. */
+export const SHOW_ACTIVE = maintenanceScript(
+    "show-active-release",
+    {},
+    RELEASE_LIBRARY,
+    `[ ! -e "$active_release" ] || sed 's/^/active /' "$active_release"`,
+);
+
 /** Prints a host's active and staged release, what is wrong with the staged one, and how the manifests would change. */
 export function inspectScript(inventory: ClusterInventory, host: InventoryHost, to: Release): string {
     const settings = { images: imagesOn(inventory, host, to), ...manifestSettings(inventory, host, SERVICES) };

@@ -133,6 +133,12 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         observedAt: NOW,
         hostLocks: { ...each("control-plane", () => undefined), ...eachMember(() => undefined) },
         etcdData: eachMember(() => true),
+        activeReleases: Object.fromEntries(
+            [...new Set([...nodes, ...inventory.etcd.members.map(({ host }) => host)])].map((name) => [
+                name,
+                answered(undefined),
+            ]),
+        ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`10.244.${index}.1`])])),
         lease: answered(undefined),
         sandboxFailures: answered([]),

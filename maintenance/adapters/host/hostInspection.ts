@@ -1,10 +1,13 @@
 import type { ClusterInventory } from "../../../model/inventory";
+import type { Release } from "../../../model/release";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { lookForDataScript } from "../../../steps/recover/recoverScripts";
+import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import type { RestoreClaim } from "../../cluster/restore";
 import { parseAddresses } from "../keepalived/addressOutput";
 import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
+import { parseReleases } from "./releaseOutput";
 import { parseTraces } from "./restoreOutput";
 
 /** On-host state that explains an outage. */
@@ -15,6 +18,8 @@ export interface HostInspection {
     hasEtcdData(host: RemoteHost): Promise<boolean>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: RemoteHost): Promise<readonly string[]>;
+    /** Undefined on a host that has not recorded one. */
+    activeRelease(host: RemoteHost): Promise<Release | undefined>;
 }
 
 /** Reads it over SSH. */
@@ -37,6 +42,10 @@ export function openHostInspection(remote: Remote, inventory: ClusterInventory):
                 if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
                 throw error;
             }
+        },
+        async activeRelease(host) {
+            const output = await execOk(remote, host, SHOW_ACTIVE, { what: "reading its active release" });
+            return parseReleases(output, host.name).active;
         },
         async podBridge(host) {
             const { code, stdout } = await remote.exec(host, "ip -j -4 addr show dev cni0");

@@ -1,5 +1,6 @@
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { NOW, sampleBackups } from "../../../fakes/sampleFacts";
+import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { status, api, kubernetes, type Case } from "./changes";
 
 const backups = (change: Parameters<typeof sampleBackups>[0]) =>
@@ -94,6 +95,16 @@ export const kubernetesCases: readonly Case[] = [
         change: api(({ versions }) => ({ versions: { ...versions, cp3: answered("v1.35.4") } })),
         severity: "problem",
         says: /^cp3: kube-apiserver is v1\.35\.4; expected v1\.36\.3/,
+    },
+    {
+        check: "versions",
+        when: "the declared version is only staged",
+        change: (facts) => ({
+            ...status("cp1", { version: "3.6.8" })(facts),
+            activeReleases: { ...facts.activeReleases, cp1: answered({ ...OLD_RELEASE, etcd: "3.6.8" }) },
+        }),
+        severity: "warning",
+        says: /^cp1: etcd is 3\.6\.8; expected 3\.6\.16; run `quorate upgrade`/,
     },
     {
         check: "versions",
