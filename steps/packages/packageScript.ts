@@ -2,7 +2,8 @@ import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
-import { HOST_LOCK, maintenanceScript } from "../maintenanceScript";
+import { maintenanceScript } from "../maintenanceScript";
+import { UPGRADE_LOCK } from "../release/releaseScripts";
 
 /** Which updates of the operating system are installed. */
 export const PACKAGE_SCOPES = ["security", "all"] as const;
@@ -24,5 +25,5 @@ export function packageScript(
         held: [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    return maintenanceScript("packages", settings, HOST_LOCK, loadScript(__dirname, "packages.sh"));
+    return maintenanceScript("packages", settings, UPGRADE_LOCK, loadScript(__dirname, "packages.sh"));
 }

@@ -28,6 +28,8 @@ export const ADDONS = { "kube-proxy": "daemonset", flannel: "daemonset", coredns
 export type Addon = keyof typeof ADDONS;
 
 const load = (name: string): string => loadScript(__dirname, name);
+/** Stands before every change that an upgrade makes to a host. */
+export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
@@ -98,7 +100,7 @@ export function prepareScript(inventory: ClusterInventory, host: InventoryHost, 
         ...manifestSettings(inventory, host, restarts),
     };
     const texts = ["staged.sh", "switch.sh", "prepare.sh"].map(load);
-    return maintenanceScript("prepare-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...texts);
+    return maintenanceScript("prepare-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
 }
 
 /** Puts the prepared release in place; idempotent. */
@@ -112,20 +114,20 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
         kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
     };
     const texts = ["switch.sh", "activate.sh"].map(load);
-    return maintenanceScript("activate-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...texts);
+    return maintenanceScript("activate-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
 }
 
 /** Restarts these services, except containerd, which the activation restarts. */
 export function restartScript(restarts: readonly Service[]): string {
     const settings = { restarts, ...RESTART_SETTINGS };
-    return maintenanceScript("restart-services", settings, HOST_LOCK, ...ENDING, load("restart.sh"));
+    return maintenanceScript("restart-services", settings, UPGRADE_LOCK, ...ENDING, load("restart.sh"));
 }
 
 /** Restores what a run has replaced, if anything, and restarts these services; idempotent. */
 export function rollBackScript(runId: string, restarts: readonly Service[]): string {
     const settings = { run: runId, restarts, ...RESTART_SETTINGS };
     const texts = ["switch.sh", "rollBack.sh", "restart.sh"].map(load);
-    return maintenanceScript("roll-back-release", settings, HOST_LOCK, RELEASE_LIBRARY, ...ENDING, ...texts);
+    return maintenanceScript("roll-back-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...ENDING, ...texts);
 }
 
 /** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */

@@ -95,7 +95,7 @@ function watchRestarts({
             .filter(([key, count]) => count - (first[key] ?? 0) >= CRASH_LOOP)
             .map(
                 ([key]) =>
-                    `${key.split("/").at(-1)} is crash-looping (see ${key.includes("/") ? key : `journalctl -u ${key}`})`,
+                    `${key.split("/").at(-1)} is crash-looping (see ${key.includes("/") ? `${key}, or its copy in /var/log/quorate/rolled-back` : `journalctl -u ${key}`})`,
             );
         return { looping, isSteady: clock.monotonic() - changedAt >= STEADY.milliseconds };
     };

@@ -165,7 +165,7 @@ describe("an upgrade that goes wrong", function () {
 
     for (const [point, release] of [
         ["cp1 prepare-release finished", "older"],
-        ["cp1 activate-release finished", "older"],
+        ["cp1 activate-release started", "older"],
         ["cp1 restart finished", "current"],
     ]) {
         it(`leaves the host wholly ${release} when aborted after ${point}`, async () => {

@@ -169,6 +169,22 @@ describe("a staged release", () => {
         assert.deepEqual(inUse(), before);
     });
 
+    it("is rolled back after an activation that outlives the process that started it", () => {
+        const before = inUse();
+        run(PREPARE);
+        const entered = host.at("/run/entered");
+        host.fake("systemctl", `[ -e ${entered} ] || { touch ${entered}; sleep 1; }`);
+        run(`(${ACTIVATE}) &\nuntil [ -e /run/entered ]; do sleep 0.01; done\n(${ROLL_BACK})\nwait`);
+        assert.deepEqual(inUse(), before);
+    });
+
+    it("keeps the logs of static pods in a rollback, because kubelet deletes them", () => {
+        host.write("/var/log/pods/kube-system_kube-apiserver-cp1_0a/kube-apiserver/3.log", "unknown flag\n");
+        run(PREPARE, ACTIVATE, ROLL_BACK);
+        const kept = "/var/log/quorate/rolled-back/kube-system_kube-apiserver-cp1_0a/kube-apiserver/3.log";
+        assert.equal(host.read(kept), "unknown flag\n");
+    });
+
     it("unpins the images of older releases, and no others; a failure does not stop the activation", () => {
         const older = [FAILS_TO_UNPIN, "registry.k8s.io/pause:3.1"];
         const kept = [
