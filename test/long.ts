@@ -1,17 +1,20 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { conclude } from "./runner/counts";
+import { fileByFile } from "./runner/fileByFile";
 import { handleInterrupts, mocha, runScript } from "./runner/programs";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
 const FOLDER = "test/lab/long";
 const ENDING = ".test.ts";
+/** Names all of test/integration, which needs no lab. */
+const INTEGRATION = "integration";
 
 /** The tests that `npm run test:long` can run, by name: those that take too long for `npm test` and `npm run test:lab`. */
 function available(): string[] {
     const folder = path.resolve(__dirname, "..", FOLDER);
     const files = existsSync(folder) ? readdirSync(folder) : [];
-    return files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length));
+    return [...files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length)), INTEGRATION];
 }
 
 /** The names that were asked for. Ends this process with 2, and a list of all, when there is none or an unknown one. */
@@ -27,6 +30,7 @@ function asked(): readonly string[] {
 
 async function main(): Promise<void> {
     const tests = asked().map((name): Step => {
+        if (name === INTEGRATION) return { title: name, run: () => fileByFile(INTEGRATION) };
         return { title: name, missing: missingForLab, run: () => mocha(name, [`${FOLDER}/${name}${ENDING}`]) };
     });
     const build: Step = { title: "build", run: (title) => runScript("build", title) };

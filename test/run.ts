@@ -1,7 +1,7 @@
-import os from "node:os";
 import { type Counts, conclude, sum } from "./runner/counts";
+import { fileByFile, installPrograms, tests } from "./runner/fileByFile";
 import { type Job, runJobs } from "./runner/jobs";
-import { handleInterrupts, mocha, runProgram, runScript, testFiles } from "./runner/programs";
+import { handleInterrupts, mocha, runScript, testFiles } from "./runner/programs";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
 const QUICK = ["checks", "unit", "contract"] as const;
@@ -12,17 +12,7 @@ type Part = (typeof PARTS)[number];
 /** In the title of a unit test that kills its subject at many points, and keeps a CPU busy for seconds. */
 const SIMULATION_TAG = "@simulation";
 
-/** Contract and integration tests mostly wait for other processes, so several files run for each CPU. */
-const WAITING_JOBS = Math.min(2 * os.availableParallelism(), 16);
-
-/** These wait for nothing, and share a process because Pulumi's SDK takes seconds to load. */
-const PULUMI_MOCKS = /^test\/contract\/(components|policies)\//;
-
 const script = (name: string, title: string): Job => ({ title, run: (output) => runScript(name, title, output) });
-const tests = (title: string, words: readonly string[]): Job => ({
-    title,
-    run: (output) => mocha(title, words, output),
-});
 
 /** In one process, the unit tests would outlast everything else. Those of host scripts, which run bash, get a second one. */
 function unitTests(title: string, ...filter: readonly string[]): Promise<Counts> {
@@ -48,27 +38,6 @@ const RUN: Readonly<Record<Part, (selected: ReadonlySet<Part>) => Promise<Counts
     engine: () => runJobs([tests("engine", testFiles("test/engine"))], 1),
     lab: () => mocha("lab", testFiles("test/lab")),
 };
-
-const installations = new Map<string, Promise<Counts>>();
-
-function installPrograms(kind: "contract" | "integration"): Promise<Counts> {
-    const installation =
-        installations.get(kind) ?? runProgram(`programs for ${kind} tests`, `test/${kind}/installPrograms.ts`);
-    installations.set(kind, installation);
-    return installation;
-}
-
-/** One process for each file of a directory. Its programs are installed first, or concurrent files would each build them. */
-async function fileByFile(kind: "contract" | "integration"): Promise<Counts> {
-    const installed = await installPrograms(kind);
-    const files = testFiles(`test/${kind}`);
-    const mocked = files.filter((file) => PULUMI_MOCKS.test(file));
-    const jobs = [
-        ...(mocked.length > 0 ? [tests("components and policies", mocked)] : []),
-        ...files.filter((file) => !mocked.includes(file)).map((file) => tests(file, [file])),
-    ];
-    return sum([installed, await runJobs(jobs, WAITING_JOBS)]);
-}
 
 function stepsOf(parts: ReadonlySet<Part>): readonly Step[] {
     const step = (candidates: readonly Part[], more: Partial<Step> = {}): Step[] => {

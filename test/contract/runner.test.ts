@@ -172,7 +172,7 @@ describe("the runner behind npm test", function () {
             for (const words of [[], ["first", "third"]]) {
                 const { status, stderr } = start(["test/long.ts", ...words]);
                 assert.equal(status, 2);
-                assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second$/m);
+                assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second, integration$/m);
             }
         });
 
