@@ -172,6 +172,7 @@ export const SENT: readonly string[] = [
     release.restartScript(release.SERVICES),
     release.rollBackScript("1", release.SERVICES),
     release.canaryScript(controlPlane),
+    release.SHOW_ACTIVE,
     release.SHOW_CLUSTER,
     release.CONFIGURE_CLUSTER,
     packageScript("install", "security", sampleInventory(), controlPlane),
