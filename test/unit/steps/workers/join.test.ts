@@ -118,7 +118,7 @@ describe("joining a worker", () => {
     it("says what to do when its token has expired meanwhile", () => {
         const refused = "curl: (22) The requested URL returned error: 401";
         host().fake("curl", `case "$*" in */kubelet-config*) echo "${refused}" >&2; exit 22 ;; esac`);
-        const hasty = { ...script, body: script.body.replace("wait_for 60", "wait_for 1") };
+        const hasty = { ...script, body: script.body.replaceAll("wait_for 60", "wait_for 1") };
         const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
         assert.equal(code, 1);
         assert.match(stderr, /last seen: .* error: 401; the token has expired, .* run pulumi up again/);
