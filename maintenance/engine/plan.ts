@@ -33,14 +33,14 @@ export interface Plan {
     readonly steps: readonly Step[];
 }
 
-/** Reads the steps of any rolling action's plan from its journal. @throws ZodError */
+/** A plan whose steps name their sequences; a lockstep one may have no host. */
+const namedPlanSchema = z.object({
+    steps: z.array(z.object({ sequence: z.string(), role: role.exactOptional(), hosts: z.array(z.string()) })),
+});
+
+/** Reads a rolling action's plan from its journal. @throws ZodError */
 export function readPlan(stored: unknown): Plan {
-    const step = z.object({
-        sequence: z.string().exactOptional(),
-        role: role.exactOptional(),
-        hosts: z.array(z.string()),
-    });
-    return z.object({ steps: z.array(step) }).parse(stored);
+    return namedPlanSchema.safeParse(stored).data ?? planSchema.parse(stored);
 }
 
 /** What the journal calls a lockstep step, in place of a host's name. */
