@@ -1,9 +1,5 @@
-import { existsSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
 import type { ClusterConfigInput } from "../model/clusterConfig";
-import { LabError, exitCode } from "./errors";
-import { claimState } from "./hosts/claim";
-import { statePath } from "./settings";
+import { type Choice, choose, chosen } from "./choice";
 import { defaultHostNames } from "./topology";
 
 /** One way to lay out a cluster on the lab's hosts. */
@@ -52,39 +48,19 @@ export const profiles = {
 
 export type ProfileName = keyof typeof profiles;
 
-const recordPath = () => statePath("profile");
+const PROFILE: Choice<ProfileName> = { kind: "profile", options: profiles, fallback: "default" };
 
 /** The one that the lab was made with; the default one for a lab that is not there yet. */
 export async function labProfile(): Promise<Profile> {
     return profiles[await labProfileName()];
 }
 
-/**
- * Notes which profile the lab is made with.
- * @param name as typed; the one it has when left out
- * @throws LabError when there is none of that name, or the lab has hosts of another one
- */
-export async function chooseProfile(name: string | undefined): Promise<void> {
-    if (name === undefined) return;
-    if (!isProfile(name)) {
-        const known = Object.entries(profiles).map(([known, { about }]) => `  ${known}: ${about}`);
-        throw new LabError(`unknown profile ${name}; expected one of\n${known.join("\n")}`, exitCode.usage);
-    }
-    const present = await labProfileName();
-    if (name === present) return;
-    if (existsSync(statePath("hosts"))) {
-        throw new LabError(`the lab has the profile ${present}; npm run lab -- down, then up --profile ${name}`);
-    }
-    await claimState();
-    await writeFile(recordPath(), name);
+/** Records which profile the lab is created with; see {@link choose}. */
+export function chooseProfile(name: string | undefined): Promise<void> {
+    return choose(PROFILE, name);
 }
 
 /** Name of {@link labProfile}. */
-export async function labProfileName(): Promise<ProfileName> {
-    const name = await readFile(recordPath(), "utf8").catch(() => "");
-    return isProfile(name) ? name : "default";
-}
-
-function isProfile(name: string): name is ProfileName {
-    return Object.hasOwn(profiles, name);
+export function labProfileName(): Promise<ProfileName> {
+    return chosen(PROFILE);
 }

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { isNode } from "../../model/hosts";
-import type { InventoryHost } from "../../model/inventory";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { until } from "../base/until";
@@ -37,6 +37,18 @@ export interface DrainRequest extends Pick<
     readonly volumesTimeout: Duration;
     readonly bootTimeout: Duration;
     readonly readyTimeout: Duration;
+}
+
+/** The hosts that `--host` and `--role` select; an empty list means all. */
+export function selectedHosts(
+    inventory: ClusterInventory,
+    names: readonly string[],
+    roles: readonly InventoryHost["role"][],
+): InventoryHost[] {
+    return inventory.hosts.filter(
+        ({ name, role }) =>
+            (names.length === 0 || names.includes(name)) && (roles.length === 0 || roles.includes(role)),
+    );
 }
 
 /** Takes a node out of ingress rotation and drains it. */

@@ -23,6 +23,9 @@ export const PATIENT_RUN: readonly string[] = ["--max-stall", PATIENCE.stall, "-
  */
 export const RATE = { light: 20, full: 100 } as const;
 
+/** The route that a run checks through each host's ingress. */
+export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
+
 /** Options of a run whose prober asks the application so many times a second, and the API. */
 export function underLoad(rate: number): string[] {
     return [

@@ -5,9 +5,8 @@ import { labNetwork } from "../../lab/topology";
 import { healthy } from "./cluster/healthy";
 import { bootIds } from "./cluster/traces";
 import { ClusterLab, orSkip } from "./clusterLab";
-import { PATIENT_RUN, countedText } from "./probing";
+import { PATIENT_RUN, countedText, ROUTE } from "./probing";
 
-const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 const PROBE = [
     ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
     ...["--probe-ingress-host", applicationHost, "--probe-rate", "50"],

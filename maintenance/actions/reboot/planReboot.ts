@@ -3,7 +3,7 @@ import { PODS } from "../../checks/checks";
 import { judge } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
-import { judgeDrains } from "../../engine/draining";
+import { judgeDrains, selectedHosts } from "../../engine/draining";
 import type { Planned, PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -44,10 +44,7 @@ export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
 
 function selected(facts: TakeOutFacts, { selection, policy, runId }: PlanOptions) {
     const { hosts, roles, onlyRequired } = selection;
-    const meant = facts.inventory.hosts.filter(
-        ({ name, role }) =>
-            (hosts.length === 0 || hosts.includes(name)) && (roles.length === 0 || roles.includes(role)),
-    );
+    const meant = selectedHosts(facts.inventory, hosts, roles);
     const reasonToSkip = ({ name }: InventoryHost): string | undefined => {
         if (onlyRequired && !mayNeedReboot(facts, name)) return "needs no reboot";
         if (policy !== "skip") return undefined;

@@ -3,7 +3,7 @@ import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Sequences } from "../../engine/action";
-import { DRAIN, DRAINING, type DrainRequest, drainSettings } from "../../engine/draining";
+import { DRAIN, DRAINING, type DrainRequest, drainSettings, selectedHosts } from "../../engine/draining";
 import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -32,7 +32,7 @@ import { activateRelease, installPackages, orRollBack, prepareRelease, restartHo
 import { drainedBy, planUpgrade, turnsOf } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { gatherUpgradeFacts } from "./upgradeFacts";
-import { upgradeText } from "./upgradeText";
+import { upgradeText, WORDS } from "./upgradeText";
 
 /** What the operator asks of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest {
@@ -121,12 +121,7 @@ export const UPGRADE: RollingAction = {
         noun: "upgrade",
         command: "quorate upgrade",
         sequences: SEQUENCES,
-        words: {
-            would: "Would upgrade",
-            nothing: "Nothing to upgrade.",
-            finished: "all hosts of the plan are upgraded",
-            left: "not upgraded",
-        },
+        words: WORDS,
     }),
     journal: { write: writeSettings, read: readUpgradeSettings },
 };
@@ -135,12 +130,7 @@ export const UPGRADE: RollingAction = {
 export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {
     const { inventory } = cluster;
     const { host: hosts, role: roles } = request;
-    const selected = inventory.hosts
-        .filter(
-            ({ name, role }) =>
-                (hosts.length === 0 || hosts.includes(name)) && (roles.length === 0 || roles.includes(role)),
-        )
-        .map(({ name }) => name);
+    const selected = selectedHosts(inventory, hosts, roles).map(({ name }) => name);
     const asked = drainSettings(request);
     return leaseJob(cluster, { action: UPGRADE, settings: asked, hosts }, io, async (ports, runId, report) => {
         if (inventory.release === undefined) {

@@ -1,6 +1,15 @@
 import { groupBy } from "../../../model/groupBy";
 import type { Step } from "../../engine/plan";
+import type { RollingAction } from "../../engine/rolling";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
+
+/** What an upgrade's plan and summary say. */
+export const WORDS: RollingAction["words"] = {
+    would: "Would upgrade",
+    nothing: "Nothing to upgrade.",
+    finished: "all hosts of the plan are upgraded",
+    left: "not upgraded",
+};
 
 const CLUSTER_STEPS: Readonly<Record<string, string>> = {
     snapshot: "an etcd snapshot",
@@ -15,7 +24,7 @@ const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [
 
 /** The plan as text, without a final newline. Hosts with the same changes share their lines. */
 export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: UpgradePlan): string {
-    if (steps.length === 0) return "Nothing to upgrade.";
+    if (steps.length === 0) return WORDS.nothing;
     const width = String(steps.length).length;
     const changes = groupBy(hosts, (host) => {
         const lines = [
@@ -26,7 +35,7 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
         return indented(lines.length > 0 ? lines : ["command-line tools only"]);
     });
     return [
-        "Would upgrade, one step at a time:",
+        `${WORDS.would}, one step at a time:`,
         ...steps.map((step, index) => `  ${String(index + 1).padStart(width)}. ${stepText(step)}`),
         ...[...changes].map(([lines, same]) => `${same.map(({ host }) => host).join(", ")}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),

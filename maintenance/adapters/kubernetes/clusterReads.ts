@@ -63,7 +63,7 @@ export interface ClusterReads {
 }
 
 /** As in https://kubernetes.io/docs/reference/using-api/api-concepts/ ("Metadata-only fetches"). */
-const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+export const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
 /** Questions under way at once: each beyond these would need a connection of its own, which costs more than its answer. */
 const PARALLEL = 4;

@@ -2,7 +2,7 @@ import type { V1APIGroup, V1APIResourceList, V1ObjectMeta } from "@kubernetes/cl
 import { Version } from "../../../model/version";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import { readEach } from "./clusterReads";
+import { METADATA_ONLY, readEach } from "./clusterReads";
 import { listPages } from "./listPages";
 
 /** A resource in an API version that Kubernetes stops serving. */
@@ -34,7 +34,6 @@ export const REMOVED_APIS: readonly RemovedApi[] = [
 ];
 
 const METRIC = "apiserver_requested_deprecated_apis";
-const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 /** Objects that an objection names. */
 const SHOWN = 5;
 

@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import type { ClusterLab } from "../clusterLab";
-import { countedText, underLoad } from "../probing";
+import { countedText, underLoad, ROUTE } from "../probing";
 import { bootIds, HOSTS, nothingLeft } from "./traces";
-
-const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
 /** @param rate requests a second to the application */
 export function rebooted(lab: ClusterLab, rate: number): void {

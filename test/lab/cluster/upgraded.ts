@@ -2,16 +2,13 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { type ReleaseName, releaseVersions } from "../../../lab/artifacts/labReleases";
 import { ensureReleaseConfig } from "../../../lab/cluster/stackConfig";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { prepareLab } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
 import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { countedText, underLoad } from "../probing";
+import { countedText, underLoad, ROUTE } from "../probing";
 import { journal } from "./runFolders";
 import { bootIds, nothingLeft } from "./traces";
-
-export const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
 /** The process of every container and of every service that requests pass through. */
 export const PROCESSES = `

@@ -2,15 +2,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { PREFERENCE_FILE } from "../../../model/preferenceFile";
 import { startApplications } from "../awkward/applications";
 import { bootIds, HOSTS, lockHolder, nothingLeft, traces } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { disturbed, phases, type Disturbance } from "../disturbedRun";
-import { PATIENT_RUN } from "../probing";
+import { PATIENT_RUN, ROUTE } from "../probing";
 
-const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 /** Twice as long as the lock lives without renewal. */
 const STOPPED_MS = 120_000;
 const INTERRUPTED = 130;

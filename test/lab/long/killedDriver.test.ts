@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { until } from "../../../lab/wait";
 import { journal, runs } from "../cluster/runFolders";
 import { bootIds, HOSTS, nothingLeft } from "../cluster/traces";
 import { type ClusterLab, suiteCluster } from "../clusterLab";
-import { whileProbing } from "../probing";
+import { whileProbing, ROUTE } from "../probing";
 
-const ROUTE = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 /**
  * Journal entries from one kill of the driver to the next, in turn; a run of 8 hosts has some 260. The way of a control plane to
  * its reboot has 22, and begins anew when the driver dies on it: one of these must be longer for the run to come forward.

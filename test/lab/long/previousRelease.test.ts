@@ -7,10 +7,10 @@ import { healthy } from "../cluster/healthy";
 import { assertRestored, enableSnapshots, type MarkedSnapshot, markedSnapshot, restore } from "../cluster/restored";
 import { journal, runs } from "../cluster/runFolders";
 import { bootIds, HOSTS, lockHolder, nothingLeft } from "../cluster/traces";
-import { assertNothingToUpgrade, PROCESSES, ROUTE } from "../cluster/upgraded";
+import { assertNothingToUpgrade, PROCESSES } from "../cluster/upgraded";
 import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { whileProbing } from "../probing";
+import { whileProbing, ROUTE } from "../probing";
 import { releasedCheckout } from "../releasedCheckout";
 
 /** One cluster for all of it, in this order. It follows docs/guide/updating-quorate.md. */

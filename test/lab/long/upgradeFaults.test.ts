@@ -9,10 +9,10 @@ import { Beside } from "../cluster/beside";
 import { addHosts } from "../cluster/inventory";
 import { journal, newestRun } from "../cluster/runFolders";
 import { nothingLeft, traces, unchanged } from "../cluster/traces";
-import { assertNothingToUpgrade, olderCluster, releaseOf, ROUTE, stage } from "../cluster/upgraded";
+import { assertNothingToUpgrade, olderCluster, releaseOf, stage } from "../cluster/upgraded";
 import { ClusterLab, orSkip } from "../clusterLab";
 import { applied, startHosts } from "../preparedCluster";
-import { countedInRun, countedText, RATE, underLoad } from "../probing";
+import { countedInRun, countedText, RATE, underLoad, ROUTE } from "../probing";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const CLUSTER_YAML = "/etc/kubernetes/quorate/cluster.yaml";
