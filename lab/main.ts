@@ -55,7 +55,7 @@ function program(run: (work: Work) => Promise<void>): Command {
     forwarding(lab, "reboot", "reboot all hosts under load with quorate reboot").action((options: string[]) =>
         run(() => reboot(options)),
     );
-    forwarding(lab, "upgrade", "stage the current release and activate it under load with quorate upgrade").action(
+    forwarding(lab, "upgrade", "stage the next release and activate it under load with quorate upgrade").action(
         (options: string[]) => run(() => upgrade(options)),
     );
     lab.command("reset")

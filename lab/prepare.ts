@@ -1,9 +1,9 @@
 import { type Bundle, ensureBundle, ensurePulumi } from "./artifacts/bundle";
-import type { ReleaseName } from "./artifacts/labReleases";
+import { type ReleaseName, upgradePath } from "./artifacts/labReleases";
 import { removeAbandonedEntries } from "./cache";
 import { type BootReport, bootHosts } from "./hosts";
 import { ensureBaseImage } from "./image/baseImage";
-import { type HostImage, ensureImage, ensureReleaseImage } from "./image/hostImage";
+import { type HostImage, type ReleaseBundle, ensureImage } from "./image/hostImage";
 import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
@@ -23,13 +23,13 @@ export async function prepareLab(progress: Progress, release: ReleaseName = "cur
     for (const note of await requireMachine()) progress.note(note);
     await ensurePrograms(hostPrograms, progress);
     await removeAbandonedEntries();
-    const [current, base] = await both(ensureBundle(progress), ensureBaseImage(progress));
-    const bundle = release === "current" ? current : await ensureBundle(progress, release);
+    const [bundle, base] = await both(ensureBundle(progress, release), ensureBaseImage(progress));
+    const later: ReleaseBundle[] = [];
+    for (const next of upgradePath(release).slice(1))
+        later.push({ release: next, bundle: await ensureBundle(progress, next) });
     const [pulumi, image] = await both(
         ensurePulumi(progress),
-        release === "current"
-            ? ensureImage(base, bundle, progress)
-            : ensureReleaseImage(base, current, { release, bundle }, progress),
+        ensureImage(base, [{ release, bundle }, ...later], progress),
     );
     return { bundle, image, pulumi };
 }

@@ -10,18 +10,20 @@ import { downloadRelease, releaseIsReachable } from "./release";
 export async function ensureArtifact(artifact: Artifact, progress: Progress): Promise<string> {
     return ensureCached(await artifactEntry(artifact), async (directory) => {
         const title = `${artifact.name} ${artifact.version}`;
-        if (await releaseIsReachable(artifact)) {
+        const { build, programs } = artifact;
+        if (build === undefined) await ensurePrograms(["unzip", "zstd"], progress);
+        if (build === undefined || (await releaseIsReachable(artifact))) {
             await progress.during(`${title}, downloaded`, (detail) => downloadRelease(artifact, directory, detail));
         } else {
-            if (artifact.build.staticC) await ensurePrograms(["gcc"], progress);
+            if (build.staticC) await ensurePrograms(["gcc"], progress);
             await progress.during(`${title}, built from Go modules`, (detail) =>
-                buildWithGo(artifact, directory, detail),
+                buildWithGo(build, programs, directory, detail),
             );
         }
     });
 }
 
 /** Name of an artifact's cache entry. */
-export async function artifactEntry({ name, version, build }: Artifact): Promise<string> {
-    return `artifacts/${name}-${version}-${recipeHash(await goRecipe(build))}`;
+export async function artifactEntry({ name, version, build, release }: Artifact): Promise<string> {
+    return `artifacts/${name}-${version}-${recipeHash(build ? await goRecipe(build) : release)}`;
 }

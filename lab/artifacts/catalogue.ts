@@ -1,4 +1,4 @@
-import { type Component, type ReleaseName, labReleases } from "./labReleases";
+import { type Component, type CondaBuild, type ReleaseName, labReleases } from "./labReleases";
 import { architecture, artifactVersions as versions } from "./versions";
 
 /** Programs that come from one place, under one version. */
@@ -7,7 +7,8 @@ export interface Artifact {
     readonly version: string;
     /** File names of the programs. */
     readonly programs: readonly string[];
-    readonly build: GoBuild;
+    /** Without, they are always downloaded. */
+    readonly build?: GoBuild;
     /** Where the project itself offers them ready made; without, they are always built. */
     readonly release?: Release;
 }
@@ -24,18 +25,22 @@ export interface GoBuild {
     readonly staticC?: boolean;
 }
 
-/** Files that a project publishes. Every one is checked against the checksum that the project publishes beside it. */
+/** Published files. Each is checked against its checksum. */
 export interface Release {
     readonly files: readonly ReleaseFile[];
 }
 
-export interface ReleaseFile {
+export type ReleaseFile = {
     readonly url: string;
-    /** A file of `sha256  name` lines, or of a bare sha256. */
-    readonly checksumUrl: string;
     /** For an archive: the path in it of each program wanted. Without, the file is itself the program. */
     readonly members?: readonly string[];
-}
+} & (
+    | {
+          /** A file of `sha256  name` lines, or of a bare sha256. */
+          readonly checksumUrl: string;
+      }
+    | { readonly sha256: string }
+);
 
 function kubernetesVersionVariables(version: string): Record<string, string> {
     const [major, minor] = version.split(".");
@@ -106,6 +111,25 @@ const kubernetes = (version: string): Artifact => ({
     },
 });
 
+const condaPrograms = {
+    client: ["kubectl"],
+    node: ["kubeadm", "kubelet", "kube-proxy"],
+    server: ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
+};
+
+const condaKubernetes = (version: string, { build, sha256 }: CondaBuild): Artifact => ({
+    name: "kubernetes",
+    version,
+    programs: kubernetesPrograms,
+    release: {
+        files: (["client", "node", "server"] as const).map((part) => ({
+            url: `https://conda.anaconda.org/conda-forge/linux-64/kubernetes-${part}-${version}-${build}.conda`,
+            sha256: sha256[part],
+            members: condaPrograms[part].map((program) => `bin/${program}`),
+        })),
+    },
+});
+
 const coredns = (version: string): Artifact => ({
     name: "coredns",
     version,
@@ -161,10 +185,10 @@ const skipper: Artifact = {
 
 /** Everything a release's cluster is made of, small things first so that a first run shows early that it works. */
 export function releaseArtifacts(release: ReleaseName): readonly Artifact[] {
-    const { versions: changed, module } = labReleases[release];
+    const { versions: changed, module, conda } = labReleases[release];
     const inRelease = (component: Component, describe: (version: string) => Artifact): Artifact => {
         const artifact = describe(changed[component] ?? versions[component]);
-        if (changed[component] === undefined || module === undefined) return artifact;
+        if (changed[component] === undefined || module === undefined || artifact.build === undefined) return artifact;
         return { ...artifact, build: { ...artifact.build, module } };
     };
     return [
@@ -173,7 +197,7 @@ export function releaseArtifacts(release: ReleaseName): readonly Artifact[] {
         inRelease("etcd", (version) => etcdProgram("etcdctl", "go.etcd.io/etcd/etcdctl/v3", version)),
         inRelease("etcd", (version) => etcdProgram("etcdutl", "go.etcd.io/etcd/etcdutl/v3", version)),
         inRelease("containerd", containerd),
-        inRelease("kubernetes", kubernetes),
+        inRelease("kubernetes", (version) => (conda ? condaKubernetes(version, conda) : kubernetes(version))),
         agnhost,
         inRelease("coredns", coredns),
         flannel,

@@ -3,7 +3,7 @@ import path from "node:path";
 import { finish, run } from "../process";
 import { LabError } from "../errors";
 import type { Detail } from "../progress";
-import type { Artifact, GoBuild } from "./catalogue";
+import type { GoBuild } from "./catalogue";
 import { architecture } from "./versions";
 
 /**
@@ -38,9 +38,13 @@ export async function goRecipe(build: GoBuild): Promise<unknown[]> {
 }
 
 /** Builds an artifact's programs into a folder. @throws LabError when Go is missing or too old, or the build fails */
-export async function buildWithGo(artifact: Artifact, directory: string, detail: Detail): Promise<void> {
+export async function buildWithGo(
+    build: GoBuild,
+    programs: readonly string[],
+    directory: string,
+    detail: Detail,
+): Promise<void> {
     await requireGo();
-    const { build, programs } = artifact;
     const environment = { ...compilerGc, GOFLAGS: "", GOWORK: "off", CGO_ENABLED: build.staticC ? "1" : "0" };
     const onLine = (line: string): void => detail(line.slice(0, 100));
     // the module files are copied: `go` must never find a reason to write into the checkout

@@ -1,4 +1,4 @@
-import { type ReleaseName, releaseVersions } from "./labReleases";
+import { labReleases, type ReleaseName, releaseVersions } from "./labReleases";
 
 /** One container image of the bundle. */
 export interface ImageRecipe {
@@ -13,7 +13,7 @@ export interface ImageRecipe {
     readonly command?: readonly string[];
 }
 
-const kubernetesImage = (program: string, version: string, networkTools = false): ImageRecipe => ({
+const kubernetesImage = (program: string, version: string, networkTools: boolean): ImageRecipe => ({
     name: program,
     reference: `registry.k8s.io/${program}:v${version}`,
     programs: { [`/usr/local/bin/${program}`]: `kubernetes/${program}` },
@@ -21,10 +21,11 @@ const kubernetesImage = (program: string, version: string, networkTools = false)
     entrypoint: [`/usr/local/bin/${program}`],
 });
 
-const recipes = (versions: ReturnType<typeof releaseVersions>): readonly ImageRecipe[] => [
-    kubernetesImage("kube-apiserver", versions.kubernetes),
-    kubernetesImage("kube-controller-manager", versions.kubernetes),
-    kubernetesImage("kube-scheduler", versions.kubernetes),
+/** @param isDynamic whether Kubernetes' binaries need the C library, which is in the packet-filter layer */
+const recipes = (versions: ReturnType<typeof releaseVersions>, isDynamic: boolean): readonly ImageRecipe[] => [
+    kubernetesImage("kube-apiserver", versions.kubernetes, isDynamic),
+    kubernetesImage("kube-controller-manager", versions.kubernetes, isDynamic),
+    kubernetesImage("kube-scheduler", versions.kubernetes, isDynamic),
     kubernetesImage("kube-proxy", versions.kubernetes, true),
     {
         name: "etcd",
@@ -72,7 +73,7 @@ const recipes = (versions: ReturnType<typeof releaseVersions>): readonly ImageRe
 
 /** The images of a release: same names, paths and entry points as the ones their projects publish. */
 export function releaseImages(release: ReleaseName): readonly ImageRecipe[] {
-    return recipes(releaseVersions(release));
+    return recipes(releaseVersions(release), labReleases[release].conda !== undefined);
 }
 
 /** The images of the current release. */

@@ -12,7 +12,8 @@ const reachable = new Map<string, Promise<boolean>>();
 
 /** Whether the project's own site answers from here; asked once per site and program run. */
 export function releaseIsReachable(artifact: Artifact): Promise<boolean> {
-    const url = artifact.release?.files[0]?.checksumUrl;
+    const [file] = artifact.release?.files ?? [];
+    const url = file && "checksumUrl" in file ? file.checksumUrl : file?.url;
     if (!url) return Promise.resolve(false);
     const site = new URL(url).origin;
     const known = reachable.get(site) ?? answers(url);
@@ -24,8 +25,10 @@ export function releaseIsReachable(artifact: Artifact): Promise<boolean> {
 export async function downloadRelease(artifact: Artifact, directory: string, detail: Detail): Promise<void> {
     for (const file of artifact.release?.files ?? []) {
         detail(`downloading ${file.url}`);
-        const [content, checksums] = await Promise.all([download(file.url), download(file.checksumUrl)]);
-        verify(file, content, checksums.toString("utf8"));
+        const [content, expected] = await Promise.all([download(file.url), expectedChecksum(file)]);
+        const actual = createHash("sha256").update(content).digest("hex");
+        if (actual !== expected)
+            throw new LabError(`${file.url} has sha256 ${actual}; expected ${expected}; try again`);
         await unpack(file, content, directory);
     }
 }
@@ -39,12 +42,12 @@ export function publishedChecksum(list: string, fileName: string): string | unde
     return sum && /^[0-9a-f]{64}$/.test(sum) ? sum : undefined;
 }
 
-function verify(file: ReleaseFile, content: Buffer, checksums: string): void {
-    const expected = publishedChecksum(checksums, path.posix.basename(file.url));
+async function expectedChecksum(file: ReleaseFile): Promise<string> {
+    if ("sha256" in file) return file.sha256;
+    const list = await download(file.checksumUrl);
+    const expected = publishedChecksum(list.toString("utf8"), path.posix.basename(file.url));
     if (!expected) throw new LabError(`no sha256 for ${file.url} in ${file.checksumUrl}; nothing was installed`);
-    const actual = createHash("sha256").update(content).digest("hex");
-    if (actual === expected) return;
-    throw new LabError(`${file.url} has sha256 ${actual}; expected ${expected} by ${file.checksumUrl}; try again`);
+    return expected;
 }
 
 async function unpack(file: ReleaseFile, content: Buffer, directory: string): Promise<void> {
@@ -53,7 +56,11 @@ async function unpack(file: ReleaseFile, content: Buffer, directory: string): Pr
     if (!file.members) return chmod(downloaded, 0o755);
     const unpacked = path.join(directory, ".unpacked");
     await mkdir(unpacked);
-    await run("tar", ["-xzf", downloaded, "-C", unpacked, ...file.members]);
+    // A conda package is a zip file around the archive.
+    const isConda = downloaded.endsWith(".conda");
+    if (isConda) await run("unzip", ["-q", downloaded, "-d", unpacked]);
+    const archive = isConda ? path.join(unpacked, `pkg-${path.basename(downloaded, ".conda")}.tar.zst`) : downloaded;
+    await run("tar", ["-xf", archive, "-C", unpacked, ...file.members]);
     for (const member of file.members) {
         await rename(path.join(unpacked, member), path.join(directory, path.basename(member)));
     }

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { labReleases, type ReleaseName } from "../artifacts/labReleases";
 import { bringUp, outputsPath, saveOutputs } from "../cluster/cluster";
 import { ensureCompiled } from "../cluster/compiled";
 import { hasCluster, upgradeCluster, withSnapshotOption } from "../cluster/quorate";
@@ -10,7 +11,7 @@ import { Progress } from "../progress";
 import { labReleaseName, recordRelease } from "../releaseChoice";
 
 /**
- * `npm run lab -- upgrade [OPTION...]`: stages the current release if the lab has another one, then upgrades under load.
+ * `npm run lab -- upgrade [OPTION...]`: stages the release that follows the lab's, if there is one, then upgrades under load.
  * @returns the exit code of `quorate upgrade`
  */
 export async function upgrade(options: readonly string[]): Promise<number> {
@@ -21,16 +22,17 @@ export async function upgrade(options: readonly string[]): Promise<number> {
     await ensureCompiled(progress);
     if (options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
     await whileLocked(async () => {
+        const { next } = labReleases[await labReleaseName()];
         // A `pulumi up` outside the lab's commands may have changed the outputs.
-        if ((await labReleaseName()) === "current") await saveOutputs();
-        else await stageCurrentRelease(progress);
+        if (next === undefined) await saveOutputs();
+        else await stageRelease(next, progress);
     });
     return upgradeCluster(withSnapshotOption(options, await readFile(outputsPath(), "utf8")));
 }
 
 /** Keeps all other edits of the stack file. Records the release last, so that a rerun repeats a failed `pulumi up`. */
-async function stageCurrentRelease(progress: Progress): Promise<void> {
-    const cluster = { ...(await readClusterStack()), ...(await ensureReleaseConfig("current", progress)) };
-    await progress.during("pulumi up: the current release", () => bringUp(cluster));
-    await recordRelease("current");
+export async function stageRelease(release: ReleaseName, progress: Progress): Promise<void> {
+    const cluster = { ...(await readClusterStack()), ...(await ensureReleaseConfig(release, progress)) };
+    await progress.during(`pulumi up: release ${release}`, () => bringUp(cluster));
+    await recordRelease(release);
 }

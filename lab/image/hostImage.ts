@@ -24,24 +24,23 @@ export function releaseOnHost(release: ReleaseName): string {
     return release === "current" ? bundleOnHost : `${bundleOnHost}-${release}`;
 }
 
-/** The golden image: the base file system with the bundle at {@link bundleOnHost}, and images imported. */
-export async function ensureImage(base: string, bundle: Bundle, progress: Progress): Promise<HostImage> {
-    const layer = await ensureBundleLayer(bundle, "current");
-    return { lower: [layer, base], containerdStore: await ensureContainerdStore(bundle, progress) };
+/** A release with its bundle. */
+export interface ReleaseBundle {
+    readonly release: ReleaseName;
+    readonly bundle: Bundle;
 }
 
-/** The image for another release: it has both bundles, and only that release's container images are imported. */
-export async function ensureReleaseImage(
+/** The golden image: the base file system with these bundles. Only the container images of the first one are imported. */
+export async function ensureImage(
     base: string,
-    current: Bundle,
-    { release, bundle }: { readonly release: ReleaseName; readonly bundle: Bundle },
+    bundles: readonly [ReleaseBundle, ...ReleaseBundle[]],
     progress: Progress,
 ): Promise<HostImage> {
-    const layers = [await ensureBundleLayer(bundle, release), await ensureBundleLayer(current, "current")];
-    return { lower: [...layers, base], containerdStore: await ensureContainerdStore(bundle, progress) };
+    const layers = await Promise.all(bundles.map(ensureBundleLayer));
+    return { lower: [...layers, base], containerdStore: await ensureContainerdStore(bundles[0].bundle, progress) };
 }
 
-async function ensureBundleLayer(bundle: Bundle, release: ReleaseName): Promise<string> {
+async function ensureBundleLayer({ release, bundle }: ReleaseBundle): Promise<string> {
     const name = release === "current" ? "bundle-layer" : `bundle-layer-${release}`;
     return ensureCached(`${name}-${recipeHash(bundle.sha256sums)}`, async (directory) => {
         const target = path.join(directory, releaseOnHost(release));

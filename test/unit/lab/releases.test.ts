@@ -30,7 +30,9 @@ describe("the lab's releases", () => {
     });
 
     for (const release of Object.keys(labReleases).filter((name) => name !== "current") as ReleaseName[]) {
-        const own = releaseArtifacts(release).filter(({ build }) => build.module === labReleases[release].module);
+        const own = releaseArtifacts(release).filter(
+            ({ build }) => build && build.module === labReleases[release].module,
+        );
         for (const { name, version, build, release: downloads } of own) {
             it(`build and download ${name} of ${release} in the version that they name`, () => {
                 const pins = [...moduleFile(build.module, "go.mod").matchAll(/^\t(\S+) v(\S+)$/gm)];
@@ -105,8 +107,8 @@ describe("the release of a lab", () => {
 
     it("lists all releases for an unknown name, and creates nothing", async () => {
         await assert.rejects(
-            chooseRelease("oldest"),
-            (error: LabError) => error.exitStatus === 2 && /oldest.*\n.*current: .*\n.*older: /.test(error.message),
+            chooseRelease("ancient"),
+            (error: LabError) => error.exitStatus === 2 && /ancient.*\n.*current: .*\n.*older: /.test(error.message),
         );
         assert.equal(existsSync(state), false);
     });
