@@ -63,6 +63,8 @@ export interface ReleaseChanges {
     prepare(host: string, change: ReleaseChange, report: Report): Promise<void>;
     activate(host: string, change: ReleaseChange, report: Report): Promise<void>;
     restart(host: string, services: readonly Service[], report: Report): Promise<void>;
+    /** Restarts a kubelet that the activation has connected directly to its own API server. */
+    useLocalBalancer(controlPlane: string, report: Report): Promise<void>;
     /** Restores the files that this run has replaced, and restarts these services. */
     rollBack(host: string, runId: string, services: readonly Service[], report: Report): Promise<void>;
     /** @throws RemoteError unless a write, a read, a watch and a pod log succeed through the host's own API server */

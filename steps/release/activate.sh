@@ -4,6 +4,7 @@ printf '%s\n' "${release[@]}" | cmp -s - "$staged_directory/release" || { echo "
 # The timer would restart the etcd member with its new manifest at a time that no health gate has checked.
 timeout 120 systemctl stop "$kubelet_return.timer" 2>/dev/null || :
 
+[ -z "$kubelet_server" ] || set_kubelet_server "$kubelet_server"
 # Manifests first: after a power loss, kubelet must not be newer than its API server.
 for manifest in "$backup"/manifests/*.yaml; do
     [ ! -e "$manifest" ] || replace "$manifest" "/etc/kubernetes/manifests/${manifest##*/}"

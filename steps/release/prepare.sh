@@ -14,7 +14,7 @@ if ! has_backup; then
     mkdir -m 0700 "$backup" "$backup/files"
     : >"$backup/absent"
     mapfile -t binaries < <(find "$staged_directory/files" -type f -printf '/%P\n')
-    for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} \
+    for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} /etc/kubernetes/kubelet.conf \
         /etc/kubernetes/manifests/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml; do
         [ -e "$file" ] || { echo "$file" >>"$backup/absent"; continue; }
         mkdir -p "$backup/files${file%/*}"

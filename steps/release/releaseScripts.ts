@@ -2,11 +2,12 @@ import { versionsSchema } from "../../model/cluster/programs";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, initialCluster, type InventoryHost, inventoryMembers } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
-import type { Release } from "../../model/release";
+import { minorDistance, type Release } from "../../model/release";
 import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
 import { images } from "../artifacts/catalogue";
 import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
+import { LOOPBACK } from "../localBalancer/localBalancerConfig";
 import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
@@ -103,6 +104,26 @@ export function prepareScript(inventory: ClusterInventory, host: InventoryHost, 
     return maintenanceScript("prepare-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
 }
 
+/**
+ * Whether the new kubelet connects directly to its own API server until that is ready. Meanwhile, the node-local load balancer would
+ * forward it to an API server of the previous minor version, which the version skew policy forbids.
+ */
+export function bypassesLocalBalancer(
+    { endpoint }: ClusterInventory,
+    { role }: InventoryHost,
+    { from, to }: ReleaseChange,
+): boolean {
+    const isNewMinor = minorDistance(from.kubernetes, to.kubernetes) > 0;
+    return role === "control-plane" && endpoint.localBalancerPort !== undefined && isNewMinor;
+}
+
+/** Ends {@link bypassesLocalBalancer}, with a restart of kubelet; idempotent. */
+export function useLocalBalancerScript({ endpoint }: ClusterInventory): string {
+    const settings = { server: `https://${LOOPBACK}:${endpoint.localBalancerPort}` };
+    const body = 'set_kubelet_server "$server"\ntimeout 120 systemctl restart kubelet';
+    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, load("switch.sh"), body);
+}
+
 /** Puts the prepared release in place; idempotent. */
 export function activateScript(inventory: ClusterInventory, host: InventoryHost, change: ReleaseChange): string {
     const { runId, from, to, restarts } = change;
@@ -111,6 +132,9 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
         release: releaseLines(to),
         restarts,
         kubelet_return: KUBELET_RETURN,
+        kubelet_server: bypassesLocalBalancer(inventory, host, change)
+            ? `https://${host.address}:${PORTS.apiServer}`
+            : "",
         kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
     };
     const texts = ["switch.sh", "activate.sh"].map(load);

@@ -1,4 +1,4 @@
-import type { ReleaseChange } from "../../../steps/release/releaseScripts";
+import { bypassesLocalBalancer, type ReleaseChange } from "../../../steps/release/releaseScripts";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
@@ -156,6 +156,15 @@ export const verifyRelease: Phase<Scope> = {
         const failure = await verificationFailure(scope);
         if (failure !== "") throw releaseFailure(scope, failure);
     },
+};
+
+/** The load balancer prefers the node's own API server, which is ready by now. */
+export const useLocalBalancer: Phase<Scope> = {
+    name: "use-local-balancer",
+    purpose: "change",
+    title: ({ host }) => `reconnect the kubelet of ${host.name} to its node-local load balancer`,
+    shouldRun: (scope) => bypassesLocalBalancer(scope.inventory, scope.host, changeOf(scope)),
+    run: (scope) => scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)),
 };
 
 /** A check whose timeout rolls a new release back. Only for checks that come before the host's return to rotation. */

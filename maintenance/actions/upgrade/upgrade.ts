@@ -28,7 +28,15 @@ import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { configureCluster, rollOut, takeSnapshot } from "./clusterPhases";
-import { activateRelease, installPackages, orRollBack, prepareRelease, restartHost, verifyRelease } from "./hostPhases";
+import {
+    activateRelease,
+    installPackages,
+    orRollBack,
+    prepareRelease,
+    restartHost,
+    useLocalBalancer,
+    verifyRelease,
+} from "./hostPhases";
 import { drainedBy, planUpgrade, turnsOf } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { gatherUpgradeFacts } from "./upgradeFacts";
@@ -68,6 +76,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         change: restartHost,
         back: [
             [verifyRelease],
+            [useLocalBalancer],
             [orRollBack(nodeReady)],
             [nodeBack, balancerBack, proveNetwork, proveIngress].map(orRollBack),
             [restoreIngress, restoreApi],

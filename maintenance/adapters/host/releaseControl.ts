@@ -81,6 +81,14 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             ),
         restart: (host, services, report) =>
             detached(host, "restart-services", "restarting services", scripts.restartScript(services), report),
+        useLocalBalancer: (host, report) =>
+            detached(
+                host,
+                "use-local-balancer",
+                "restarting kubelet",
+                scripts.useLocalBalancerScript(inventory),
+                report,
+            ),
         rollBack: (host, runId, services, report) =>
             detached(
                 host,

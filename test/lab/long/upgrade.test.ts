@@ -55,6 +55,8 @@ for (const profile of ["default", "compact", "external-etcd", "local-balancer", 
             for (const host of hosts.filter((name) => /^(cp|w)/.test(name)))
                 assert.equal(await releaseOf(lab, host), "current");
             await assertPatched(lab, hosts);
+            if (profile === "local-balancer")
+                assert.match(await lab.on("cp1", "ss -Htnp state established dst 127.0.0.1:7443"), /"kubelet"/);
             await healthy(lab);
             await assertNothingToUpgrade(lab);
             await assertEmptyPreview(lab);

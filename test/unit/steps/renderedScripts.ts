@@ -169,6 +169,7 @@ export const SENT: readonly string[] = [
     release.inspectScript(sampleInventory(), controlPlane, to),
     release.prepareScript(sampleInventory(), controlPlane, change),
     release.activateScript(sampleInventory(), controlPlane, change),
+    release.useLocalBalancerScript(sampleInventory()),
     release.restartScript(release.SERVICES),
     release.rollBackScript("1", release.SERVICES),
     release.canaryScript(controlPlane),

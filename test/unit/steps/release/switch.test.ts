@@ -159,6 +159,21 @@ describe("a staged release", () => {
         );
     });
 
+    it("has the new kubelet bypass the node-local load balancer, until it is verified or rolled back", () => {
+        const local = { ...inventory, endpoint: { ...inventory.endpoint, localBalancerPort: 7443 } };
+        const file = "/etc/kubernetes/kubelet.conf";
+        const kubeconfig = (server) => `- cluster:\n    server: https://${server}\n    tls-server-name: kubernetes\n`;
+        host.write(file, kubeconfig("127.0.0.1:7443"), 0o600);
+        const before = inUse();
+        run(PREPARE, scripts.activateScript(local, cp1, change));
+        assert.equal(host.read(file), kubeconfig(`${cp1.address}:6443`));
+        run(ROLL_BACK);
+        assert.deepEqual(inUse(), before);
+        run(PREPARE, scripts.activateScript(local, cp1, change), scripts.useLocalBalancerScript(local));
+        assert.deepEqual([host.read(file), host.mode(file)], [kubeconfig("127.0.0.1:7443"), "0600"]);
+        assert.equal(host.calls().at(-1), "systemctl restart kubelet");
+    });
+
     it("is rolled back when a crash-looping server exits just after it was listed", () => {
         const before = inUse();
         run(PREPARE, ACTIVATE);

@@ -3,7 +3,13 @@ import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPor
 import type { ReportedKey, RunningComponents } from "../../../../../maintenance/cluster/releases";
 import { isNode } from "../../../../../model/hosts";
 import { minorDistance, type Release, type ReleaseKey } from "../../../../../model/release";
-import { type Addon, addonImage, ADDONS, type Service } from "../../../../../steps/release/releaseScripts";
+import {
+    type Addon,
+    addonImage,
+    ADDONS,
+    bypassesLocalBalancer,
+    type Service,
+} from "../../../../../steps/release/releaseScripts";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
 import { brokenByServersEnd, isApiStopped, isBalancer, isMemberUp, isReady, isUp } from "./worldRules";
@@ -15,6 +21,8 @@ export interface SimInstallation {
     readonly running: Partial<Record<Service, Release>>;
     backup?: Release;
     isPrepared: boolean;
+    /** Whether kubelet.conf names its own API server instead of the node-local load balancer. */
+    isBypassing?: boolean;
     updates: string[];
     /** Whether the updates bring a kernel. */
     hasKernelUpdate: boolean;
@@ -228,13 +236,15 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 own.backup ??= own.files;
                 own.isPrepared = true;
             }),
-            activate: script((own, name, { restarts }) => {
+            activate: script((own, name, change) => {
+                const { restarts } = change;
                 const host = world.hosts.get(name)!;
                 if (!own.isPrepared) throw failed(name, "activating an unprepared release");
                 if (restarts.includes("control-plane") && !isApiStopped(world, host))
                     broken(`manifests of ${name} replaced while its kubelet runs`);
                 // The timer that starts kubelet is cancelled.
                 if (isApiStopped(world, host)) host.apiStoppedAt = Infinity;
+                own.isBypassing = bypassesLocalBalancer(world.inventory, host.host, change);
                 switchTo(name, releases.staged, restarts);
                 if (own.fault === "activation") throw failed(name, "activating the release");
             }),
@@ -242,9 +252,13 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if (own.fault === "restart") throw failed(name, "restarting services");
                 restart(world, name, services);
             }),
+            useLocalBalancer: script((own, name) => {
+                if (!isReady(world, world.hosts.get(name)!)) broken(`kubelet of ${name} may reach an older API server`);
+                own.isBypassing = false;
+            }),
             rollBack: script((own, name, _runId, services) => {
                 if (own.backup === undefined) return;
-                own.isPrepared = false;
+                own.isPrepared = own.isBypassing = false;
                 if (services.includes("control-plane")) {
                     if (!world.apiDrained.has(name)) broken(`the API server of ${name} rolled back in rotation`);
                     world.hosts.get(name)!.apiStoppedAt = Infinity;

@@ -62,6 +62,8 @@ export async function upgradeOf(world: World, options: Partial<UpgradeOptions> =
 export function assertConsistent(world: World): void {
     assertNothingBroken(world);
     assertNothingLeft(world);
+    for (const [name, { isBypassing }] of Object.entries(world.releases!.hosts))
+        assert.ok(!isBypassing, `kubelet of ${name} bypasses its load balancer`);
     for (const [name, { files, running }] of Object.entries(world.releases!.hosts))
         for (const [service, started] of Object.entries(running))
             for (const key of READ_AT_STARTUP[service as Service])

@@ -45,7 +45,11 @@ const SCENARIOS: Record<string, Scenario> = {
     },
 };
 
-const TOPOLOGIES = { stacked: sampleInventory(), external: inventoryWithExternalEtcd() };
+const stacked = sampleInventory();
+const TOPOLOGIES = {
+    stacked: { ...stacked, endpoint: { ...stacked.endpoint, localBalancerPort: 7443 } },
+    external: inventoryWithExternalEtcd(),
+};
 
 function smallWorld(topology: keyof typeof TOPOLOGIES): World {
     const inventory = TOPOLOGIES[topology];
