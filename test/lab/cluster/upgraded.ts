@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import path from "node:path";
-import { type ReleaseName, releaseVersions } from "../../../lab/artifacts/labReleases";
+import { labReleases, type ReleaseName, releaseVersions } from "../../../lab/artifacts/labReleases";
 import { ensureReleaseConfig } from "../../../lab/cluster/stackConfig";
 import { prepareLab } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
@@ -38,11 +38,15 @@ export function upgraded(lab: ClusterLab, rate: number): void {
     });
 }
 
-/** Creates the lab's cluster with the older release. */
-export async function olderCluster(lab: ClusterLab, profile = "default"): Promise<void> {
-    await prepareLab(new Progress(), "older");
+/** Creates the lab's cluster with a release that can be upgraded. */
+export async function olderCluster(
+    lab: ClusterLab,
+    profile = "default",
+    release: ReleaseName = "older",
+): Promise<void> {
+    await prepareLab(new Progress(), release);
     await lab.start();
-    const { status, stdout, stderr } = await lab.lab("up", "--release", "older", "--profile", profile);
+    const { status, stdout, stderr } = await lab.lab("up", "--release", release, "--profile", profile);
     assert.equal(status, 0, stderr + stdout);
     await lab.readEnvironment();
 }
@@ -92,7 +96,7 @@ export async function releaseOf(lab: ClusterLab, host: string): Promise<ReleaseN
         grep -hs -e 'image:' -e kubernetesVersion -e imageTag /etc/kubernetes/manifests/* /etc/kubernetes/quorate/cluster.yaml
         for pid in $(pgrep -f '^(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) '); do /proc/$pid/exe --version | head -n 1; done`,
     );
-    const release = (["older", "current"] as const).find((name) => {
+    const release = (Object.keys(labReleases) as ReleaseName[]).find((name) => {
         const { kubernetes, etcd, containerd, pause } = releaseVersions(name);
         return found
             .split("\n")
