@@ -51,16 +51,12 @@ const groupOf = (target: string): Group => (target.startsWith("ingress/") ? "ing
 /** What the prober and the run's events say together. Only requests that users would send are counted. */
 export function figures({ report, phases, window, pods, balancers }: Measured): Figures {
     const counted = report.targets.filter(({ counted: counts }) => counts);
-    const requests = (group: Group): Requests => {
-        const targets = counted.filter(({ name }) => groupOf(name) === group);
-        return { failed: sum(targets.map(({ failed }) => failed)), sent: sum(targets.map(({ sent }) => sent)) };
-    };
     const closed = report.closedLoop.filter(({ target }) => groupOf(target) === "ingress");
     const spans = phaseSpans(phases, window.end);
     const balancersFrom = spans.find(({ host }) => balancers.includes(host))?.start;
     return {
-        ingress: requests("ingress"),
-        api: requests("api"),
+        ingress: requestsOf(report, "ingress"),
+        api: requestsOf(report, "api"),
         closedLoop: { failed: sum(closed.map(({ failed }) => failed)), sent: sum(closed.map((one) => one.requests)) },
         longestOutage: Math.max(0, ...counted.map(({ longestOutage }) => longestOutage)) / 1000,
         time: inSeconds(overhead(spans, window)),
@@ -74,6 +70,12 @@ export function figures({ report, phases, window, pods, balancers }: Measured): 
             },
         }),
     };
+}
+
+/** The requests of one kind that users would send. */
+export function requestsOf(report: ProbeReport, group: Group): Requests {
+    const targets = report.targets.filter(({ name, counted }) => counted && groupOf(name) === group);
+    return { failed: sum(targets.map(({ failed }) => failed)), sent: sum(targets.map(({ sent }) => sent)) };
 }
 
 function failedBefore({ failures }: ProbeReport, group: Group, time: number): number {

@@ -6,6 +6,7 @@ import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { labNetwork } from "../../lab/topology";
 import type { Prober } from "../../maintenance/engine/session";
+import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";
 import { parseEvents } from "../../maintenance/probe/maintenanceEvents";
 import { probeReportSchema } from "../../maintenance/probe/reportShape";
@@ -75,7 +76,7 @@ async function underLoad(run: WayRun, application: Application): Promise<Figures
     const census = await startCensus(() => podsOf(cluster, application), workers, systemClock);
     let prober: Prober | undefined;
     try {
-        prober = await startProber(folder, proberOptions(application), (line) => detail(line.trim()));
+        prober = await startProber(folder, proberOptions(application.host), (line) => detail(line.trim()));
         const window = await work(run);
         detail("waiting until the cluster is whole");
         await awaitNodes(cluster, abortableClock(stop));
@@ -118,7 +119,7 @@ function eventsFile(folder: string): string {
 }
 
 /** The same for every way: 100 ingress requests a second, and the prober's own rates of API reads, writes and a watch. */
-function proberOptions({ host }: Application) {
+export function proberOptions(host: string): RunOptions {
     return {
         outputs: outputsPath(),
         cwd: process.cwd(),
