@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { healthy } from "../cluster/healthy";
-import { nothingLeft, traces, unchanged } from "../cluster/traces";
+import { traces } from "../cluster/traces";
 import { assertNothingToUpgrade, olderCluster, releaseOf, stage, upgrade } from "../cluster/upgraded";
 import { ClusterLab, orSkip } from "../clusterLab";
 import { RATE, underLoad } from "../probing";
@@ -22,7 +22,7 @@ function compactCluster(release) {
 
 async function assertUpgradedTo(lab: ClusterLab, release) {
     for (const host of HOSTS) assert.equal(await releaseOf(lab, host), release);
-    await nothingLeft(lab);
+    await healthy(lab);
     await assertNothingToUpgrade(lab);
 }
 
@@ -40,14 +40,14 @@ describe("an upgrade from Kubernetes 1.34", function () {
         );
         await until(`${OWN_API} get --raw ${REMOVED}`);
         await healthy(lab);
-        const before = await traces(lab);
+        const before = await traces(lab, HOSTS);
         const { status, stderr } = await lab.quorate("upgrade", "--no-snapshot", "--no-probe");
         assert.equal(status, 4, stderr);
         assert.match(
             stderr,
             /Kubernetes 1\.35 removes storage\.k8s\.io\/v1alpha1 volumeattributesclasses, but clients/,
         );
-        await unchanged(lab, before);
+        assert.deepEqual(await traces(lab, HOSTS), before);
 
         await lab.on("cp1", `mv /root/kube-apiserver.yaml ${MANIFEST}`);
         await until(`${OWN_API} get --raw ${REMOVED} 2>&1 | grep -q NotFound`);
