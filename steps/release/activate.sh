@@ -1,4 +1,5 @@
-# Puts the prepared release in place, and restarts only containerd. On a control plane, kubelet is stopped. Needs switch.sh.
+# Puts the prepared release in place, and restarts only containerd. On a control plane, kubelet is stopped. Needs switch.sh
+# and kubeletServer.sh.
 is_prepared || { echo "this run has not prepared the host" >&2; exit 1; }
 printf '%s\n' "${release[@]}" | cmp -s - "$staged_directory/release" || { echo "the release of this run is not staged" >&2; exit 1; }
 # The timer would restart the etcd member with its new manifest at a time that no health gate has checked.

@@ -120,8 +120,8 @@ export function bypassesLocalBalancer(
 /** Ends {@link bypassesLocalBalancer}, with a restart of kubelet; idempotent. */
 export function useLocalBalancerScript({ endpoint }: ClusterInventory): string {
     const settings = { server: `https://${LOOPBACK}:${endpoint.localBalancerPort}` };
-    const body = 'set_kubelet_server "$server"\ntimeout 120 systemctl restart kubelet';
-    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, load("switch.sh"), body);
+    const body = 'set_kubelet_server "$server" && timeout 120 systemctl restart kubelet';
+    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, load("kubeletServer.sh"), body);
 }
 
 /** Puts the prepared release in place; idempotent. */
@@ -137,7 +137,7 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
             : "",
         kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
     };
-    const texts = ["switch.sh", "activate.sh"].map(load);
+    const texts = ["switch.sh", "kubeletServer.sh", "activate.sh"].map(load);
     return maintenanceScript("activate-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
 }
 

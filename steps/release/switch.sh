@@ -21,14 +21,6 @@ replace_all() {
     find "$1" -type f "${@:2}" | sort | while read -r file; do replace "$file" "${file#"$1"}"; done
 }
 
-# set_kubelet_server URL: kubelet connects there after its next start.
-set_kubelet_server() {
-    local file=/etc/kubernetes/kubelet.conf
-    cp -p "$file" "$backup/edited"
-    sed -i "s|^    server: .*|    server: $1|" "$backup/edited"
-    replace "$backup/edited" "$file"
-}
-
 # switch_to RELEASE: makes it the active one. These files are edited, not restored, because `pulumi up` owns the rest of their text.
 switch_to() {
     local file
