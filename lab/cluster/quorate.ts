@@ -49,6 +49,12 @@ export async function upgradeCluster(options: readonly string[]): Promise<number
     return underLoad("upgrade", options);
 }
 
+/** Whether the cluster runs the release that its stack declares. */
+export async function hasNothingToUpgrade(): Promise<boolean> {
+    const { stdout } = await finish(process.execPath, quorateWords("upgrade", "--dry-run", "--reboot", "never"));
+    return stdout.startsWith("Nothing to upgrade");
+}
+
 /** Adds `--no-snapshot` if the cluster has no snapshot policy. @param outputs the stack's outputs, as JSON */
 export function withSnapshotOption(options: readonly string[], outputs: string): readonly string[] {
     const { inventory } = JSON.parse(outputs) as { inventory?: Partial<ClusterInventory> };

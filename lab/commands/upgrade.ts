@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { labReleases, type ReleaseName } from "../artifacts/labReleases";
 import { bringUp, outputsPath, saveOutputs } from "../cluster/cluster";
 import { ensureCompiled } from "../cluster/compiled";
-import { hasCluster, upgradeCluster, withSnapshotOption } from "../cluster/quorate";
+import { hasCluster, hasNothingToUpgrade, upgradeCluster, withSnapshotOption } from "../cluster/quorate";
 import { readClusterStack } from "../cluster/stack";
 import { ensureReleaseConfig } from "../cluster/stackConfig";
 import { LabError } from "../errors";
@@ -11,7 +11,7 @@ import { Progress } from "../progress";
 import { labReleaseName, recordRelease } from "../releaseChoice";
 
 /**
- * `npm run lab -- upgrade [OPTION...]`: stages the release that follows the lab's, if there is one, then upgrades under load.
+ * `npm run lab -- upgrade [OPTION...]`: stages the next release once the cluster runs the lab's present one, then upgrades under load.
  * @returns the exit code of `quorate upgrade`
  */
 export async function upgrade(options: readonly string[]): Promise<number> {
@@ -24,8 +24,8 @@ export async function upgrade(options: readonly string[]): Promise<number> {
     await whileLocked(async () => {
         const { next } = labReleases[await labReleaseName()];
         // A `pulumi up` outside the lab's commands may have changed the outputs.
-        if (next === undefined) await saveOutputs();
-        else await stageRelease(next, progress);
+        await saveOutputs();
+        if (next !== undefined && (await hasNothingToUpgrade())) await stageRelease(next, progress);
     });
     return upgradeCluster(withSnapshotOption(options, await readFile(outputsPath(), "utf8")));
 }
