@@ -119,9 +119,9 @@ export function bypassesLocalBalancer(
 
 /** Ends {@link bypassesLocalBalancer}, with a restart of kubelet; idempotent. */
 export function useLocalBalancerScript({ endpoint }: ClusterInventory): string {
-    const settings = { server: `https://${LOOPBACK}:${endpoint.localBalancerPort}` };
-    const body = 'set_kubelet_server "$server" && timeout 120 systemctl restart kubelet';
-    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, load("kubeletServer.sh"), body);
+    const settings = { balancer: `${LOOPBACK}:${endpoint.localBalancerPort}` };
+    const texts = ["kubeletServer.sh", "useLocalBalancer.sh"].map(load);
+    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, RETRY, ...texts);
 }
 
 /** Puts the prepared release in place; idempotent. */

@@ -14,3 +14,5 @@ replace_all "$backup/files" ! -path '*/manifests/*'
 replace_all "$backup/files" -path '*/manifests/*'
 xargs -r rm -f <"$backup/absent"
 switch_to "$backup/release"
+# The last call of a rollback restarts nothing. Afterwards `pulumi up` may change the host, so a resumed run needs a new backup.
+[ ${#restarts[@]} -gt 0 ] || rm -f "$backup/run"

@@ -19,6 +19,8 @@ type Scope = HostScope<UpgradeContext>;
 
 /** In the notes: how the host is restarted, written before it is. */
 const RESTART = "restart";
+/** In the notes of the last member to get a new etcd minor version: its boot ID before the activation. */
+const BOOT_BEFORE = "boot-id-before-activation";
 type Restart = "reboot" | "services" | "services restarted";
 
 const workOf = ({ settings, host }: Scope): HostWork => settings.upgrade.hosts[host.name] as HostWork;
@@ -53,6 +55,29 @@ function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
     };
 }
 
+/** Whether the last member may have started its new etcd minor version, which upgrades the data of all members. */
+async function hasBootedIrreversibly({ host, ports, notes }: Scope): Promise<boolean> {
+    const before = notes.read(BOOT_BEFORE);
+    return before !== undefined && (await ports.hosts.bootId(host.name)) !== before;
+}
+
+/** Restores the files that the run has replaced, and restarts nothing. */
+async function restoreFiles(scope: Scope): Promise<void> {
+    if (!changesRelease(scope) || (await hasBootedIrreversibly(scope))) return;
+    await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], reportTo(scope));
+}
+
+/** For a phase whose undo starts kubelet, which must not read the configuration that {@link prepareRelease} has written. */
+export function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
+    return {
+        ...phase,
+        async undo(scope) {
+            await restoreFiles(scope);
+            await phase.undo?.(scope);
+        },
+    };
+}
+
 /** Comes before the drain, so that a release that cannot be activated stops nothing. */
 export const prepareRelease: Phase<Scope> = {
     name: "prepare-release",
@@ -66,7 +91,7 @@ export const prepareRelease: Phase<Scope> = {
             throw new RefusedError(`upgrade of ${host.name}`, [errorLine(error)], "fix this, then run again");
         });
     },
-    undo: (scope) => scope.ports.releases.rollBack(scope.host.name, scope.runId, [], reportTo(scope)),
+    undo: restoreFiles,
 };
 
 /** Packages are never rolled back. */
@@ -88,12 +113,19 @@ export const activateRelease: Phase<Scope> = {
     title: ({ host }) => `activate the staged release on ${host.name}`,
     shouldRun: changesRelease,
     async run(scope) {
+        const { host, ports, notes } = scope;
+        if (workOf(scope).isIrreversible && notes.read(BOOT_BEFORE) === undefined)
+            await notes.write(BOOT_BEFORE, await ports.hosts.bootId(host.name));
         await scope.ports.releases
             .activate(scope.host.name, changeOf(scope), reportTo(scope))
             .catch(rethrowAsReleaseFailure(scope));
     },
     async undo(scope) {
         const { host, ports, runId } = scope;
+        if (await hasBootedIrreversibly(scope)) {
+            scope.progress.warn("it keeps the new release: it has rebooted, and etcd may have upgraded its data");
+            return ports.releases.activate(host.name, changeOf(scope), reportTo(scope));
+        }
         // A member that has never restarted still runs the previous release.
         const restarts = workOf(scope).restarts.filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
         const warn = (error: unknown): void => {
@@ -164,7 +196,8 @@ export const useLocalBalancer: Phase<Scope> = {
     purpose: "change",
     title: ({ host }) => `reconnect the kubelet of ${host.name} to its node-local load balancer`,
     shouldRun: (scope) => bypassesLocalBalancer(scope.inventory, scope.host, changeOf(scope)),
-    run: (scope) => scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)),
+    run: (scope) =>
+        scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)).catch(rethrowAsReleaseFailure(scope)),
 };
 
 /** A check whose timeout rolls a new release back. Only for checks that come before the host's return to rotation. */

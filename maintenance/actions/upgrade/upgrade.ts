@@ -34,6 +34,7 @@ import {
     orRollBack,
     prepareRelease,
     restartHost,
+    restoringFilesFirst,
     useLocalBalancer,
     verifyRelease,
 } from "./hostPhases";
@@ -69,7 +70,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
             [installPackages],
             [moveLeaderAway, withdrawApi],
-            [stopApiServer({ withIngress: true })],
+            [restoringFilesFirst(stopApiServer({ withIngress: true }))],
             [again],
             [activateRelease],
         ],
@@ -90,7 +91,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [prepareRelease],
             [cordon],
             [moveLeaderAway, withdrawApi],
-            [stopApiServer({ withIngress: false })],
+            [restoringFilesFirst(stopApiServer({ withIngress: false }))],
             [againInPlace],
             [activateRelease],
         ],

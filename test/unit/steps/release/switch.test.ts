@@ -164,6 +164,7 @@ describe("a staged release", () => {
         const file = "/etc/kubernetes/kubelet.conf";
         const kubeconfig = (server) => `- cluster:\n    server: https://${server}\n    tls-server-name: kubernetes\n`;
         host.write(file, kubeconfig("127.0.0.1:7443"), 0o600);
+        host.fake("curl");
         const before = inUse();
         run(PREPARE, scripts.activateScript(local, cp1, change));
         assert.equal(host.read(file), kubeconfig(`${cp1.address}:6443`));
@@ -171,7 +172,15 @@ describe("a staged release", () => {
         assert.deepEqual(inUse(), before);
         run(PREPARE, scripts.activateScript(local, cp1, change), scripts.useLocalBalancerScript(local));
         assert.deepEqual([host.read(file), host.mode(file)], [kubeconfig("127.0.0.1:7443"), "0600"]);
-        assert.equal(host.calls().at(-1), "systemctl restart kubelet");
+        assert.match(host.calls().slice(-3).join("\n"), /:7443 .*readyz\nsystemctl restart kubelet\n.*healthz$/);
+    });
+
+    it("is backed up again when a run that was rolled back is resumed", () => {
+        run(PREPARE, ACTIVATE, ROLL_BACK, scripts.rollBackScript(change.runId, []));
+        host.write(`${MANIFESTS}/kube-apiserver.yaml`, "changed by pulumi up\n", 0o600);
+        const before = inUse();
+        run(PREPARE, ACTIVATE, ROLL_BACK);
+        assert.deepEqual(inUse(), before);
     });
 
     it("is rolled back when a crash-looping server exits just after it was listed", () => {

@@ -213,7 +213,9 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             stopApiServer: also(ports.hosts.stopApiServer, (_own, name) => {
                 if (!world.apiDrained.has(name)) broken(`the API server of ${name} stopped in rotation`);
             }),
-            startApiServer: also(ports.hosts.startApiServer, (_own, name, before) => {
+            startApiServer: also(ports.hosts.startApiServer, (own, name, before) => {
+                if (own.isPrepared && own.files !== releases.staged)
+                    broken(`the previous kubelet of ${name} started with the next one's configuration`);
                 if (before.apiStoppedAt !== undefined) startServices(world, name, ["kubelet", "control-plane"]);
                 const { readyAt } = world.hosts.get(name)!;
                 if (readyAt === Infinity) throw failed(name, "starting the API server");
@@ -240,7 +242,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 const { restarts } = change;
                 const host = world.hosts.get(name)!;
                 if (!own.isPrepared) throw failed(name, "activating an unprepared release");
-                if (restarts.includes("control-plane") && !isApiStopped(world, host))
+                if (restarts.includes("control-plane") && !isApiStopped(world, host) && own.files !== releases.staged)
                     broken(`manifests of ${name} replaced while its kubelet runs`);
                 // The timer that starts kubelet is cancelled.
                 if (isApiStopped(world, host)) host.apiStoppedAt = Infinity;
@@ -265,6 +267,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 }
                 switchTo(name, own.backup, services);
                 restart(world, name, services);
+                if (services.length === 0) own.backup = undefined;
             }),
             canary: script((_own, name) => {
                 if (!isReady(world, world.hosts.get(name)!) || hasFault(world, name, "canary"))

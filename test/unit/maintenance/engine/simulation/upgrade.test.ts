@@ -171,6 +171,22 @@ describe("a simulated upgrade @simulation", function () {
                 }));
         }
 
+    it("keeps a new etcd minor version on the last member if that has rebooted before the abort", async () => {
+        const world = smallWorld("external");
+        prepare(world, SCENARIOS["a minor version of etcd"]!);
+        const { run, abort, drive } = await upgradeOf(world);
+        const last = drive.plan.steps.filter(({ sequence }) => sequence === "etcd").at(-1)!.hosts[0]!;
+        const killedAfter = (entry) =>
+            `${entry.host} ${entry.phase} ${entry.state}` === `${last} activate-release finished`;
+        assert.ok(await isKilled(run({ killedAfter })));
+        const { staged, hosts } = world.releases!;
+        world.hosts.get(last)!.boots++;
+        hosts[last]!.running.etcd = staged;
+        await abort();
+        assertConsistent(world);
+        assert.equal(hosts[last]!.files, staged);
+    });
+
     for (const fault of ["crash-loop", "canary"] as const)
         for (const [title, topology] of [
             ["a minor version", "stacked"],
