@@ -30,14 +30,16 @@ describe("an upgrade from Kubernetes 1.34", function () {
     this.timeout(30 * 60_000);
     const lab = compactCluster("oldest");
     const until = (command) => lab.on("cp1", `for _ in $(seq 180); do ${command} && exit; sleep 1; done; exit 1`);
+    const serveAlpha = (isServed) =>
+        lab.on(
+            "cp1",
+            `sed -e /--runtime-config=/d -e '/^    - kube-apiserver$/a\\    - --runtime-config=storage.k8s.io/v1alpha1=${isServed}' \\
+                ${MANIFEST} >/root/edited && mv /root/edited ${MANIFEST}`,
+        );
 
     it("is refused before anything stops, while a client uses an API that 1.35 removes", async () => {
         await stage(lab, "older");
-        await lab.on(
-            "cp1",
-            `cp ${MANIFEST} /root && sed '/^    - kube-apiserver$/a\\    - --runtime-config=storage.k8s.io/v1alpha1=true' \\
-                /root/kube-apiserver.yaml >/root/edited && mv /root/edited ${MANIFEST}`,
-        );
+        await serveAlpha(true);
         await until(`${OWN_API} get --raw ${REMOVED}`);
         await healthy(lab);
         const before = await traces(lab, HOSTS);
@@ -49,8 +51,10 @@ describe("an upgrade from Kubernetes 1.34", function () {
         );
         assert.deepEqual(await traces(lab, HOSTS), before);
 
-        await lab.on("cp1", `mv /root/kube-apiserver.yaml ${MANIFEST}`);
+        await serveAlpha(false);
         await until(`${OWN_API} get --raw ${REMOVED} 2>&1 | grep -q NotFound`);
+        await until(`${OWN_API} -n kube-system get pod kube-apiserver-cp1 -o yaml | grep -q v1alpha1=false`);
+        await lab.on("cp1", `${OWN_API} -n kube-system wait pod kube-apiserver-cp1 --for condition=Ready --timeout 3m`);
         await healthy(lab);
     });
 
