@@ -23,7 +23,11 @@ export async function withHosts<T>(
 ): Promise<T> {
     const source = outputsSource(options);
     const { inventory } = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
-    const remote = openSsh({ identity: sshIdentity(options, io.environment), proxy: inventory.proxy });
+    const remote = openSsh({
+        identity: sshIdentity(options, io.environment),
+        proxy: inventory.proxy,
+        minTimeout: options.explicitTimeout,
+    });
     try {
         return await work({ inventory, remote });
     } finally {

@@ -1,5 +1,4 @@
 import * as actions from "../actions/actions";
-import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
@@ -24,9 +23,6 @@ import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 
-/** A host that is booting is dialled again and again. */
-const DIAL_TIMEOUT = Duration.seconds(5);
-
 /** Works on the cluster that the options name, and then closes its connections. Its API is opened at first use. @throws ConfigError */
 export async function withCluster<T>(
     options: ClusterOptions,
@@ -39,7 +35,7 @@ export async function withCluster<T>(
     let opened: ClusterAccess | undefined;
     const access = () => (opened ??= accessTo(outputs, options, io.environment));
     const identity = sshIdentity(options, io.environment);
-    const remote = openSsh({ identity, proxy: inventory.proxy, dialTimeout: DIAL_TIMEOUT });
+    const remote = openSsh({ identity, proxy: inventory.proxy, minTimeout: options.explicitTimeout });
     try {
         return await work({
             inventory,

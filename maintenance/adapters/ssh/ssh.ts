@@ -33,10 +33,14 @@ export interface SshOptions {
     readonly proxy?: SshProxy | undefined;
     /** How long a host may take to answer a dial, retries included; 5 s when left out. */
     readonly dialTimeout?: Duration;
+    /** For slow hosts: raises every command's timeout, and the default of `dialTimeout`, to this. */
+    readonly minTimeout?: Duration | undefined;
 }
 
 /** sshd's default MaxSessions is 10; two are left for people. */
 const MAX_CHANNELS = 8;
+/** A host that is booting is dialled again and again. */
+const DIAL_TIMEOUT = Duration.seconds(5);
 const DEFAULT_TIMEOUT = Duration.seconds(30);
 
 interface Connection {
@@ -54,7 +58,7 @@ class SshRemote implements Remote, Tunnels {
     private readonly dialTimeout: Duration;
 
     constructor(private readonly options: SshOptions) {
-        this.dialTimeout = options.dialTimeout ?? Duration.seconds(5);
+        this.dialTimeout = options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
     }
 
     /**
@@ -67,7 +71,7 @@ class SshRemote implements Remote, Tunnels {
         try {
             return await limit(async () => {
                 await lookFirst();
-                return execute(client, host, command, options);
+                return execute(client, host, command, options.stdin, this.raised(options.timeout ?? DEFAULT_TIMEOUT));
             });
         } catch (error) {
             if (error instanceof BrokenConnectionError) this.forget(host, pending);
@@ -96,6 +100,11 @@ class SshRemote implements Remote, Tunnels {
             pending.then(({ client }) => client.end()).catch(() => undefined);
         }
         this.connections.clear();
+    }
+
+    private raised(timeout: Duration): Duration {
+        const { minTimeout = timeout } = this.options;
+        return minTimeout.isLongerThan(timeout) ? minTimeout : timeout;
     }
 
     private connection(host: RemoteHost, transport?: Transport): Promise<Connection> {
@@ -146,8 +155,13 @@ function keyOf({ address, ssh }: RemoteHost): string {
     return `${ssh.user}@${address}:${ssh.port}`;
 }
 
-function execute(client: Client, host: RemoteHost, command: string, options: ExecOptions): Promise<ExecResult> {
-    const timeout = options.timeout ?? DEFAULT_TIMEOUT;
+function execute(
+    client: Client,
+    host: RemoteHost,
+    command: string,
+    stdin: string | undefined,
+    timeout: Duration,
+): Promise<ExecResult> {
     // Opening a channel takes two round trips, within which the driver may stand still; ssh2 calls back outside of the fence.
     const lookAgain = AsyncResource.bind(lookFirst);
     return new Promise((resolve, reject) => {
@@ -179,7 +193,7 @@ function execute(client: Client, host: RemoteHost, command: string, options: Exe
                     reject(error as RemoteError);
                 }
             });
-            const input = remoteInput(`${MARK_ERRORS}\n${command}`, options.stdin);
+            const input = remoteInput(`${MARK_ERRORS}\n${command}`, stdin);
             lookAgain().then(() => void (hasFailed ? opened.close() : opened.end(input)), fail);
         };
         try {

@@ -41,6 +41,7 @@ export async function runStatus(outputs: StackOutputs, options: ClusterOptions, 
         identity: sshIdentity(options, io.environment),
         proxy: outputs.inventory.proxy,
         dialTimeout: options.timeout.times(DIAL_SHARE),
+        minTimeout: options.explicitTimeout,
     });
     try {
         const { inventory } = outputs;

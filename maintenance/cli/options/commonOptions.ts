@@ -14,6 +14,8 @@ export interface ClusterOptions {
     readonly json: boolean;
     readonly format?: DataFormat;
     readonly timeout: Duration;
+    /** `--timeout`, unless it is the command's default. */
+    readonly explicitTimeout?: Duration;
 }
 
 /** In which form programs are told; undefined for people. `--json` is short for `-o json`. */
@@ -41,6 +43,7 @@ export function addClusterOptions(
         ).argParser(contextName),
         timeoutOption(timeout),
     ]).forEach((option) => command.addOption(option));
+    command.on("option:timeout", () => command.setOptionValue("explicitTimeout", command.getOptionValue("timeout")));
     return addFormatOptions(command);
 }
 

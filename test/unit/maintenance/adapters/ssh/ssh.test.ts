@@ -249,6 +249,12 @@ describe("the SSH port", () => {
         await assert.rejects(hanging, /^RemoteError: cp1: timed out after 100ms running: hang$/);
     });
 
+    it("raises a command's timeout to the one that the operator has given", async () => {
+        const remote = open({ minTimeout: Duration.milliseconds(300) });
+        const hanging = remote.exec(server.asHost("cp1"), "hang", { timeout: Duration.milliseconds(100) });
+        await assert.rejects(hanging, /timed out after 300ms/);
+    });
+
     it("hears an answer that came while the process was stopped, although its time is over", async () => {
         const remote = open();
         await remote.exec(server.asHost("cp1"), "id");
