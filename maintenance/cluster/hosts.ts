@@ -55,7 +55,11 @@ export interface HostChanges {
     stopApiServer(host: string, options: StopOptions): Promise<void>;
     /** Undoes `stopApiServer` where there was no boot in between. */
     startApiServer(host: string, report?: Report): Promise<void>;
-    /** Orders a detached reboot and returns; the host may be gone before the answer. @returns whether it has answered */
+    /**
+     * Orders a detached reboot and returns; the host may be gone before the answer.
+     * @returns whether it has answered
+     * @throws RebootInhibitedError
+     */
     reboot(host: string): Promise<boolean>;
     /** Ends kubelet for good, so that a node that was removed does not register itself again. */
     stopKubelet(host: string): Promise<void>;
@@ -68,3 +72,11 @@ export interface HostChanges {
 
 /** Hosts over SSH. */
 export interface HostControl extends HostReadings, HostChanges {}
+
+/** A process on the host holds a systemd inhibitor lock that blocks shutdown, so no reboot was requested. */
+export class RebootInhibitedError extends Error {
+    constructor(inhibitors: string) {
+        super(`shutdown is blocked by: ${inhibitors}`);
+        this.name = "RebootInhibitedError";
+    }
+}

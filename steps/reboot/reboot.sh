@@ -2,4 +2,9 @@
 # ordered twice.
 unit=quorate-reboot
 timeout 120 systemctl is-active --quiet $unit && exit 0
+# From systemd 257 on, a block inhibitor also stops root's reboot, and nobody would see the unit fail.
+if [ "$(timeout 10 systemctl --version | awk 'NR == 1 { print $2 + 0 }')" -ge 257 ] 2>/dev/null; then
+    inhibitors=$(timeout 5 systemd-inhibit --list --no-legend --no-pager 2>/dev/null | awk '$NF == "block" && /[ :]shutdown[ :]/ { $1 = $1; print }')
+    [ -z "$inhibitors" ] || { echo "inhibited ${inhibitors//$'\n'/; }"; exit 0; }
+fi
 systemd-run --quiet --collect --no-block --unit=$unit systemctl reboot

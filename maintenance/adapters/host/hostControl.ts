@@ -11,7 +11,7 @@ import {
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
-import type { HostControl, IngressRoute, Proof } from "../../cluster/hosts";
+import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
 import { unservedByBalancer } from "../haproxy/balancerService";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { openAllBalancers } from "../pound/loadBalancers";
@@ -77,7 +77,8 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         startApiServer: (host, report) => change(host, START, report),
         async reboot(host) {
             try {
-                await run(host, REBOOT, "ordering a reboot");
+                const [, inhibitors] = /^inhibited (.*)/.exec(await run(host, REBOOT, "ordering a reboot")) ?? [];
+                if (inhibitors !== undefined) throw new RebootInhibitedError(inhibitors);
                 return true;
             } catch (error) {
                 if (!mayHaveRebooted(error)) throw error;

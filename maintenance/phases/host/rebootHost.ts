@@ -4,6 +4,7 @@ import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
+import { RebootInhibitedError } from "../../cluster/hosts";
 import { apiBehindBalancers, behindBalancers } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 
@@ -12,6 +13,8 @@ export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
 /** One question may go wrong. */
 const ANSWER = Duration.seconds(10);
+/** Short, because the last health gate ages meanwhile. */
+const INHIBITORS = Duration.seconds(60);
 
 /** What a host said of itself; an error when it did not answer. */
 type Seen = { readonly bootId: string } | { readonly silent: string };
@@ -28,11 +31,29 @@ export const rebootHost: Phase<HostScope> = {
         const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
         const isDue = (await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)));
-        const isTold = isDue && (await order(scope));
+        const isTold = isDue && (await orderWhenUninhibited(scope));
         if (!isTold && noted === undefined) throw new Error(untold(scope.host.name));
         await awaitNewBoot(scope, before);
     },
 };
+
+/** @returns whether an order was sent @throws DeadlineError naming the inhibitors */
+async function orderWhenUninhibited(scope: HostScope): Promise<boolean> {
+    const result = await until<boolean | RebootInhibitedError>({
+        what: `the inhibitor locks on ${scope.host.name} to be released (see systemd-inhibit --list)`,
+        deadline: INHIBITORS,
+        clock: scope.ports.clock,
+        observe: () =>
+            order(scope).catch((error: unknown) => {
+                if (error instanceof RebootInhibitedError) return error;
+                throw error;
+            }),
+        satisfied: (found) => typeof found === "boolean",
+        describe: errorLine,
+        report: (line) => scope.progress.report(line),
+    });
+    return result === true;
+}
 
 /**
  * An order without an answer may have met a connection that was dead already: a host that is still there gets it once more.

@@ -15,6 +15,7 @@ import { takeAddressBack } from "../../../../../maintenance/phases/address/takeA
 import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { RebootInhibitedError } from "../../../../../maintenance/cluster/hosts";
 import { RebootingHost } from "../rebootingHost";
 
 describe("rebooting a host", () => {
@@ -36,6 +37,20 @@ describe("rebooting a host", () => {
             "leader away from cp1",
             "reboot cp1",
         ]);
+    });
+
+    it("is ordered again once an inhibitor lock is released", async () => {
+        const host = new RebootingHost("w1");
+        host.bootIds = ["b-1", "b-2"];
+        host.orders = [new RebootInhibitedError("APT"), true];
+        await rebootHost.run(host.scope);
+        assert.deepEqual(host.done, ["note boot-id", "reboot w1", "reboot w1"]);
+    });
+
+    it("names an inhibitor lock that stays", async () => {
+        const host = new RebootingHost("w1");
+        host.orders = [new RebootInhibitedError("backup 0 root 812")];
+        await assert.rejects(rebootHost.run(host.scope), /after 60s .* inhibitor locks on w1 .*: backup 0 root 812$/);
     });
 
     it("is not ordered again when the run died after the host had rebooted", async () => {
