@@ -6,7 +6,7 @@ import { machines } from "../machines";
 import { type HostScript, loadScript } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
 import { SETTINGS_DIRECTORY } from "./componentArgs";
-import { certificateNames, renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
+import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
 
 /** kubeadm's phases by what they touch: the single host, or the cluster as a whole. */
@@ -112,7 +112,6 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
             ...membershipSettings(config),
             // A recovery has API servers leave out lost members: they ask them again when others are there in their place.
             ...(isExternal(config) && { machines: machines(etcdHosts(config)) }),
-            certificate_names: certificateNames(config),
             configuration: configurationHash(config, host),
         },
         files: [{ path: `${SETTINGS_DIRECTORY}/join.yaml`, mode: "0600", content: renderJoinConfig(config, host) }],

@@ -1,28 +1,21 @@
 # The certificate that this API server shows. Needs steps.sh, secrets.sh.
 serving=/etc/kubernetes/pki/apiserver
 
-# lacks_a_name: whether clients may dial a name or an address that is not in it: a balancer that was added later, for example.
-lacks_a_name() {
-    local name kind
-    for name in "${certificate_names[@]}"; do
-        kind=-checkhost
-        [[ $name =~ ^[0-9.]+$|: ]] && kind=-checkip
-        openssl x509 -in $serving.crt -noout "$kind" "$name" | grep 'does match' >/dev/null || return 0
-    done
-    return 1
-}
+# names_in CERTIFICATE
+names_in() { openssl x509 -in "$1" -noout -ext subjectAltName | grep -o '\(DNS\|IP Address\):[^,]*' | sort -u; }
 
-# renew_serving_certificate: kubeadm keeps one that it finds, so another one is made aside. The API server reads it again by
-# itself; a turn that breaks off between key and certificate leaves a certificate that lacks the name still.
+# renew_serving_certificate: if a name was added or removed. kubeadm keeps a certificate that it finds, so another one is made aside. The
+# API server reloads it by itself; a step that is interrupted between key and certificate leaves the old names, and is repeated.
 renew_serving_certificate() {
     local made=$private/pki file
-    [ -e $serving.crt ] && lacks_a_name || return 0
-    changed "certificate of the API server"
+    [ -e $serving.crt ] || return 0
     mkdir -p -m 0700 "$made"
     cp -p /etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/ca.key "$made"
     awk -v folder="$made" '{ print } /^controlPlaneEndpoint:/ { print "certificatesDir: " folder }' \
         /etc/kubernetes/quorate/cluster.yaml | keep cluster.yaml
     limited 60 kubeadm init phase certs apiserver --config "$private/cluster.yaml"
+    [ "$(names_in "$made/apiserver.crt")" != "$(names_in $serving.crt)" ] || return 0
+    changed "certificate of the API server"
     for file in key crt; do
         (umask 077; cp "$made/apiserver.$file" "$serving.$file.new")
         sync -d "$serving.$file.new"

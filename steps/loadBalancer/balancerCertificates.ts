@@ -16,11 +16,7 @@ export function renderMakeCertificates(config: ClusterConfig, kubeconfigEdition:
     return {
         step: "make-balancer-certificates",
         settings: { certificate_names: certificateNames(config), kubeconfig_edition: kubeconfigEdition },
-        body: [
-            SECRETS,
-            loadScript(CONTROL_PLANE, "servingCertificate.sh"),
-            loadScript(__dirname, "makeCertificates.sh"),
-        ].join("\n"),
+        body: [SECRETS, loadScript(__dirname, "makeCertificates.sh")].join("\n"),
         output: "own",
     };
 }

@@ -1,13 +1,23 @@
 # What load balancers need that end TLS themselves: the endpoint's certificate, a front-proxy client certificate, and the seal by which
 # HAProxy knows what Pound has read. Made once, and anew when a name is lacking or the end may come first; later runs print the same again.
-# Needs steps.sh, secrets.sh, servingCertificate.sh; prints a secret.
+# Needs steps.sh, secrets.sh; prints a secret.
 kept=/etc/kubernetes/quorate/balancer-certificates
 # `pulumi up` asks again when the administrator's kubeconfig, which lives for a year, has 60 days left.
 until_asked_again=$((305 * 86400))
 open_private
 made=$private/certificates
 mkdir -m 0700 "$made"
-serving=$made/endpoint
+
+# lacks_a_name: whether clients may connect to a name or an address that is not in the endpoint's certificate.
+lacks_a_name() {
+    local name kind
+    for name in "${certificate_names[@]}"; do
+        kind=-checkhost
+        [[ $name =~ ^[0-9.]+$|: ]] && kind=-checkip
+        openssl x509 -in "$made/endpoint.crt" -noout "$kind" "$name" | grep 'does match' >/dev/null || return 0
+    done
+    return 1
+}
 
 are_good() {
     limited 10 tar -xzf "$kept" -C "$made" || return 1

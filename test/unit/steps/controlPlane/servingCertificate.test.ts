@@ -8,7 +8,7 @@ const FOLDER = `${__dirname}/../../../../steps/controlPlane`;
 const step = {
     step: "member",
     bringsLibrary: true,
-    settings: { address: "10.89.0.21", certificate_names: ["10.89.0.10", "lb1", "10.89.0.11", "lb3"] },
+    settings: { address: "10.89.0.21" },
     body: `${["secrets.sh", "servingCertificate.sh"].map((name) => loadScript(FOLDER, name)).join("\n")}
 open_private
 renew_serving_certificate`,
@@ -56,15 +56,18 @@ describe("the certificate of an API server", () => {
     it("is made anew when the endpoint gets another name", () => {
         certificate(host(), "DNS:lb1,DNS:lb3,DNS:old.example.org,IP:10.89.0.10,IP:10.89.0.11");
         certificate(host(), "DNS:lb1,DNS:lb3,DNS:k8s.example.org,IP:10.89.0.10,IP:10.89.0.11", "/made/apiserver.crt");
-        const names = ["10.89.0.10", "k8s.example.org", "lb1", "10.89.0.11", "lb3"];
-        const renamed = { ...step, settings: { ...step.settings, certificate_names: names } };
-        assert.deepEqual(host().changes(renamed), ["certificate of the API server"]);
+        assert.deepEqual(host().changes(step), ["certificate of the API server"]);
         assert.equal(host().read(CERTIFICATE), host().read("/made/apiserver.crt"));
-        assert.deepEqual(host().changes(renamed), []);
+        assert.deepEqual(host().changes(step), []);
     });
 
-    it("stays when it has all names, and more", () => {
-        certificate(host(), "DNS:lb1,DNS:lb3,DNS:cp1,IP:10.89.0.10,IP:10.89.0.11,IP:10.96.0.1");
+    it("is reissued when a name is removed", () => {
+        certificate(host(), "DNS:lb1,DNS:lb3,DNS:old.example.org,IP:10.89.0.10,IP:10.89.0.11");
+        assert.deepEqual(host().changes(step), ["certificate of the API server"]);
+    });
+
+    it("stays when it has the same names in another order", () => {
+        certificate(host(), "DNS:lb3,IP:10.89.0.11,DNS:lb1,IP:10.89.0.10");
         assert.deepEqual(host().changes(step), []);
     });
 
