@@ -4,6 +4,7 @@ import { evictionOutlastsReturn, graceOutlastsReports, leaseTimes } from "./fail
 import {
     addressesInHostNetwork,
     nameOfTheEndpoint,
+    nodesOnOneLink,
     ordinaryNetworks,
     roomForNodes,
     roomForServices,
@@ -50,6 +51,7 @@ const RULES: readonly Rule[] = [
     nameOfTheEndpoint,
     separateNetworks,
     ordinaryNetworks,
+    nodesOnOneLink,
     roomForNodes,
     roomForServices,
     uniquePools,

@@ -1,3 +1,4 @@
+import type { Cidr } from "./address";
 import type { ClusterConfig, HostConfig, Role } from "./clusterConfig";
 
 /** Hosts of one role, in the order of the configuration. */
@@ -40,4 +41,17 @@ export function ingressHosts(config: ClusterConfig): readonly HostConfig[] {
     const named = config.endpoint.ingressHosts;
     if (named.length === 0) return hostsWithRole(config, "control-plane");
     return config.hosts.filter((host) => named.includes(host.name));
+}
+
+/** The SSH user and port of a host. */
+export function sshLogin(
+    { ssh }: Pick<ClusterConfig, "ssh">,
+    { sshUser, sshPort }: Pick<HostConfig, "sshUser" | "sshPort">,
+): { readonly user: string; readonly port: number } {
+    return { user: sshUser ?? ssh.user, port: sshPort ?? ssh.port };
+}
+
+/** Every network that hosts are in. The first one has the VIP. */
+export function hostNetworks({ network }: Pick<ClusterConfig, "network">): readonly Cidr[] {
+    return [network.hosts, ...(network.additionalHosts ?? [])];
 }

@@ -1,18 +1,37 @@
 import { Cidr } from "./address";
 import type { ClusterConfig } from "./clusterConfig";
 import type { ConfigProblem } from "./configError";
-import { nodeHosts } from "./hosts";
+import { balancerHosts, hostNetworks, nodeHosts } from "./hosts";
 import { problem } from "./rule";
 
-type Network = ClusterConfig["network"];
+/** A configured network, with its key. */
+interface NamedNetwork {
+    readonly path: string;
+    readonly cidr: Cidr;
+}
+
+function namedNetworks({ network }: ClusterConfig): (NamedNetwork & { readonly key: keyof typeof EXAMPLES })[] {
+    const named = (key: keyof typeof EXAMPLES) => ({ key, path: `network.${key}`, cidr: network[key] });
+    const additional = (network.additionalHosts ?? []).map((cidr, index) => ({
+        ...named("hosts"),
+        path: `network.additionalHosts[${index}]`,
+        cidr,
+    }));
+    return [named("hosts"), ...additional, named("pods"), named("services")];
+}
 
 /** Hosts and a VIP have addresses of the hosts' network, each its own. */
-export function addressesInHostNetwork({ network, endpoint, hosts }: ClusterConfig): ConfigProblem[] {
-    const outside = hosts.flatMap((host, index) =>
-        network.hosts.contains(host.address)
-            ? unusable(`hosts[${index}].address`, host.address, network)
-            : [problem(`hosts[${index}].address`, `${host.address} is outside network.hosts ${network.hosts}`)],
-    );
+export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
+    const { network, endpoint, hosts } = config;
+    const balancers = new Set(balancerHosts(config));
+    const outside = hosts.flatMap((host, index) => {
+        const path = `hosts[${index}].address`;
+        const own = namedNetworks(config).find(({ key, cidr }) => key === "hosts" && cidr.contains(host.address));
+        if (own !== undefined && (own.cidr === network.hosts || !balancers.has(host)))
+            return unusable(path, host.address, own);
+        const why = own === undefined ? "" : "; a load balancer must be in the network of the VIP";
+        return [problem(path, `${host.address} is outside network.hosts ${network.hosts}${why}`)];
+    });
     if (endpoint.kind === "external") return [...outside, ...addressOfOwnBalancer({ network, endpoint })];
     const same = hosts.findIndex((host) => host.address === endpoint.address);
     if (same >= 0) {
@@ -20,7 +39,7 @@ export function addressesInHostNetwork({ network, endpoint, hosts }: ClusterConf
             problem("endpoint.address", `${endpoint.address} is also hosts[${same}]; write an unused address`),
         );
     }
-    outside.push(...unusable("endpoint.address", endpoint.address, network));
+    outside.push(...unusable("endpoint.address", endpoint.address, { path: "network.hosts", cidr: network.hosts }));
     if (!network.hosts.contains(endpoint.address)) {
         outside.push(
             problem(
@@ -58,33 +77,39 @@ export function nameOfTheEndpoint({ network, endpoint: { name }, hosts }: Cluste
 }
 
 /** The first address of a network is its own name, the last one speaks to all. */
-function unusable(path: string, address: string, { hosts }: Network): ConfigProblem[] {
-    const place = hosts.edge(address);
+function unusable(path: string, address: string, network: NamedNetwork): ConfigProblem[] {
+    const place = network.cidr.edge(address);
     if (place === undefined) return [];
     const message =
-        `${address} is the ${place} address of network.hosts ${hosts}, which cannot be assigned to a host; use ` +
+        `${address} is the ${place} address of ${network.path} ${network.cidr}, which cannot be assigned to a host; use ` +
         "another address in that network";
     return [problem(path, message)];
 }
 
 /** No address means two things. */
-export function separateNetworks({ network }: ClusterConfig): ConfigProblem[] {
-    const named = [
-        ["hosts", network.hosts],
-        ["pods", network.pods],
-        ["services", network.services],
-    ] as const;
-    return named.flatMap(([name, cidr], index) =>
+export function separateNetworks(config: ClusterConfig): ConfigProblem[] {
+    const named = namedNetworks(config);
+    return named.flatMap(({ path, cidr }, index) =>
         named
             .slice(0, index)
-            .filter(([, other]) => cidr.overlaps(other))
-            .map(([otherName, other]) =>
-                problem(
-                    `network.${name}`,
-                    `${cidr} overlaps network.${otherName} ${other}; use a network that does not overlap it`,
-                ),
+            .filter((other) => cidr.overlaps(other.cidr))
+            .map((other) =>
+                problem(path, `${cidr} overlaps ${other.path} ${other.cidr}; use a network that does not overlap it`),
             ),
     );
+}
+
+/** With `host-gw`, nodes send the packets of pods directly to each other. */
+export function nodesOnOneLink(config: ClusterConfig): ConfigProblem[] {
+    const nodes = nodeHosts(config);
+    const used = hostNetworks(config).filter((cidr) => nodes.some(({ address }) => cidr.contains(address)));
+    if (config.network.mode !== "host-gw" || used.length < 2) return [];
+    return [
+        problem(
+            "network.mode",
+            `host-gw needs all nodes in one network, but they are in ${used.join(", ")}; write vxlan`,
+        ),
+    ];
 }
 
 /** What no machine, pod or Service can have (RFC 6890), and the API refuses as an endpoint. */
@@ -97,13 +122,12 @@ const SPECIAL = [
 const EXAMPLES = { hosts: "10.0.0.0/24", pods: "10.244.0.0/16", services: "10.96.0.0/12" } as const;
 
 /** Addresses that lead to one machine. */
-export function ordinaryNetworks({ network }: ClusterConfig): ConfigProblem[] {
-    return (["hosts", "pods", "services"] as const).flatMap((name) => {
-        const special = SPECIAL.find(([range]) => Cidr.parse(range).overlaps(network[name]));
+export function ordinaryNetworks(config: ClusterConfig): ConfigProblem[] {
+    return namedNetworks(config).flatMap(({ key, path, cidr }) => {
+        const special = SPECIAL.find(([range]) => Cidr.parse(range).overlaps(cidr));
         if (special === undefined) return [];
-        const relation = network[name].prefix < Cidr.parse(special[0]).prefix ? "overlaps" : "is inside";
-        const message = `${network[name]} ${relation} ${special.join(", ")}; write for example ${EXAMPLES[name]}`;
-        return [problem(`network.${name}`, message)];
+        const relation = cidr.prefix < Cidr.parse(special[0]).prefix ? "overlaps" : "is inside";
+        return [problem(path, `${cidr} ${relation} ${special.join(", ")}; write for example ${EXAMPLES[key]}`)];
     });
 }
 

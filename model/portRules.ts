@@ -1,6 +1,6 @@
 import type { ClusterConfig, HostConfig } from "./clusterConfig";
 import type { ConfigProblem } from "./configError";
-import { balancerHosts, balancerRole, ingressHosts, isNode, nodeHosts } from "./hosts";
+import { balancerHosts, balancerRole, ingressHosts, isNode, nodeHosts, sshLogin } from "./hosts";
 import { STATUS_PORT, programPorts } from "./ports";
 import { problem } from "./rule";
 
@@ -40,14 +40,14 @@ const frontendPorts = ({ port, ingress }: ClusterConfig["endpoint"]) => [port, .
 
 /** SSH was there first: a program of the cluster would not start. */
 function takenFromSsh(config: ClusterConfig): ConfigProblem[] {
-    const { ssh, endpoint, hosts } = config;
-    if (isLocalBalancer(endpoint, ssh.port)) return [];
-    const host = hosts.find((one) => programPorts(config, one).includes(ssh.port));
-    if (host === undefined) return [];
-    const message =
-        `${ssh.port} is in use on ${host.name}, by Kubernetes or HAProxy's status page; configure sshd to listen ` +
-        "on another port";
-    return [problem("ssh.port", message)];
+    return config.hosts.flatMap((host, index) => {
+        const { port } = sshLogin(config, host);
+        if (isLocalBalancer(config.endpoint, port) || !programPorts(config, host).includes(port)) return [];
+        const message =
+            `${port} is in use on ${host.name}, by Kubernetes or HAProxy's status page; configure sshd to listen ` +
+            "on another port";
+        return [problem(host.sshPort === undefined ? "ssh.port" : `hosts[${index}].sshPort`, message)];
+    });
 }
 
 /** A program that listens on all addresses has the port of a local load balancer, too. So have the others, where they run on nodes. */
@@ -56,7 +56,7 @@ function takenOnLoopback(config: ClusterConfig): ConfigProblem[] {
     if (!localBalancer) return [];
     const frontends = (host: HostConfig) => (host.role === balancerRole(config) ? frontendPorts(config.endpoint) : []);
     const listens = (host: HostConfig) =>
-        [config.ssh.port, ...programPorts(config, host), ...frontends(host)].filter((one) => one === port);
+        [sshLogin(config, host).port, ...programPorts(config, host), ...frontends(host)].filter((one) => one === port);
     const node = nodeHosts(config).find((host) => listens(host).length > 1);
     if (node === undefined) return [];
     const message = `${port} is in use on ${node.name}, by SSH, Kubernetes or another load balancer; write another port`;
@@ -77,10 +77,11 @@ function takenByFrontends({ endpoint }: ClusterConfig): ConfigProblem[] {
 }
 
 function takenOnBalancers(config: ClusterConfig): ConfigProblem[] {
-    const { endpoint, ssh } = config;
+    const { endpoint } = config;
     const [balancer] = balancerHosts(config);
     if (endpoint.kind === "external" || balancer === undefined) return [];
-    const taken = [ssh.port, ...programPorts(config, balancer)].filter((port) => !isLocalBalancer(endpoint, port));
+    const sshPorts = balancerHosts(config).map((host) => sshLogin(config, host).port);
+    const taken = [...sshPorts, ...programPorts(config, balancer)].filter((port) => !isLocalBalancer(endpoint, port));
     const frontends = [
         { path: "endpoint.port", port: endpoint.port },
         ...endpoint.ingress.map(({ port }, index) => ({ path: `endpoint.ingress[${index}].port`, port })),
@@ -121,7 +122,7 @@ function takenOnNodes(config: ClusterConfig): ConfigProblem[] {
     return config.endpoint.ingress.flatMap(({ port, targetPort }, index) => {
         const target = targetPort ?? port;
         const node = ingressHosts(config).find((host) =>
-            [config.ssh.port, ...programPorts(config, host)].includes(target),
+            [sshLogin(config, host).port, ...programPorts(config, host)].includes(target),
         );
         if (node === undefined) return [];
         const message = `${target} is in use on ${node.name}, by SSH or Kubernetes`;

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from "../model/clusterConfig";
+import { hostNetworks } from "../model/hosts";
 
 type Proxied = Pick<ClusterConfig, "endpoint" | "network" | "proxy">;
 
@@ -13,7 +14,7 @@ export function proxyEnvironment({ endpoint, network, proxy }: Proxied): readonl
     const none = [
         "localhost",
         "127.0.0.1",
-        network.hosts,
+        ...hostNetworks({ network }),
         network.pods,
         network.services,
         ".svc",

@@ -1,6 +1,7 @@
 import { remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { sshLogin } from "../../model/hosts";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
 import { connectionTo } from "./connection";
@@ -57,7 +58,7 @@ export function hostCommand(
         name,
         {
             connection: connectionTo(host, access.ssh, access.privateKey, args.dialAttempts ?? DIAL_ATTEMPTS),
-            [on]: remoteCommand(access.ssh.user),
+            [on]: remoteCommand(sshLogin(access, host).user),
             stdin:
                 secretInput === undefined
                     ? script.apply((text) => remoteInput(text))

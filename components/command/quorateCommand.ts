@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConfig } from "../../model/clusterConfig";
+import { sshLogin } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
 
 /**
@@ -47,6 +48,7 @@ export function quorateCommand(
 }
 
 /** A host as requests name it. */
-export function reachable({ name, address, role, hostKey }: HostConfig, { ssh }: ClusterAccess) {
-    return { name, address, role, ssh: { user: ssh.user, port: ssh.port, hostKey } };
+export function reachable(host: HostConfig, access: ClusterAccess) {
+    const { name, address, role, hostKey } = host;
+    return { name, address, role, ssh: { ...sshLogin(access, host), hostKey } };
 }

@@ -36,10 +36,6 @@ ExecStart=/bin/sh -c 'for m in /proc/sys /sys/fs/cgroup /sys/fs/cgroup/*; do mou
 [Install]
 WantedBy=sysinit.target
 `,
-    "etc/systemd/networkd.conf.d/10-foreign.conf": `[Network]
-ManageForeignRoutes=no
-ManageForeignRoutingPolicyRules=no
-`,
     "etc/ssh/sshd_config.d/10-lab.conf": `PermitRootLogin prohibit-password
 PasswordAuthentication no
 UseDNS no

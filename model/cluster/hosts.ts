@@ -13,7 +13,8 @@ const roleSchema = z.enum(ROLES, {
 export const hostSchema = z.strictObject({
     name: nameSchema.meta({ description: "Name of the host, and of its node.", later: "once" }),
     address: addressSchema.meta({
-        description: "IPv4 address inside `network.hosts`, other than the network's first or last address.",
+        description:
+            "IPv4 address inside `network.hosts` or `network.additionalHosts`, other than the network's first or last address.",
         later: "refused",
     }),
     role: roleSchema.meta({ description: "`load-balancer`, `etcd`, `control-plane` or `worker`.", later: "refused" }),
@@ -21,6 +22,8 @@ export const hostSchema = z.strictObject({
         description: "The host's SSH public key: `ssh-ed25519 AAAA...`, or the output of `ssh-keyscan HOST`.",
         later: "yes",
     }),
+    sshUser: userSchema.optional().meta({ description: "Overrides `ssh.user` for this host.", later: "yes" }),
+    sshPort: portSchema.optional().meta({ description: "Overrides `ssh.port` for this host.", later: "yes" }),
     zone: nameSchema.optional().meta({
         description: "Failure zone (rack, room, power feed); becomes `topology.kubernetes.io/zone`.",
         later: "yes",
@@ -46,7 +49,7 @@ export const sshSchema = z.strictObject({
         description: "SSH user. A user other than root needs passwordless `sudo`.",
         later: "yes",
     }),
-    port: portSchema.default(22).meta({ description: "SSH port of all hosts.", later: "yes" }),
+    port: portSchema.default(22).meta({ description: "SSH port.", later: "yes" }),
     proxy: bastionSchema.optional().meta({
         description: "A bastion through which every host is reached.",
         later: "yes",

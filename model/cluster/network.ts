@@ -4,9 +4,18 @@ import { domainSchema, urlLike } from "../fields";
 
 export const networkSchema = z.strictObject({
     hosts: cidrSchema.meta({
-        description: "The network that contains all hosts and the virtual IP (VIP).",
+        description: "The network of the hosts and the virtual IP (VIP).",
         later: "once",
     }),
+    additionalHosts: z
+        .array(cidrSchema)
+        .optional()
+        .meta({
+            description:
+                "Other networks that contain hosts, such as one for each rack. The hosts that can have the VIP " +
+                "stay in `network.hosts`. Nodes in several networks need `network.mode: vxlan`.",
+            later: "yes",
+        }),
     pods: cidrWithDefault("10.244.0.0/16").meta({
         description: "Pod network. Each node is allocated a /24 from it.",
         later: "refused",

@@ -1,4 +1,5 @@
 import { nodeTimes } from "../../model/cluster/failureDetection";
+import { sshLogin } from "../../model/hosts";
 import { alarmAge, takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts, ingressHosts } from "../../model/clusterConfig";
 import { noticesWithin } from "../../model/healthCheck";
@@ -38,7 +39,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             name: host.name,
             address: host.address,
             role: host.role,
-            ssh: { user: ssh.user, port: ssh.port, hostKey: host.hostKey },
+            ssh: { ...sshLogin(config, host), hostKey: host.hostKey },
             ingress: ingressHosts(config).includes(host),
             ...(host.zone !== undefined && { zone: host.zone }),
             ...(host.role === "worker" && { pool: host.pool ?? "default" }),

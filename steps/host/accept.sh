@@ -101,7 +101,7 @@ refuse
 whose
 look_for_others
 look_at_ground
-check_snapshot_packages
+check_packages
 look_at_filters
 look_at_peers
 look_at_neighbours

@@ -1,13 +1,10 @@
 # What the host itself is like. Part of accept.sh.
 
-# at_least VERSION WANTED
-at_least() { printf '%s\n' "$2" "$1" | sort -V -C; }
-
 look_at_ground() {
     look_at_space
     look_at_system
     look_at_clock
-    [ "$balances" = false ] || look_at_haproxy
+    check_bundle
     [ "$is_node" = false ] || look_at_kernel
 }
 
@@ -61,13 +58,30 @@ look_at_clock() {
 # kube-proxy uses nftables.
 look_at_kernel() {
     at_least "$(uname -r)" 5.13 || object "its kernel is $(uname -r); kube-proxy with nftables needs 5.13 or newer"
+    local module
+    for module in "${modules[@]}"; do
+        has_module "$module" ||
+            object "its kernel has no module $module; install the package that has it (kernel-modules-extra on the RHEL family, linux-modules-extra on Ubuntu), or boot another kernel"
+    done
 }
 
-look_at_haproxy() {
-    local version
-    command -v haproxy >/dev/null || return 0
-    version=$(timeout 10 haproxy -v | sed -n '1s/.*version \([0-9.]*\).*/\1/p')
-    at_least "${version:-0}" "$oldest_haproxy" || object "its HAProxy is ${version:-of an unknown version}; $oldest_haproxy or newer is needed: remove it, or add a repository that has one"
+# has_module NAME: loaded, built in or loadable. A container cannot ask modprobe, so what the module provides counts as well.
+has_module() {
+    case $1 in
+        overlay) grep -qsw overlay /proc/filesystems ;;
+        br_netfilter) timeout 10 sysctl -n net.bridge.bridge-nf-call-iptables ;;
+        nf_conntrack) timeout 10 sysctl -n net.netfilter.nf_conntrack_max ;;
+    esac >/dev/null 2>&1 || timeout 30 modprobe --dry-run --quiet "$1" 2>/dev/null
+}
+
+check_bundle() {
+    local found
+    [ -n "$bundle" ] || return 0
+    if ! found=$(sha256sum "$bundle/SHA256SUMS" 2>/dev/null); then
+        object "$bundle/SHA256SUMS is missing; copy the bundle there, or change artifacts"
+    elif [ "${found%% *}" != "$bundle_sha256" ]; then
+        object "$bundle/SHA256SUMS has sha256 ${found%% *}, but $bundle_sha256 is configured; copy the right bundle there"
+    fi
 }
 
 # untrusted COMMAND...: which of the cluster's networks a packet filter does not let in; COMMAND asks for one.

@@ -1,4 +1,3 @@
-import { takesSnapshots } from "../../model/cluster/snapshots";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -7,10 +6,11 @@ import {
     etcdHosts,
     hostsWithRole,
 } from "../../model/clusterConfig";
-import { isNode } from "../../model/hosts";
+import { hostNetworks, isNode, sshLogin } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
 import { type HostScript, loadScript } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
+import { MISSING_PACKAGES, packageSettings } from "./hostPackages";
 import { listeningPorts, peers, servedPorts } from "./hostPorts";
 
 /** What the cluster's identity is to its hosts, and what is known of one from before. */
@@ -31,10 +31,11 @@ export interface RecordedHost {
 
 /** Below that no host has been set up with this program: its clock was never set. */
 const EARLIEST_YEAR = 2025;
-/** Older ones have neither the exporter nor the checks as quorate writes them. */
-export const OLDEST_HAPROXY = "2.6";
 /** Older ones ignore `known_hosts_file`, and accept any host key. */
 const OLDEST_SFTP_RCLONE = "1.54";
+
+/** Settings of a module can be made only once it is loaded: systemd-sysctl comes after systemd-modules-load at a boot. */
+export const NODE_MODULES: readonly string[] = ["overlay", "br_netfilter", "nf_conntrack"];
 
 const FREE_MEBIBYTES: Readonly<Record<Role, number>> = {
     "load-balancer": 512,
@@ -66,17 +67,16 @@ const FOREIGN_PROGRAMS = [
     ...["k3s", "rke2", "k0s", "kubelite"],
 ];
 
-const PARTS = ["acceptOthers.sh", "acceptGround.sh", "acceptPeers.sh", "acceptSnapshots.sh", "accept.sh"];
+const PARTS = ["acceptOthers.sh", "acceptGround.sh", "acceptPeers.sh", "acceptPackages.sh", "accept.sh"];
 
 /**
  * The step by which a host becomes the cluster's. It asks everything that speaks against the host and tells all of it at
  * once; only when nothing does, it writes the mark of ownership, and nothing else (TRAPS 71).
  */
 export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance: Acceptance): HostScript {
-    const { hosts, pods } = config.network;
     const balances = balancerHosts(config).includes(host);
     const keepsEtcd = etcdHosts(config).includes(host);
-    const packages = snapshotPackages(config, host);
+    const bundle = host.role !== "load-balancer" && config.artifacts.source === "bundle" ? config.artifacts : undefined;
     return {
         step: "accept",
         alone: true,
@@ -91,9 +91,10 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             known_servers: acceptance.recorded?.servers ?? [],
             ports: listeningPorts(config, host).map(String),
             served_ports: servedPorts(config, host).map(String),
-            networks: [hosts, ...(isNode(host) ? [pods] : [])].map(String),
+            networks: [...hostNetworks(config), ...(isNode(host) ? [config.network.pods] : [])].map(String),
             peers: peers(config, host).map(
-                (peer) => `${peer.host.name} ${peer.host.address} ${[config.ssh.port, ...peer.ports].join(" ")}`,
+                (peer) =>
+                    `${peer.host.name} ${peer.host.address} ${[sshLogin(config, peer.host).port, ...peer.ports].join(" ")}`,
             ),
             neighbours: isNode(host) && config.network.mode === "host-gw" ? neighbours(config, host) : [],
             virtual_address: balances ? `${config.endpoint.address} ${config.endpoint.port}` : "",
@@ -106,19 +107,16 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             needed_mib: FREE_MEBIBYTES[host.role],
             allow_cgroup_v1: config.kubelet.allowCgroupV1,
             earliest_year: EARLIEST_YEAR,
-            oldest_haproxy: OLDEST_HAPROXY,
-            snapshot_packages: packages,
+            // A CNI plugin of the operator's may need no bridge.
+            modules: NODE_MODULES.filter((name) => name !== "br_netfilter" || config.network.mode !== "none"),
+            bundle: bundle?.directory ?? "",
+            bundle_sha256: bundle?.sha256sums ?? "",
+            ...packageSettings(config, host),
             oldest_rclone: config.snapshots.stores.some(({ kind }) => kind === "sftp") ? OLDEST_SFTP_RCLONE : "0",
-            proxy: packages.length === 0 ? [] : proxyEnvironment(config),
+            proxy: proxyEnvironment(config),
         },
-        body: PARTS.map((part) => loadScript(__dirname, part)).join("\n"),
+        body: [MISSING_PACKAGES, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
     };
-}
-
-/** The packages that a host needs to compress, encrypt and upload snapshots; each has a binary of its name. */
-export function snapshotPackages(config: Pick<ClusterConfig, "snapshots">, host: HostConfig): readonly string[] {
-    if (host.role !== "control-plane" || !takesSnapshots(config)) return [];
-    return ["zstd", "age", ...(config.snapshots.stores.length === 0 ? [] : ["rclone"])];
 }
 
 /** The other control planes stand for all nodes: whoever is on their link is on everybody's. So a new worker changes nothing elsewhere. */

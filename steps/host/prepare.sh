@@ -1,21 +1,7 @@
-# Second step on every host, once it carries the cluster's mark: lays the ground. Needs steps.sh; settings from hostScript.
+# Second step on every host, once it carries the cluster's mark: lays the ground. Needs steps.sh and missingPackages.sh.
 
 # --- packages ---
-# missing_packages: those that nothing on this host provides, under whatever name (iptables comes as iptables-nft, too).
-missing_packages() {
-    local package
-    for package in "${packages[@]}"; do
-        # A binary that the operator installed, because the distribution's is missing or too old, must not be replaced.
-        case $package in age | rclone | zstd) ! command -v "$package" >/dev/null || continue ;; esac
-        if command -v dpkg-query >/dev/null; then
-            timeout 60 dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || echo "$package"
-        else
-            timeout 60 rpm -q --whatprovides "$package" >/dev/null 2>&1 || echo "$package"
-        fi
-    done
-}
-
-apt() { DEBIAN_FRONTEND=noninteractive timeout --kill-after=10 "$1" apt-get -q -o DPkg::Lock::Timeout=300 "${@:2}"; }
+apt() { DEBIAN_FRONTEND=noninteractive timeout --kill-after=10 "$1" apt-get -q -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "${@:2}"; }
 
 # install PACKAGES: one repository that cannot be reached does not matter, when the others have what is needed.
 install() {
@@ -23,7 +9,7 @@ install() {
         apt 300 update || echo "apt-get update failed; trying with what is known"
         apt 1800 -y --no-install-recommends install "$@"
     elif command -v dnf >/dev/null; then
-        timeout --kill-after=10 1800 dnf -q -y --setopt='*.skip_if_unavailable=True' install "$@"
+        timeout --kill-after=10 1800 dnf -q -y --setopt='*.skip_if_unavailable=True' --best --disableexcludes=main install "$@"
     else
         echo "neither apt-get nor dnf is here"
     fi
@@ -37,15 +23,18 @@ ensure_packages() {
     said=$(with_proxy install "${missing[@]}" 2>&1) || true
     printf '%s\n' "$said"
     mapfile -t left < <(missing_packages)
+    if [ "${left[*]}" = haproxy ] && is_installed haproxy; then
+        refuse "HAProxy $(haproxy_version) is installed and could not be upgraded; $oldest_haproxy or newer is needed: add a repository that has it"
+    fi
     [ ${#left[@]} = 0 ] || refuse "missing packages: ${left[*]}; they could not be installed. Make a repository reachable that has them (on the RHEL family, age and rclone are in EPEL). The installation said:
 $(printf '%s\n' "$said" | tail -n 8)"
 }
 ensure_packages
 
-if [ "$balances" = true ]; then
-    version=$(timeout 10 haproxy -v | sed -n '1s/.*version \([0-9.]*\).*/\1/p')
-    printf '%s\n' "$oldest_haproxy" "${version:-0}" | sort -V -C ||
-        refuse "HAProxy ${version:-of an unknown version} is installed; $oldest_haproxy or newer is needed: add a repository that has one"
+if [ -n "$nft_fix" ]; then
+    version=$(timeout 10 nft --version | sed -n 's/^nftables v\([0-9.]*\).*/\1/p')
+    ! at_least "${version:-0}" 1.1.3 ||
+        echo "$(hostname): warning: kube-proxy stops updating Services once nft $version creates a set, as fail2ban does; use Kubernetes $nft_fix or newer" >&4
 fi
 
 if [ "$keeps_etcd" = true ]; then
@@ -54,15 +43,6 @@ if [ "$keeps_etcd" = true ]; then
     sync_ms=$(TIMEFORMAT=%R; { time dd if=/dev/zero of=/var/lib/etcd/.sync-test bs=2300 count=50 oflag=dsync 2>/dev/null; } 2>&1 | awk '{ printf "%d", $1 * 1000 / 50 }')
     rm -f /var/lib/etcd/.sync-test
     [ "$sync_ms" -le 10 ] || echo "$(hostname): warning: a synchronous write takes $sync_ms ms here, etcd wants 10 ms or less; use a faster disk" >&4
-fi
-
-# --- quiet ground: no surprise reboots or upgrades under a running cluster (TRAPS 44) ---
-if [ -d /etc/apt/apt.conf.d ]; then
-    put_file 0644 /etc/apt/apt.conf.d/99quorate <<'CONF'
-// quorate reboots this host itself, in order; packages it relies on wait for it.
-Unattended-Upgrade::Automatic-Reboot "false";
-CONF
-    timeout 60 apt-mark hold "${held[@]}" >/dev/null 2>&1 || true
 fi
 
 for module in "${modules[@]}"; do

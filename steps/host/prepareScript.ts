@@ -1,17 +1,17 @@
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
+import { Version } from "../../model/version";
 import { type HostFile, type HostScript, LIBRARY_DIRECTORY, loadScript, stepLibrary } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
-import { OLDEST_HAPROXY, snapshotPackages } from "./acceptScript";
+import { NODE_MODULES } from "./acceptScript";
+import { MISSING_PACKAGES, packageSettings } from "./hostPackages";
 
 const SYSCTL_FILE = "/etc/sysctl.d/90-quorate.conf";
 
-const NODE_PACKAGES = ["socat", "conntrack", "ethtool", "iptables", "nftables", "curl", "tar", "openssl"];
-/** Settings of a module can be made only once it is loaded: systemd-sysctl comes after systemd-modules-load at a boot. */
-const NODE_MODULES = ["overlay", "br_netfilter", "nf_conntrack"];
+const PARTS = ["prepare.sh", "automaticUpdates.sh", "networkManagers.sh"];
 
-const BALANCER_PACKAGES = ["haproxy", "keepalived", "nftables", "socat", "curl"];
-const ETCD_PACKAGES = ["curl", "tar", "openssl"];
+/** By minor version, the first kube-proxy that works next to the sets of nft 1.1.3 (kubernetes#136786). */
+const NFT_FIXED_IN: Readonly<Record<number, string>> = { 34: "1.34.7", 35: "1.35.4" };
 
 const NODE_SYSCTLS = {
     "net.ipv4.ip_forward": 1,
@@ -35,14 +35,8 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const hasPound = balances && config.endpoint.kind === "pound";
     const keepsEtcd = etcdHosts(config).includes(host);
     const hasOwnBalancer = node && config.endpoint.localBalancer;
-    const packages = [
-        ...(node ? NODE_PACKAGES : []),
-        ...(balances ? BALANCER_PACKAGES : []),
-        ...(hasPound ? ["pound"] : []),
-        ...(hasOwnBalancer ? ["haproxy"] : []),
-        ...(keepsEtcd ? ETCD_PACKAGES : []),
-        ...snapshotPackages(config, host),
-    ];
+    const { kubernetes } = config.versions;
+    const nftFix = NFT_FIXED_IN[kubernetes.minor];
     const modules = node ? NODE_MODULES : [];
     return {
         step: "prepare",
@@ -51,7 +45,10 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             balances,
             keeps_etcd: keepsEtcd,
             proxy: proxyEnvironment(config),
-            packages: [...new Set(packages)],
+            is_node: node,
+            address: host.address,
+            nft_fix: node && nftFix !== undefined && kubernetes.compare(Version.parse(nftFix)) < 0 ? nftFix : "",
+            ...packageSettings(config, host),
             held: [
                 ...(balances || hasOwnBalancer ? ["haproxy"] : []),
                 ...(balances ? ["keepalived"] : []),
@@ -59,7 +56,6 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
                 ...(node ? ["containerd", "kubelet", "kubeadm", "kubectl"] : []),
             ],
             modules,
-            oldest_haproxy: OLDEST_HAPROXY,
             sysctl_file: SYSCTL_FILE,
         },
         files: [
@@ -72,7 +68,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             sysctls({ ...(balances && !node && BALANCER_SYSCTLS), ...(node && NODE_SYSCTLS) }),
             ...(modules.length === 0 ? [] : [modulesFile(modules)]),
         ],
-        body: loadScript(__dirname, "prepare.sh"),
+        body: [MISSING_PACKAGES, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
     };
 }
 

@@ -120,12 +120,14 @@ restore_files() {
             cp -p "/var/lib/quorate/originals$path" "$path" || left+=("$path (what stood there before could not be put back)")
         else
             rm -f "$path"
-            case $path in */systemd/system/*.d/* | */systemd/logind.conf.d/*) rmdir "${path%/*}" 2>/dev/null ;; esac
+            case $path in */systemd/*.d/* | */certs.d/*) rmdir "${path%/*}" 2>/dev/null ;; */needrestart/*) rmdir "${path%/*}" "${path%/*/*}" 2>/dev/null ;; esac
         fi
     done </var/lib/quorate/files
 }
 
 release_packages() {
+    [ ! -e /etc/dnf/dnf.conf ] ||
+        sed -i -E --follow-symlinks '/^excludepkgs *=/{s/^(excludepkgs *=)((haproxy|keepalived|pound) )+/\1/;/^excludepkgs=$/d}' /etc/dnf/dnf.conf
     command -v apt-mark >/dev/null && timeout 60 apt-mark unhold pound haproxy keepalived containerd kubelet kubeadm kubectl >/dev/null 2>&1
 }
 
@@ -150,7 +152,7 @@ main() {
     # What a snapshot that was broken off has left in the clear; the encrypted ones outlive the cluster.
     remove /var/backups/quorate/.staging /run/quorate-snapshot
     # What is empty now was ours; what is not is the owner's.
-    rmdir /etc/containerd/conf.d /etc/containerd /etc/cni/net.d /etc/cni /opt/cni/bin /opt/cni /var/backups/quorate 2>/dev/null
+    rmdir /etc/containerd/certs.d /etc/containerd/conf.d /etc/containerd /etc/cni/net.d /etc/cni /opt/cni/bin /opt/cni /var/backups/quorate 2>/dev/null
     timeout 60 systemctl daemon-reload
     timeout 20 systemctl reset-failed 2>/dev/null
     for folder in /usr/local/lib/quorate /var/lib/quorate; do

@@ -49,13 +49,21 @@ install_apt() {
     return $status
 }
 
-# dnf exits with 100 when there are updates.
-list_dnf() {
-    { timeout 300 dnf check-update "${dnf_options[@]}" || [ $? = 100 ]; } |
+# dnf_updates ARGUMENT...: dnf exits with 100 when there are updates.
+dnf_updates() {
+    { timeout 300 dnf check-update "${dnf_options[@]}" "$@" || [ $? = 100 ]; } |
         awk '/^Obsoleting/ { is_over = 1 } !is_over && $1 ~ /\.(noarch|x86_64|aarch64|i686)$/ { sub(/\.[^.]*$/, "", $1); print $1 }'
 }
 
-install_dnf() { timeout 3300 dnf upgrade "${dnf_options[@]}" >/dev/null; }
+# quorate holds a package by excluding it in dnf.conf.
+list_dnf() {
+    { dnf_updates && { [ ${#held[@]} = 0 ] || dnf_updates --disableexcludes=main "${held[@]}"; }; } | awk '!seen[$0]++'
+}
+
+install_dnf() {
+    timeout 2700 dnf upgrade "${dnf_options[@]}" >/dev/null
+    [ ${#held[@]} = 0 ] || timeout 600 dnf upgrade "${dnf_options[@]}" --disableexcludes=main "${held[@]}" >/dev/null
+}
 
 # Packages restart their own units at most, and the node-local load balancer has another one.
 restart_replaced() {

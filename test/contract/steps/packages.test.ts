@@ -111,8 +111,15 @@ describe("package updates with dnf", () => {
         for (const scope of ["security", "all"] as const) assert.equal(run(script("install", scope), "").code, 0);
         assert.deepEqual(
             dnfCalls().map((call) => / upgrade\b/.test(call) && call.includes("--security")),
-            [true, false],
+            [true, true, false, false],
         );
+    });
+
+    it("ignore the exclusions of dnf.conf only for the packages that quorate holds", () => {
+        run(script("install", "all"), "");
+        const [others, held] = dnfCalls();
+        assert.doesNotMatch(others, /disableexcludes/);
+        assert.match(held, / --disableexcludes=main haproxy keepalived$/);
     });
 
     it("come from fresh metadata, and an unreachable repository is an error whatever its configuration says", () => {

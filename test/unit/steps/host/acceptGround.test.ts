@@ -33,10 +33,10 @@ describe("the ground of a host", () => {
         ["with its clock at 1970", "w1", { date: "echo 1970" }, /its clock says 1970; set it/],
         ["with SELinux enforcing", "lb1", { getenforce: "echo Enforcing" }, /SELinux is enforcing.*SELINUX=permissive/],
         [
-            "with HAProxy 2.4",
-            "lb1",
-            { haproxy: "echo 'HA-Proxy version 2.4.22-f8e3218'" },
-            /HAProxy is 2\.4\.22; 2\.6 or newer/,
+            "without br_netfilter",
+            "w1",
+            { sysctl: "[[ $2 != net.bridge.* ]]", modprobe: '[ "$3" != br_netfilter ]' },
+            /no module br_netfilter; .*kernel-modules-extra/,
         ],
         [
             "with firewalld",
@@ -80,7 +80,7 @@ describe("the ground of a host", () => {
         acceptable(host());
         const { code, stderr } = host().runWith(["cat"], acceptText());
         assert.equal(code, 1);
-        assert.match(stderr, /these programs are missing: awk find findmnt flock .* sysctl/);
+        assert.match(stderr, /these programs are missing: awk find findmnt flock .* sha256sum/);
     });
 
     it("may have cgroup v1 when that is said", () => {

@@ -23,6 +23,10 @@ const ANSWERS: Readonly<Record<string, string>> = {
     "systemd-detect-virt": "exit 1",
     timedatectl: "echo yes",
     "apt-get": ":",
+    "dpkg-query": "echo install ok installed",
+    haproxy: "echo 'HAProxy version 3.0.11-1 2025/06/03'",
+    sysctl: "echo 1",
+    modprobe: ":",
     ip: 'echo "$4 dev eth0 src 10.89.0.31"',
     timeout: doors(""),
 };

@@ -4,7 +4,7 @@ import { type HostScript, renderHostScript } from "../../../../steps/hostScript"
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
-const PACKAGES = ["socat", "conntrack", "ethtool", "iptables", "nftables", "curl", "tar", "openssl"];
+const PACKAGES = ["socat", "conntrack", "ethtool", "iptables", "nftables", "curl", "tar", "openssl", "ca-certificates"];
 
 function prepare(name: string): HostScript {
     const config = configWith();
@@ -83,6 +83,67 @@ describe("packages of a host that is prepared", () => {
         const script = prepare("w1");
         const { code, stdout } = host().step({ ...script, settings: { ...script.settings, packages: ["rclone"] } });
         assert.deepEqual([code, stdout.includes("packages")], [0, false]);
+    });
+
+    it("include a newer HAProxy in place of one that is too old", () => {
+        debian({ install: `touch ${host().at("/upgraded")}` });
+        host().write("/packages", [...PACKAGES, "haproxy", "keepalived"].join("\n"));
+        host().fake("haproxy", `[ -e ${host().at("/upgraded")} ] && v=2.8.15 || v=2.4.24; echo "HAProxy version $v"`);
+        assert.match(run("lb1").stdout, /"packages haproxy"/);
+    });
+
+    it("include runc if the bundle has none", () => {
+        debian({ install: `touch ${host().at("/runc")}` });
+        host().write("/packages", PACKAGES.join("\n"));
+        host().write("/opt/bundle/SHA256SUMS", "0a  bin/ctr\n");
+        const script = prepare("w1");
+        const runc = `command() { if [ "$2" = runc ]; then [ -e ${host().at("/runc")} ]; else builtin command "$@"; fi; }`;
+        const settings = { ...script.settings, runc_bundle: "/opt/bundle" };
+        assert.ok(
+            host()
+                .changes({ ...script, settings, body: `${runc}\n${script.body}` })
+                .includes("packages runc"),
+        );
+    });
+
+    it("come with a warning if kube-proxy would crash next to their nft", () => {
+        debian();
+        const said = (kubernetes: string, nft: string) => {
+            host().fake("nft", `echo 'nftables v${nft} (Commodore Bullmoose #4)'`);
+            const config = configWith((input) => (input.versions.kubernetes = kubernetes));
+            return host().step(renderPrepare(config.hosts.at(-1)!, config)).stderr;
+        };
+        assert.match(said("v1.35.3", "1.1.3"), /warning: kube-proxy stops .* use Kubernetes 1\.35\.4 or newer/);
+        assert.deepEqual([said("v1.35.4", "1.1.3"), said("v1.34.6", "1.0.9")], ["", ""]);
+    });
+
+    it("are excluded from dnf's updates next to the operator's own exclusions", () => {
+        debian();
+        for (const own of ["", "excludepkgs=kernel*\n"]) {
+            host().write("/etc/dnf/dnf.conf", `[main]\ngpgcheck=1\n${own}[local]\nexcludepkgs=haproxy\n`);
+            run("lb1");
+            const once = host().read("/etc/dnf/dnf.conf");
+            assert.match(
+                once,
+                new RegExp(
+                    `^excludepkgs=keepalived haproxy ${own && "kernel"}[^]*\\[local]\\nexcludepkgs=haproxy\\n$`,
+                    "m",
+                ),
+            );
+            assert.deepEqual(host().changes(prepare("lb1")), []);
+        }
+    });
+
+    it("keep the VIP when systemd-networkd restarts, whichever file configures the interface", () => {
+        debian();
+        host().fake("ip", "echo '2: ens3    inet 10.89.0.11/24 brd 10.89.0.255 scope global ens3'");
+        host().fake(
+            "networkctl",
+            `[ "\${!#}" = ens3 ] && echo '     Network File: /run/systemd/network/10-netplan-ens3.network'`,
+        );
+        run("lb1");
+        const dropIn = host().read("/etc/systemd/network/10-netplan-ens3.network.d/90-quorate.conf");
+        assert.equal(dropIn, "[Network]\nKeepConfiguration=static\n");
     });
 
     it("bring a HAProxy that is new enough, or the step ends with a sentence", () => {

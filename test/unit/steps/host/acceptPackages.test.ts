@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { snapshotFunctions } from "../snapshot/program";
-import { acceptable, acceptText, MARK } from "./acceptableHost";
+import { accept, acceptable, acceptText, assertRefused, MARK } from "./acceptableHost";
 
 const SFTP = { kind: "sftp", name: "nas", host: "192.0.2.9", user: "u", hostKey: HOST_KEY, directory: "/srv" } as const;
 const S3 = { kind: "s3", name: "far", endpoint: "https://s3.example.org", bucket: "etcd", accessKeyId: "id" } as const;
@@ -12,12 +13,61 @@ const rclone = (version: string) => `printf 'rclone v${version}\\n- os/arch: lin
 const policy = (version: string) =>
     `printf '%s:\\n  Installed: (none)\\n  Candidate: ${version}\\n  Version table:\\n' "\${!#}"`;
 
+const without = (...packages) => ({
+    "dpkg-query": `[[ " ${packages.join(" ")} " != *" \${!#} "* ]] && echo install ok installed`,
+});
+
+describe("the preflight checks of a host's packages", () => {
+    const host = bashHost();
+    const OLD_HAPROXY = { haproxy: "echo 'HAProxy version 2.4.24-0ubuntu0.22.04.2 2025/04/08'" };
+    const TOO_OLD = /its repositories have HAProxy 2\.4\.24-0ubuntu0\.22\.04\.2, but 2\.6 or newer/;
+
+    for (const [state, answers] of Object.entries({ missing: without("haproxy"), "too old": OLD_HAPROXY }))
+        it(`accept an HAProxy that is ${state} only if a repository has 2.6`, () => {
+            acceptable(host(), { ...answers, "apt-cache": policy("2.4.24-0ubuntu0.22.04.2") });
+            assertRefused(host(), [TOO_OLD], { name: "lb1" });
+            host().fake("apt-cache", policy("2.8.15-1ppa1~jammy"));
+            assert.equal(accept(host(), { name: "lb1" }).code, 0);
+        });
+
+    it("refuse an old HAProxy that is not from a package", () => {
+        acceptable(host(), { ...OLD_HAPROXY, ...without("haproxy"), "apt-cache": policy("3.0.11-1") });
+        assertRefused(host(), [/haproxy is HAProxy 2\.4\.24, .* remove it/], { name: "lb1" });
+    });
+
+    it("name every package that no repository has", () => {
+        acceptable(host(), { ...without("conntrack", "ca-certificates"), "apt-cache": policy("(none)") });
+        assertRefused(host(), [/package conntrack is not installed/, /package ca-certificates is not installed/]);
+    });
+
+    describe("with a bundle", () => {
+        const check = (sums: string | undefined, configured = sums ?? "") => {
+            acceptable(host(), { "apt-cache": policy("(none)") });
+            if (sums !== undefined) host().write("/opt/bundle/SHA256SUMS", sums);
+            const sha256sums = createHash("sha256").update(configured).digest("hex");
+            const change = (input) => (input.artifacts = { source: "bundle", directory: "/opt/bundle", sha256sums });
+            const hide = 'command() { [ "$2" != runc ] && builtin command "$@"; }';
+            return host().run(`${hide}\n${acceptText({ change })}`).stderr;
+        };
+
+        it("require runc from the distribution unless the bundle has it", () => {
+            assert.match(check("0a  bin/ctr\n"), /package runc is not installed/);
+            assert.equal(check("0a  bin/runc\n"), "");
+        });
+
+        it("refuse a missing or another bundle", () => {
+            assert.match(check(undefined), /SHA256SUMS is missing; copy the bundle/);
+            assert.match(check("0a  bin/runc\n", "another"), /is configured; copy the right bundle/);
+        });
+    });
+});
+
 describe("the preflight checks of a control plane that takes snapshots", () => {
     const host = bashHost();
 
     /** @param absent binaries that the host lacks, whatever this machine has */
     function preflight(store: typeof SFTP | typeof S3, absent: readonly string[], answers = {}, name = "cp1") {
-        acceptable(host(), { age: ":", zstd: ":", rclone: rclone("1.60.1-DEV"), ...answers });
+        acceptable(host(), { age: ":", zstd: ":", rclone: rclone("1.60.1-DEV"), ...without(...absent), ...answers });
         const hide = `command() { [[ " ${absent.join(" ")} " != *" $2 "* ]] && builtin command "$@"; }`;
         const change = (input) => (input.snapshots = { recipients: [RECIPIENTS[0]], stores: [store] });
         const { code, stderr } = host().run(`${hide}\n${acceptText({ name, change })}`);
@@ -43,11 +93,11 @@ describe("the preflight checks of a control plane that takes snapshots", () => {
     it("name EPEL for each package that dnf does not find", () => {
         const dnf = '[ "${!#}" != zstd ] || echo 1.5.5';
         const said = preflight(S3, ["apt-get", "age", "rclone", "zstd"], { dnf });
-        assert.deepEqual(said.match(/(?<=- snapshots need )\w+(?=.*enable EPEL)/g), ["age", "rclone"]);
+        assert.deepEqual(said.match(/(?<=- the package )\w+(?=.*enable EPEL)/g), ["age", "rclone"]);
     });
 
     it("refuse a package that apt has no candidate for", () => {
-        assert.match(preflight(S3, ["age"], { "apt-cache": policy("(none)") }), /- snapshots need age, which is not/);
+        assert.match(preflight(S3, ["age"], { "apt-cache": policy("(none)") }), /- the package age is not installed/);
     });
 
     it("download package lists elsewhere on a host that has none", () => {

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { clusterInventory } from "../../../steps/cluster/inventory";
+import { proxyEnvironment } from "../../../steps/proxy";
+import { configWith } from "./sampleConfig";
+
+const RACK = "192.168.7.0/24";
+const named = (input, name) => input.hosts.find((host) => host.name === name);
+const withRack = (name, change = (_input) => {}) =>
+    configWith((input) => {
+        Object.assign(input.network, { additionalHosts: [RACK], mode: "vxlan" });
+        named(input, name).address = "192.168.7.5";
+        change(input);
+    });
+
+describe("hosts in several networks", () => {
+    it("are accepted with vxlan, and bypass the proxy", () => {
+        const config = withRack("w1", (input) => (input.proxy = { https: "http://proxy.example:3128" }));
+        assert.match(proxyEnvironment(config).join(), /no_proxy=.*192\.168\.7\.0\/24/);
+    });
+
+    it("are refused with host-gw", () =>
+        assert.throws(
+            () => withRack("w1", (input) => (input.network.mode = "host-gw")),
+            /network\.mode: .*write vxlan/,
+        ));
+
+    it("exclude the load balancers, which share the VIP", () =>
+        assert.throws(() => withRack("lb1"), /hosts\[0]\.address: .*must be in the network of the VIP/));
+
+    it("must not overlap the pod network", () =>
+        assert.throws(
+            () => withRack("w1", (input) => (input.network.pods = "192.168.0.0/16")),
+            /network\.pods: .* overlaps network\.additionalHosts\[0]/,
+        ));
+});
+
+describe("a host with its own SSH user and port", () => {
+    it("has them in the inventory", () => {
+        const config = configWith((input) => Object.assign(named(input, "w1"), { sshUser: "ubuntu", sshPort: 2222 }));
+        const login = (name) => named(clusterInventory(config, "sha256:0a"), name).ssh;
+        assert.deepEqual([login("w1").user, login("w1").port, login("w2").port], ["ubuntu", 2222, 22]);
+    });
+
+    it("cannot use a port of Kubernetes", () =>
+        assert.throws(
+            () => configWith((input) => (named(input, "w1").sshPort = 10250)),
+            /sshPort: 10250 is in use on w1/,
+        ));
+});
