@@ -48,6 +48,7 @@ const INNER_ARROWS = {
     engine: ["base", "cluster", "adapters", "facts", "checks", "phases", "probe", "report"],
     probe: ["base", "cluster", "adapters"],
     init: ["base"],
+    bundle: ["base", "init"],
     objects: ["base", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
     actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report"],

@@ -18,6 +18,9 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     python3: ["python3"],
     age: ["age"],
     rclone: ["rclone"],
+    skopeo: ["skopeo"],
+    "docker-registry": ["docker-registry"],
+    htpasswd: ["apache2-utils"],
     unzip: ["unzip"],
     zstd: ["zstd"],
     zsh: ["zsh"],
@@ -26,7 +29,21 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
-const onDemand = ["gcc", "chromium", "python3", "age", "rclone", "unzip", "zstd", "zsh", "fish", "shellcheck"];
+const onDemand = [
+    "gcc",
+    "chromium",
+    "python3",
+    "age",
+    "rclone",
+    "unzip",
+    "skopeo",
+    "docker-registry",
+    "htpasswd",
+    "zstd",
+    "zsh",
+    "fish",
+    "shellcheck",
+];
 
 /** What hosts need of the machine. */
 export const hostPrograms: readonly string[] = Object.keys(packageOf).filter((program) => !onDemand.includes(program));

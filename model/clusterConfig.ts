@@ -5,6 +5,7 @@ import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
 import { hostSchema, sshSchema } from "./cluster/hosts";
 import { networkSchema, proxySchema } from "./cluster/network";
+import { registriesSchema } from "./cluster/registries";
 import { snapshotsSchema } from "./cluster/snapshots";
 import { crossFieldProblems } from "./clusterRules";
 import { keyPath } from "./configError";
@@ -38,6 +39,10 @@ const fields = z.strictObject({
     }),
     network: networkSchema.meta({ description: "Networks in CIDR notation. They must not overlap." }),
     artifacts: artifactsSchema.meta({ description: "Source of binaries and images." }),
+    registries: registriesSchema.optional().meta({
+        description: "Mirrors, CAs and credentials of image registries, for containerd on every node.",
+        later: "yes",
+    }),
     proxy: proxySchema.prefault({}).meta({
         description:
             "HTTP proxy for artifacts, packages and images, and for the control plane's requests to external " +

@@ -19,6 +19,7 @@ import { nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import { hookOfOwnBalancer, oddVoters, placementOfPound, rolesInUse, twoLoadBalancers } from "./topologyRules";
+import { registryProblems } from "./cluster/registries";
 import { Version } from "./version";
 
 /**
@@ -68,6 +69,7 @@ const RULES: readonly Rule[] = [
     frontendNames,
     electionOutlastsHeartbeats,
     proxyForSomething,
+    registryProblems,
     hostShutdownEndsPods,
     uniqueStores,
     alarmOutlastsInterval,

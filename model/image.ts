@@ -81,3 +81,10 @@ function isRegistry(text: string): boolean {
     const [host = "", ...path] = text.split("/");
     return isHost(host) && path.every((part) => PATH_PART.test(part));
 }
+
+/** A registry's host, with its port if it has one. */
+export const registryHostSchema = z.string().refine(isHost, {
+    error: ({ input }) =>
+        `${String(input).includes("@") ? "this" : JSON.stringify(input)} is not a registry's host; omit https:// and any ` +
+        "path or user, for example registry.example.org:5000",
+});

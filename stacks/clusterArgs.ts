@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
-import { readClusterSettings, readSnapshotSecrets } from "./config";
+import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
 import { identityHolder, joiningHosts, recordedOutputs, refuseUnsafeChanges, stagingNotice } from "./recorded";
 
@@ -27,5 +27,6 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
         joining: joiningHosts(config, recorded),
         kubeconfigEdition: kubeconfigEdition(recorded?.kubeconfigEdition ?? 0, kubeconfig, new Date()),
         snapshotSecrets: readSnapshotSecrets(config),
+        registryPasswords: readRegistryPasswords(config),
     };
 }

@@ -1,10 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type ClusterConfigInput, parseClusterConfig } from "../model/clusterConfig";
 import { ConfigError } from "../model/configError";
+import { parseRegistryPasswords, REGISTRY_PASSWORDS, type RegistryPasswords } from "../model/cluster/registries";
 import { takesSnapshots } from "../model/cluster/snapshots";
 import { domainSchema } from "../model/fields";
 import type { ClusterInventory } from "../model/inventory";
 import { parseSnapshotSecrets, SNAPSHOT_SECRETS, type SnapshotSecrets } from "../model/snapshotSecrets";
+import { parses } from "../model/storedValues";
 import { releaseProblems } from "../steps/artifacts/catalogue";
 import { digestProblems } from "../steps/artifacts/digests";
 import type { ClusterAccess } from "../components/command/hostCommand";
@@ -48,6 +50,13 @@ export function readSnapshotSecrets(config: ClusterConfig): SnapshotSecrets | un
     // pulumi.Config would give an output, whose problems come after the first resources.
     const text = pulumi.runtime.getConfig(SNAPSHOT_SECRETS);
     return parseSnapshotSecrets(config.snapshots, text ? JSON.parse(text) : {});
+}
+
+/** `quorate:registryPasswords`, in the clear. It must become a secret of every resource. @throws ConfigError without any value */
+export function readRegistryPasswords({ registries = [] }: ClusterConfig): RegistryPasswords {
+    const text = pulumi.runtime.getConfig(REGISTRY_PASSWORDS) || "{}";
+    // JSON.parse would quote a password that was set without --path.
+    return parseRegistryPasswords(registries, parses(() => JSON.parse(text)) ? JSON.parse(text) : []);
 }
 
 /** A default is for new clusters: one that runs keeps what it was made with where its configuration names no version. */

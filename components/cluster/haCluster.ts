@@ -8,6 +8,7 @@ import {
 } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
+import type { RegistryPasswords } from "../../model/cluster/registries";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
 import { clusterInventory } from "../../steps/cluster/inventory";
@@ -48,6 +49,8 @@ export interface HaClusterArgs {
     readonly kubeconfigEdition?: number;
     /** What the stores of snapshots ask for; they become secrets of the stack. */
     readonly snapshotSecrets?: SnapshotSecrets | undefined;
+    /** The passwords of `registries`, by host; they become secrets of the stack. */
+    readonly registryPasswords?: RegistryPasswords | undefined;
 }
 
 /**
@@ -92,7 +95,7 @@ export class HaCluster extends pulumi.ComponentResource {
         // the endpoint.
         const afterJoined = balancerHosts(config).some((host) => serves(host) || isNode(host));
         const told = kubeletsInTurn(
-            { config, access, first, joining, admitted, runtimes: this.runtimes(config, access, hosts) },
+            { config, access, first, joining, admitted, runtimes: this.runtimes(args, hosts) },
             below,
         );
         const localBalancers = new LocalBalancers(
@@ -268,8 +271,7 @@ export class HaCluster extends pulumi.ComponentResource {
     }
 
     private runtimes(
-        config: ClusterConfig,
-        access: ClusterAccess,
+        { config, access, registryPasswords }: HaClusterArgs,
         hosts: ReadonlyMap<string, Host>,
     ): ReadonlyMap<string, pulumi.Resource> {
         const nodes = nodeHosts(config);
@@ -283,7 +285,7 @@ export class HaCluster extends pulumi.ComponentResource {
                 );
                 const runtime = new ContainerRuntime(
                     `${host.name}-runtime`,
-                    { host, access, config },
+                    { host, access, config, registryPasswords },
                     { parent: this, dependsOn: artifacts },
                 );
                 return [host.name, runtime.ready];

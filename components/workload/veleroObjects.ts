@@ -1,4 +1,4 @@
-import { certificatesIn } from "../../model/cluster/snapshots";
+import { certificatesIn } from "../../model/caCertificates";
 import { scheduleForVelero } from "../../model/cron";
 import type { types } from "@pulumi/kubernetes";
 import { metadataOf, selectorOf } from "./labels";

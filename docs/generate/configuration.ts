@@ -88,6 +88,7 @@ const INTRODUCTION =
     "| `quorate:workloads` | required | with `quorate:layer: workloads`: [the cluster's " +
     "workloads](#quorateworkloads) |\n" +
     "| `quorate:sshPrivateKey` | the SSH agent | SSH private key in OpenSSH format; a secret |\n" +
+    "| `quorate:registryPasswords` | none | passwords of [private registries](../guide/registries.md), by host; secrets |\n" +
     "| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +
     "webhook URL; secrets |\n\n" +
     "Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +

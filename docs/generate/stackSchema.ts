@@ -86,6 +86,11 @@ export function stackSchema(): object {
                 "the SSH agent is used.",
             ...ENCRYPTED,
         },
+        "quorate:registryPasswords": {
+            description: "Passwords of `registries`, by host; set them with `pulumi config set --secret --path`.",
+            type: "object",
+            additionalProperties: ENCRYPTED,
+        },
         "quorate:snapshotSecrets": {
             description:
                 "Credentials of the snapshot stores, and the webhook URL; set them with `pulumi config set " +

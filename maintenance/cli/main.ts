@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
+import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
 import { completionCommand } from "./commands/completionCommand";
 import { etcdCommand } from "./commands/etcdCommand";
@@ -36,7 +37,7 @@ export function program(io: Io): Command {
         .version(version)
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
-        ["Create a cluster:", [initCommand(io), kubeconfigCommand(io)]],
+        ["Create a cluster:", [initCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
         ["Inspect a cluster:", [statusCommand(io), probeCommand(io)]],
         ["Maintain hosts:", [rebootCommand(io), upgradeCommand(io), certsCommand(io), etcdCommand(io)]],
         [

@@ -53,6 +53,13 @@ export class StackFile {
         if (problems.length > 0) throw new ConfigError(name, problems);
     }
 
+    /** The value of `quorate:cluster`. @throws ConfigError if the file has none */
+    get cluster(): unknown {
+        if (!this.hasCluster)
+            throw new ConfigError(this.name, [{ path: KEY, message: "is missing; run `quorate init`" }]);
+        return (this.document.toJS() as { config: Record<string, unknown> }).config[KEY];
+    }
+
     get hasCluster(): boolean {
         return this.document.hasIn(["config", KEY]);
     }

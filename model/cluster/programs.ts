@@ -37,7 +37,7 @@ const digestsSchema = z
     .default({})
     .meta({
         description:
-            "`release` and `mirror`: digests of images that are not in quorate's catalogue, as " +
+            "For `release`, `mirror` and `quorate bundle`: digests of images that are not in quorate's catalogue, as " +
             "`registry.k8s.io/pause:3.10.3: sha256:...`. Use the digest of the multi-architecture image " +
             "index.",
         later: "yes",
@@ -55,12 +55,13 @@ const checksumsSchema = z
     .optional()
     .meta({
         description:
-            "`release` and `mirror`: SHA-256 checksums of downloads that are not in quorate's catalogue, by " +
+            "For `release`, `mirror` and `quorate bundle`: SHA-256 checksums of downloads that are not in quorate's catalogue, by " +
             "upstream URL, for both amd64 and arm64. `pulumi preview` lists the missing ones.",
         later: "yes",
     });
 
-const bundledImageSchema = z.strictObject({
+/** An entry of `artifacts.images`. */
+export const bundledImageSchema = z.strictObject({
     name: nameSchema.meta({ description: "Name of the image's file, `images/NAME.tar`.", later: "yes" }),
     reference: imageReferenceSchema.meta({ description: "Image reference that workloads use.", later: "yes" }),
 });
@@ -102,6 +103,8 @@ export const artifactsSchema = z.discriminatedUnion("source", [
             description: "`bundle`: SHA-256 checksum of `SHA256SUMS`, which pins every file in the bundle.",
             later: "yes",
         }),
+        checksums: checksumsSchema,
+        digests: digestsSchema,
         images: z
             .array(bundledImageSchema)
             .default([])

@@ -1,10 +1,9 @@
-import { X509Certificate } from "node:crypto";
 import { bech32 } from "@scure/base";
 import { z } from "zod";
+import { caSchema } from "../caCertificates";
 import { atLeast, Duration, durationSchema, durationWithDefault } from "../duration";
 import { machineSchema, nameSchema, portSchema, userSchema } from "../fields";
 import { hostKeySchema } from "../hostKey";
-import { parses } from "../storedValues";
 
 const RECIPIENT = /^age1[02-9ac-hj-np-z]{58}$/;
 const KEY_BYTES = 32;
@@ -39,25 +38,6 @@ const endpointSchema = z.string().regex(/^https?:\/\/[A-Za-z0-9][A-Za-z0-9.-]*(:
         String(input).includes("@")
             ? "holds a user or a password, which previews and hosts would show; write accessKeyId, and the secret into the stack's secrets"
             : "is not a store's URL; write for example https://s3.example.org, without the bucket",
-});
-
-/** The certificates in PEM text, without comments, indentation or CR. */
-export function certificatesIn(text: string): readonly string[] {
-    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?/g) ?? [];
-    return blocks.map((block) => `${block.replaceAll(/\s*\n\s*/g, "\n")}\n`);
-}
-
-function isCaBundle(text: string): boolean {
-    const certificates = certificatesIn(text);
-    return certificates.length > 0 && certificates.every((pem) => parses(() => new X509Certificate(pem)));
-}
-
-/** No message repeats the value, which may hold a private key. */
-const caSchema = z.string().refine((text) => !text.includes("PRIVATE KEY") && isCaBundle(text), {
-    error: ({ input }) =>
-        String(input).includes("PRIVATE KEY")
-            ? "holds a private key, which previews and hosts would show; write only the CA's certificate"
-            : "is not a complete PEM certificate; write the file's content, not its path, as a block after `ca: |`",
 });
 
 const storeNameSchema = nameSchema.meta({

@@ -8,6 +8,7 @@ import {
     hostsWithRole,
 } from "../../model/clusterConfig";
 import { renderEtcdInstall, renderInstall } from "../release/installScript";
+import { effectiveRegistries, renderRegistries } from "../containerRuntime/registries";
 import { renderRuntime } from "../containerRuntime/runtimeScript";
 import {
     renderFinalize,
@@ -41,6 +42,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
             renderMember(config, host),
         ]),
         renderInstall("control-plane", config),
+        ...(effectiveRegistries(config).length > 0 ? [renderRegistries(config)] : []),
         renderRuntime("control-plane", config),
         renderPki(config, first),
         ...(config.endpoint.kind === "pound"

@@ -24,6 +24,9 @@ if [ -z "${proxy[*]}" ] && [ -e "$proxy_file" ]; then
     rm "$proxy_file"
 fi
 
+# Without registries, their own step no longer exists.
+[ "$has_registries" = true ] || remove_registries ""
+
 if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi
 if is_changed /etc/systemd/logind.conf.d/ && limited 60 systemctl is-active --quiet systemd-logind.service; then
     limited 60 systemctl kill --signal=HUP systemd-logind.service
@@ -57,7 +60,7 @@ pull_image() {
     local repository=${1%:*} source
     source=${registry:+$registry/${repository#*/}}
     source=${source:-$repository}@$2
-    limited 1800 ctr -n k8s.io images pull --snapshotter overlayfs "$source"
+    limited 1800 ctr -n k8s.io images pull --hosts-dir "$hosts_directory" --snapshotter overlayfs "$source"
     limited 60 ctr -n k8s.io images tag --force "$source" "$1"
     has_image "$1" "$2" || refuse "$source was pulled, but $1 is another image; see: ctr -n k8s.io images ls name==$1"
 }

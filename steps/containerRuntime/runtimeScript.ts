@@ -7,6 +7,7 @@ import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } fr
 import { proxyDropIn, proxyDropInPath, proxyEnvironment } from "../proxy";
 import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig } from "./containerdConfig";
+import { effectiveRegistries, REMOVE_REGISTRIES } from "./registries";
 import { shutdownDelay } from "./shutdownDelay";
 
 /** The step that configures and starts containerd and brings the images of this role, and those of the bundle that are named. */
@@ -23,6 +24,8 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
             bundle: artifacts.source === "bundle" ? artifacts.directory : "",
             images: [...ofNode(role, config), ...own].map(imageLine),
             registry: artifacts.source === "mirror" ? artifacts.imageRegistry : "",
+            ...REMOVE_REGISTRIES.settings,
+            has_registries: effectiveRegistries(config).length > 0,
             proxy,
             proxy_file: proxyDropInPath("containerd.service"),
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.
@@ -44,7 +47,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
             ...(network.mode === "none" ? [] : podNetworkFiles()),
             ...packetFilterFiles(rules(balancers)),
         ],
-        body: packetFilterBody() + loadScript(__dirname, "runtime.sh"),
+        body: packetFilterBody() + REMOVE_REGISTRIES.body + loadScript(__dirname, "runtime.sh"),
     };
 }
 

@@ -1,5 +1,6 @@
 import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
-import { certificatesIn, type SnapshotsConfig, type SnapshotStore } from "../../model/cluster/snapshots";
+import { certificatesIn } from "../../model/caCertificates";
+import type { SnapshotsConfig, SnapshotStore } from "../../model/cluster/snapshots";
 import type { ClusterInventory } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";

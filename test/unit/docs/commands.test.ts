@@ -33,7 +33,9 @@ describe("the manual on commands", () => {
     it("schedules a verification with options that quorate snapshot verify has", () => {
         const [, line = ""] =
             /^ExecStart=\S+ snapshot verify (.*)$/m.exec(fenced("docs/guide/snapshots.md", "verify service")) ?? [];
-        const verify = commands().find((command) => command.name() === "verify");
+        const verify = commands().find(
+            (command) => command.name() === "verify" && command.parent?.name() === "snapshot",
+        );
         assert.deepEqual(verify?.parseOptions(line.split(" ")), { operands: [], unknown: [] });
     });
 

@@ -55,7 +55,11 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
     const [worker, ...others] = [...hosts].reverse();
     return {
         ...sample,
-        hosts: [{ ...worker!, zone: "rack-a", pool: "gpu" }, ...others],
+        hosts: [{ ...worker!, zone: "rack-a", pool: "gpu", sshUser: "ubuntu" }, ...others],
+        network: { ...sample.network, additionalHosts: ["192.168.7.0/24"] },
+        registries: [
+            { host: "docker.io", mirrors: ["https://cache.example.org"], ca: testAuthority().pem, username: "puller" },
+        ],
         pools: [
             {
                 name: "gpu",

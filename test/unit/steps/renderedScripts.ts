@@ -9,6 +9,7 @@ import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify } from "../../../steps/cluster/verifyScript";
 import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { renderRegistries } from "../../../steps/containerRuntime/registries";
 import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import {
     renderFinalize,
@@ -86,6 +87,7 @@ export function steps(): readonly HostScript[] {
         renderInstall("control-plane", config),
         renderInstall("worker", bundle),
         renderRuntime("control-plane", config),
+        renderRegistries(config),
         renderRuntime("worker", bundle),
         renderLoadBalancer(lb1, config),
         renderLoadBalancer(lb1, pound),

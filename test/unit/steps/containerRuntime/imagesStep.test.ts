@@ -11,7 +11,10 @@ const OTHER = `sha256:${"b".repeat(64)}`;
 /** The part of the runtime's step that brings images. */
 function step(settings: HostScript["settings"]): Partial<HostScript> {
     const { body } = renderRuntime("worker", configWith());
-    return { settings: { bundle: "", registry: "", ...settings }, body: body.slice(body.indexOf("# has_image")) };
+    return {
+        settings: { hosts_directory: "/certs.d", bundle: "", registry: "", ...settings },
+        body: body.slice(body.indexOf("# has_image")),
+    };
 }
 
 describe("the images of a node", () => {
@@ -41,7 +44,9 @@ describe("the images of a node", () => {
     it("are pulled by digest and get the name that manifests use", () => {
         assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), [`image ${PROXY}`]);
         const source = `registry.k8s.io/kube-proxy@${DIGEST}`;
-        assert.deepEqual(asked("pull"), [`ctr -n k8s.io images pull --snapshotter overlayfs ${source}`]);
+        assert.deepEqual(asked("pull"), [
+            `ctr -n k8s.io images pull --hosts-dir /certs.d --snapshotter overlayfs ${source}`,
+        ]);
         assert.deepEqual(asked("tag"), [`ctr -n k8s.io images tag --force ${source} ${PROXY}`]);
         assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), []);
     });

@@ -1,0 +1,63 @@
+import { Command, Option } from "commander";
+import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
+import type { Io } from "../../base/io";
+import { examples } from "../options/examples";
+
+/** Options of `quorate bundle create` and `quorate bundle list`. */
+export interface BundleOptions {
+    readonly stack: string;
+    readonly cwd: string;
+    readonly arch: Architecture;
+    readonly json?: boolean;
+}
+
+const implementation = (): typeof import("./runBundle") => require("./runBundle") as typeof import("./runBundle");
+
+/** `quorate bundle`: binaries and images for mirrors and air-gapped sites. */
+export function bundleCommand(io: Io): Command {
+    const create = withStack(new Command("create"))
+        .summary("download a stack's binaries and images into a directory")
+        .description(
+            "Downloads the binaries and images of the stack's `versions`, and each entry of `artifacts.images`, and " +
+                "prints the value for `artifacts.sha256sums`. They come from the upstream projects, or from the " +
+                "stack's mirror. Needs curl, tar and skopeo. No host is contacted.",
+        )
+        .argument("<directory>", "the bundle; must not exist")
+        .action((directory: string, options: BundleOptions) => implementation().runCreate(directory, options, io));
+    create.addHelpText(
+        "after",
+        examples(create, [["bundle-1.36 --stack prod --arch arm64", "a bundle for arm64 hosts"]]),
+    );
+    const list = withStack(new Command("list"))
+        .summary("list the files and images that a mirror must hold")
+        .description("Lists each file with its checksum and each image with its digest, and its path on a mirror.")
+        .option("--json", "print JSON")
+        .action((options: BundleOptions) => implementation().runList(options, io));
+    list.addHelpText("after", examples(list, [["--stack prod", "what a mirror for amd64 hosts must hold"]]));
+    const verify = new Command("verify")
+        .summary("check a bundle's files against its checksums")
+        .description(
+            "Checks that the bundle has every binary and image that a cluster needs, each with its checksum, and " +
+                "prints the value for `artifacts.sha256sums`. Exits with 4 if it is incomplete or damaged.",
+        )
+        .argument("<directory>", "the bundle")
+        .action((directory: string) => implementation().runVerify(directory, io));
+    verify.addHelpText("after", examples(verify, [["/media/usb/bundle-1.36", "check a copy"]]));
+    return new Command("bundle")
+        .summary("build and verify bundles for air-gapped sites")
+        .description("Builds and verifies bundles for `artifacts.source: bundle`, and lists what a mirror must hold.")
+        .addCommand(create)
+        .addCommand(list)
+        .addCommand(verify);
+}
+
+function withStack(command: Command): Command {
+    return command
+        .addOption(new Option("--stack <name>", "read this stack's file").env("QUORATE_STACK").makeOptionMandatory())
+        .addOption(
+            new Option("--cwd <dir>", "directory of the Pulumi project")
+                .default(process.cwd(), "the current directory")
+                .env("QUORATE_CWD"),
+        )
+        .addOption(new Option("--arch <name>", "the hosts' CPU architecture").choices(ARCHITECTURES).default("amd64"));
+}

@@ -1,0 +1,50 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { versionsSchema } from "../../../model/cluster/programs";
+import { images, programs } from "../../../steps/artifacts/catalogue";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { bundleFiles, bundleImages, readBundleSpec } from "../../bundle/bundleContents";
+import { createBundle, verifyBundle } from "../../bundle/bundleDirectory";
+import type { BundleOptions } from "./bundleCommand";
+
+/** `quorate bundle create`. */
+export async function runCreate(directory: string, { cwd, stack, arch }: BundleOptions, io: Io): Promise<void> {
+    const report = (line: string): unknown => io.stderr.write(`quorate: ${line}\n`);
+    const sha256sums = await createBundle(readBundleSpec(cwd, stack), arch, directory, report);
+    io.stdout.write(`Created ${directory} for ${arch}. Copy it to every node and etcd host, and set:\n`);
+    io.stdout.write(`artifacts.sha256sums: ${sha256sums}\n`);
+}
+
+/** `quorate bundle list`. */
+export function runList({ cwd, stack, arch, json }: BundleOptions, io: Io): void {
+    // What a mirror is filled from is never the mirror itself.
+    const { artifacts, ...rest } = readBundleSpec(cwd, stack);
+    const { checksums, digests } = artifacts;
+    const spec = { ...rest, images: [], artifacts: { source: "release", checksums, digests } } as const;
+    const files = bundleFiles(spec, arch).map(({ url, mirrorPath, sha256 }) => ({ url, mirrorPath, sha256 }));
+    const pulled = bundleImages(spec).map(({ source, mirrorPath }) => ({ source, mirrorPath }));
+    const lines = [
+        ...files.map(({ url, mirrorPath, sha256 }) => `file ${url} ${mirrorPath} ${sha256}`),
+        ...pulled.map(({ source, mirrorPath }) => `image ${source} ${mirrorPath}`),
+    ];
+    io.stdout.write(`${json ? JSON.stringify({ files, images: pulled }, undefined, 2) : lines.join("\n")}\n`);
+}
+
+/** `quorate bundle verify`. */
+export async function runVerify(directory: string, io: Io): Promise<void> {
+    // The names of the archives are the same in every version.
+    const archives = images(versionsSchema.parse({ kubernetes: "1.0.0" }), "control-plane");
+    const required = [
+        ...programs().map(({ inBundle }) => inBundle),
+        // External etcd needs the binary, and stacked etcd the image.
+        existsSync(join(directory, "bin/etcd")) ? "bin/etcd" : "images/etcd.tar",
+        ...archives.filter(({ name }) => name !== "etcd").map(({ name }) => `images/${name}.tar`),
+    ];
+    const { sha256sums, problems } = await verifyBundle(directory, required);
+    if (problems.length === 0)
+        return void io.stdout.write(`${directory} is intact.\nartifacts.sha256sums: ${sha256sums}\n`);
+    io.stderr.write(`quorate: ${directory} is incomplete or damaged; copy or create it again:\n`);
+    for (const problem of problems) io.stderr.write(`  ${problem}\n`);
+    io.exit(EXIT.unhealthy);
+}

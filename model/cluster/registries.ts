@@ -1,0 +1,95 @@
+import { z } from "zod";
+import { caSchema } from "../caCertificates";
+import type { ClusterConfig } from "../clusterConfig";
+import { ConfigError, type ConfigProblem } from "../configError";
+import { urlLike } from "../fields";
+import { registryHostSchema } from "../image";
+import { parseConfig } from "../parseConfig";
+import { repeated } from "../repeated";
+import { problem } from "../rule";
+
+/** The stack's secret with the registries' passwords. */
+export const REGISTRY_PASSWORDS = "quorate:registryPasswords";
+
+const mirrorSchema = urlLike(/^https?:\/\/[A-Za-z0-9.:-]+(\/[a-z0-9._/-]*)?$/, ({ input }) =>
+    // Without the value: it may hold a password.
+    String(input).includes("@")
+        ? "contains a user or password; add the mirror's host to `registries`, with a `username`"
+        : "is not a mirror URL; write for example https://cache.example.org or https://harbor.example.org/dockerhub",
+);
+
+const registrySchema = z.strictObject({
+    host: registryHostSchema.meta({
+        description: "The registry as image references name it, such as `docker.io` or `registry.example.org:5000`.",
+        later: "yes",
+    }),
+    mirrors: z
+        .array(mirrorSchema)
+        .default([])
+        .meta({
+            description:
+                "URLs that are tried in order, before the registry itself. A path is put before each repository. " +
+                "A mirror's CA and credentials are those of the entry with its host.",
+            later: "yes",
+        }),
+    ca: caSchema.optional().meta({
+        description: "PEM certificates of the private CA that signed the registry's certificate.",
+        later: "yes",
+    }),
+    username: z
+        .string()
+        .regex(/^[^\s:]+$/, { error: "is not a user name; it cannot contain a space or a colon" })
+        .optional()
+        .meta({ description: `User for every pull. The password is in \`${REGISTRY_PASSWORDS}\`.`, later: "yes" }),
+});
+
+export const registriesSchema = z.array(registrySchema);
+
+/** One entry of `registries`. */
+export type RegistryConfig = z.output<typeof registrySchema>;
+
+/** By the registry's host. */
+export type RegistryPasswords = Readonly<Record<string, string>>;
+
+/** The host of a mirror as it is written, and the one spelling of its API's URL. */
+export function parseMirror(url: string): { readonly host: string; readonly api: string } {
+    const [, origin = "", host = "", path = ""] = /^(\w+:\/\/([^/]+))(?:\/v2(?=\/|$))?(.*?)\/*$/.exec(url) ?? [];
+    return { host, api: `${origin}/v2${path}` };
+}
+
+/** A registry has one entry, and no password travels unencrypted. */
+export function registryProblems({ registries = [] }: ClusterConfig): ConfigProblem[] {
+    const hasPassword = (url: string): boolean =>
+        registries.some(({ host, username }) => username !== undefined && host === parseMirror(url).host);
+    const inClear = registries.flatMap(({ mirrors }, entry) =>
+        mirrors.flatMap((url, index) =>
+            url.startsWith("http:") && hasPassword(url)
+                ? [
+                      problem(
+                          `registries[${entry}].mirrors[${index}]`,
+                          `${url} would get its password unencrypted; use https`,
+                      ),
+                  ]
+                : [],
+        ),
+    );
+    return [...repeated("registries", registries, "host", "merge the two"), ...inClear];
+}
+
+/** Every registry with a `username` has a password, and no other one has. @throws ConfigError without any value */
+export function parseRegistryPasswords(registries: readonly RegistryConfig[], input: unknown): RegistryPasswords {
+    // A password that is piped into `pulumi config set` may keep its line ending.
+    const password = z.string().overwrite((text) => text.replace(/\r?\n$/, ""));
+    const passwords = parseConfig(z.record(z.string(), password), input, REGISTRY_PASSWORDS);
+    const hosts = registries.filter(({ username }) => username !== undefined).map(({ host }) => host);
+    const set = (host: string): string =>
+        `pulumi config set --stack STACK --secret --path '${REGISTRY_PASSWORDS}["${host}"]'`;
+    const problems = [
+        ...hosts.filter((host) => !passwords[host]).map((host) => problem(host, `is missing; run: ${set(host)}`)),
+        ...Object.keys(passwords)
+            .filter((host) => !hosts.includes(host))
+            .map((host) => problem(host, "is not the host of a registry with a `username`; remove it, or add one")),
+    ];
+    if (problems.length > 0) throw new ConfigError(REGISTRY_PASSWORDS, problems);
+    return passwords;
+}
