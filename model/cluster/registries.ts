@@ -38,7 +38,7 @@ const registrySchema = z.strictObject({
     }),
     username: z
         .string()
-        .regex(/^[^\s:]+$/, { error: "is not a user name; it cannot contain a space or a colon" })
+        .regex(/^[!-9;-~]+$/, { error: "is not a user name; use ASCII characters other than space and colon" })
         .optional()
         .meta({ description: `User for every pull. The password is in \`${REGISTRY_PASSWORDS}\`.`, later: "yes" }),
 });
