@@ -38,7 +38,7 @@ export function bundleCommand(io: Io): Command {
         .summary("check a bundle's files against its checksums")
         .description(
             "Checks that the bundle has every binary and image that a cluster needs, each with its checksum, and " +
-                "prints the value for `artifacts.sha256sums`. Exits with 4 if it is incomplete or damaged.",
+                "prints the value for `artifacts.sha256sums`. Exits with 4 if it is incomplete or damaged, and with 2 without SHA256SUMS.",
         )
         .argument("<directory>", "the bundle")
         .action((directory: string) => implementation().runVerify(directory, io));
@@ -55,7 +55,7 @@ function withStack(command: Command): Command {
     return command
         .addOption(new Option("--stack <name>", "read this stack's file").env("QUORATE_STACK").makeOptionMandatory())
         .addOption(
-            new Option("--cwd <dir>", "directory of the Pulumi project")
+            new Option("--cwd <dir>", "directory of the Pulumi project that has the stack's file")
                 .default(process.cwd(), "the current directory")
                 .env("QUORATE_CWD"),
         )
