@@ -16,11 +16,13 @@ const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kub
 const install = (...binaries: readonly string[]): string =>
     `install ${binaries.map((name) => `${bundleOnHost}/bin/${name}`).join(" ")} /usr/local/bin`;
 
+/** The lab's hosts may have cgroup v1. */
+const OPTIONS = `--patches ${PATCHES_DIRECTORY} --ignore-preflight-errors=SystemVerification`;
 const APPLY = `${KUBECTL} get configmap kubeadm-config -o yaml | sed 's/imageTag: .*/imageTag: ${etcd}-0/' | ${KUBECTL} replace -f -
 ${install("kubeadm")}
-kubeadm upgrade apply v${kubernetes} --yes --patches ${PATCHES_DIRECTORY}`;
+kubeadm upgrade apply v${kubernetes} --yes ${OPTIONS}`;
 const NODE = `${install("kubeadm")}
-kubeadm upgrade node --patches ${PATCHES_DIRECTORY}`;
+kubeadm upgrade node ${OPTIONS}`;
 const BINARIES_AND_PACKAGES = `${install("kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr")}
 apt-get update
 DEBIAN_FRONTEND=noninteractive apt-get upgrade --yes`;
