@@ -37,7 +37,7 @@ check_version() {
 }
 
 check_packages() {
-    local package version lists fix
+    local package version fix lists=/var/lib/quorate-package-lists
     if [[ " ${packages[*]} " == *" rclone "* ]] && command -v rclone >/dev/null; then
         version=$(timeout 20 rclone version 2>/dev/null | sed -n '1s/^rclone v\?//p') || true
         [ -z "$version" ] || check_version rclone "$version"
@@ -48,7 +48,9 @@ check_packages() {
             object "$(command -v haproxy) is HAProxy $(haproxy_version), but $oldest_haproxy or newer is needed; remove it"
     fi
     command -v apt-get >/dev/null || command -v dnf >/dev/null || return 0
-    lists=$(mktemp -d)
+    # A fixed name, so that a rerun removes what a killed one has left.
+    rm -rf "$lists"
+    mkdir "$lists"
     for package in $(missing_packages); do
         fix="enable a repository that has it"
         command -v apt-get >/dev/null || case $package in age | rclone | pound)
