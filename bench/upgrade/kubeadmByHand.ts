@@ -22,6 +22,7 @@ const APPLY = `${KUBECTL} get configmap kubeadm-config -o yaml | sed 's/imageTag
 ${install("kubeadm")}
 kubeadm upgrade apply v${kubernetes} --yes ${OPTIONS}`;
 const NODE = `${install("kubeadm")}
+mkdir -p ${PATCHES_DIRECTORY}
 kubeadm upgrade node ${OPTIONS}`;
 const BINARIES_AND_PACKAGES = `${install("kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr")}
 apt-get update
