@@ -176,6 +176,23 @@ const flannel: Artifact = {
     },
 };
 
+const metricsServer: Artifact = {
+    name: "metrics-server",
+    version: versions.metricsServer,
+    programs: ["metrics-server"],
+    build: { module: "metrics-server", packages: ["sigs.k8s.io/metrics-server/cmd/metrics-server"] },
+};
+
+const kubeNetworkPolicies: Artifact = {
+    name: "kube-network-policies",
+    version: versions.kubeNetworkPolicies,
+    programs: ["netpol"],
+    build: {
+        module: "kube-network-policies",
+        packages: ["sigs.k8s.io/kube-network-policies/cmd/kube-network-policies/standard"],
+    },
+};
+
 const skipper: Artifact = {
     name: "skipper",
     version: versions.skipper,
@@ -201,6 +218,8 @@ export function releaseArtifacts(release: ReleaseName): readonly Artifact[] {
         agnhost,
         inRelease("coredns", coredns),
         flannel,
+        metricsServer,
+        kubeNetworkPolicies,
         skipper,
     ];
 }

@@ -56,6 +56,19 @@ const recipes = (versions: ReturnType<typeof releaseVersions>, isDynamic: boolea
         entrypoint: ["/opt/bin/flanneld"],
     },
     {
+        name: "metrics-server",
+        reference: `registry.k8s.io/metrics-server/metrics-server:v${versions.metricsServer}`,
+        programs: { "/metrics-server": "metrics-server/metrics-server" },
+        entrypoint: ["/metrics-server"],
+    },
+    {
+        name: "kube-network-policies",
+        reference: `registry.k8s.io/networking/kube-network-policies:v${versions.kubeNetworkPolicies}`,
+        programs: { "/bin/netpol": "kube-network-policies/netpol" },
+        entrypoint: [],
+        command: ["/bin/netpol"],
+    },
+    {
         name: "agnhost",
         reference: `registry.k8s.io/e2e-test-images/agnhost:${versions.agnhost}`,
         programs: { "/agnhost": "agnhost/agnhost" },

@@ -6,6 +6,8 @@ export const artifactVersions = {
     cniPlugins: "1.9.1",
     coredns: "1.14.6",
     flannel: "0.28.4",
+    metricsServer: "0.8.1",
+    kubeNetworkPolicies: "1.1.1",
     pulumi: "3.250.0",
     pause: "3.10.2",
     agnhost: "2.62",
