@@ -1,4 +1,4 @@
-import { CoreV1Api, type V1Pod } from "@kubernetes/client-node";
+import { CoreV1Api, NetworkingV1Api, type V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { Proof } from "../../cluster/hosts";
@@ -58,13 +58,17 @@ function nothingToAsk(host: string): string {
     );
 }
 
-/** Reads no more of the cluster's pods than are needed to find enough targets. */
+/** Reads no more of the cluster's pods than are needed to find enough targets. A NetworkPolicy may drop the probe. */
 async function targetsFor(api: ApiCaller, host: string): Promise<NetworkTarget[]> {
+    const policies = await orUndefined(
+        api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
+    );
+    const isolated = new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
     const pods: V1Pod[] = [];
     for (let next: string | undefined; ;) {
         const query = { limit: PAGE, ...(next ? { _continue: next } : {}) };
         const page = await api.call(CoreV1Api, (core, options) => core.listPodForAllNamespaces(query, options));
-        pods.push(...page.items);
+        pods.push(...page.items.filter(({ metadata }) => !isolated.has(metadata?.namespace)));
         const targets = networkTargets(pods, host);
         next = page.metadata?._continue;
         if (targets.length === MAX_TARGETS || !next) return targets;

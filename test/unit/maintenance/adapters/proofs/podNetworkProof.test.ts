@@ -18,10 +18,15 @@ interface Case {
     readonly dns?: string;
     /** What did not answer. */
     readonly silent?: string;
+    /** Namespaces with a NetworkPolicy. */
+    readonly isolated?: readonly string[];
 }
 
-async function prove({ pods = [inHostNetwork], dns, silent = "" }: Case) {
+async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }: Case) {
     const core = {
+        listNetworkPolicyForAllNamespaces: () => ({
+            items: isolated.map((namespace) => ({ metadata: { namespace } })),
+        }),
         listPodForAllNamespaces: () => ({ items: pods }),
         readNamespacedService() {
             if (dns === undefined) throw new ApiError(NOT_FOUND, "not found", []);
@@ -54,12 +59,18 @@ describe("the proof of a host's pod network", () => {
         });
     });
 
+    it("probes no pod that a NetworkPolicy may isolate", async () => {
+        const { proof } = await prove({ pods: [onW2], dns: "10.96.0.10", isolated: ["shop"] });
+        assert.equal(proof.seen, "DNS responded 5 times in a row");
+    });
+
     it("reads no more pods of a large cluster than it needs", async () => {
         const pages = ["w2", "w3", "w4", "w5"].map((name) =>
             ["a", "b", "c"].map((zone) => ({ ...onW2, spec: { ...onW2.spec!, nodeName: `${name}${zone}` } })),
         );
         let read = 0;
         const core = {
+            listNetworkPolicyForAllNamespaces: () => ({ items: [] }),
             listPodForAllNamespaces({ limit, _continue = "0" }: { limit: number; _continue?: string }) {
                 assert.ok(limit > 0);
                 read += 1;
