@@ -1,11 +1,18 @@
 import { z } from "zod";
 import { artifactsSchema, versionsSchema } from "./cluster/programs";
-import { apiServerSchema, etcdSchema, kubeletSchema } from "./cluster/controlPlane";
+import {
+    apiServerSchema,
+    controllerManagerSchema,
+    etcdSchema,
+    kubeletSchema,
+    schedulerSchema,
+} from "./cluster/controlPlane";
 import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
 import { hostSchema, sshSchema } from "./cluster/hosts";
 import { networkSchema, proxySchema } from "./cluster/network";
 import { registriesSchema } from "./cluster/registries";
+import { securitySchema } from "./cluster/security";
 import { snapshotsSchema } from "./cluster/snapshots";
 import { crossFieldProblems } from "./clusterRules";
 import { keyPath } from "./configError";
@@ -30,7 +37,7 @@ const fields = z.strictObject({
         .min(1, { error: "no hosts; list at least three control planes" })
         .meta({ description: "The list of hosts.", later: "yes" }),
     pools: z.array(poolSchema).default([]).meta({
-        description: "Worker pools with labels or taints; `default` need not be listed.",
+        description: "Worker pools with labels, taints or kubelet settings; `default` need not be listed.",
         later: "yes",
     }),
     ssh: sshSchema.prefault({}).meta({ description: "SSH access to the hosts." }),
@@ -55,7 +62,23 @@ const fields = z.strictObject({
         description: "Encrypted etcd snapshots, including the keys that a restore needs.",
     }),
     apiServer: apiServerSchema.prefault({}).meta({ description: "kube-apiserver on every control plane." }),
+    controllerManager: controllerManagerSchema
+        .optional()
+        .meta({ description: "kube-controller-manager on every control plane.", later: "yes" }),
+    scheduler: schedulerSchema.optional().meta({ description: "kube-scheduler on every control plane.", later: "yes" }),
     kubelet: kubeletSchema.prefault({}).meta({ description: "kubelet on every node." }),
+    security: securitySchema
+        .optional()
+        .meta({ description: "Hardening, on by default for a new cluster.", later: "yes" }),
+    metricsServer: z
+        .boolean()
+        .optional()
+        .meta({
+            description:
+                "Runs metrics-server, for `kubectl top` and autoscaling; `true` also turns on " +
+                "`security.verifyKubelets`. On by default with the `hardened` preset.",
+            later: "yes",
+        }),
     failureDetection: failureDetectionSchema.prefault({}).meta({
         description:
             "How quickly unreachable nodes and leaders are considered failed. Without this section, the " +

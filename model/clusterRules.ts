@@ -20,6 +20,7 @@ import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import { hookOfOwnBalancer, oddVoters, placementOfPound, rolesInUse, twoLoadBalancers } from "./topologyRules";
 import { registryProblems } from "./cluster/registries";
+import { metricsFromVerifiedKubelets } from "./cluster/security";
 import { Version } from "./version";
 
 /**
@@ -70,6 +71,9 @@ const RULES: readonly Rule[] = [
     electionOutlastsHeartbeats,
     proxyForSomething,
     registryProblems,
+    uniqueIssuers,
+    metricsFromVerifiedKubelets,
+    oneAdmissionConfiguration,
     hostShutdownEndsPods,
     uniqueStores,
     alarmOutlastsInterval,
@@ -185,6 +189,19 @@ export function minimumVersions({
 
 function uniquePools({ pools }: ClusterConfig): ConfigProblem[] {
     return repeated("pools", pools, "name", "merge the two");
+}
+
+function uniqueIssuers({ apiServer }: ClusterConfig): ConfigProblem[] {
+    return repeated("apiServer.oidc", apiServer.oidc ?? [], "issuer", "list all its audiences in one entry");
+}
+
+/** The API server reads one file for all admission plugins. */
+function oneAdmissionConfiguration({ apiServer, security }: ClusterConfig): ConfigProblem[] {
+    const flag = "admission-control-config-file";
+    if (apiServer.extraArgs?.[flag] === undefined || security?.podSecurity === "privileged") return [];
+    const message =
+        "replaces quorate's file; set security.podSecurity: privileged, and configure PodSecurity in your file";
+    return [problem(`apiServer.extraArgs.${flag}`, message)];
 }
 
 /** Kubernetes has one taint for a key and an effect. */

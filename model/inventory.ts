@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { Cidr } from "./address";
 import { ROLES } from "./cluster/hosts";
+import { SECURITY_PRESETS } from "./cluster/security";
 import { ConfigError, keyPath } from "./configError";
 import { isNode } from "./hosts";
 import { releaseSchema } from "./release";
@@ -86,6 +87,10 @@ const schema = z.object({
     versions: z.object({ kubernetes: version, etcd: version, containerd: version }),
     /** The whole declared release; missing until a `pulumi up` has recorded on each host which one it runs. */
     release: releaseSchema.optional(),
+    /** The versions of the optional add-ons, enabled or not. They are not part of a release. */
+    addonVersions: z.object({ metricsServer: version, kubeNetworkPolicies: version }).optional(),
+    /** Missing means `none`. */
+    securityPreset: z.enum(SECURITY_PRESETS).optional(),
     endpoint: z.object({
         kind: z.enum(["haproxy", "pound", "external"]),
         address: storedAddress,

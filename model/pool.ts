@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { kubeletFieldsSchema } from "./cluster/extraSettings";
 import { nameSchema } from "./fields";
 import { labelKeySchema, labelValueSchema } from "./labels";
 
@@ -40,7 +41,7 @@ const taintSchema = z.strictObject({
     }),
 });
 
-/** Workers that share labels and taints. */
+/** Workers that share labels, taints and kubelet settings. */
 export const poolSchema = z.strictObject({
     name: nameSchema.meta({
         description: "Name of the pool. Its nodes have it in the label `quorate.dev/pool`.",
@@ -56,5 +57,9 @@ export const poolSchema = z.strictObject({
             later: "yes",
         }),
     taints: z.array(taintSchema).default([]).meta({ description: "Taints of the pool's nodes.", later: "yes" }),
+    kubelet: kubeletFieldsSchema.optional().meta({
+        description: "Like `kubelet.extraConfig`, for the pool's nodes. A field here replaces the same field there.",
+        later: "yes",
+    }),
 });
 export type PoolConfig = z.output<typeof poolSchema>;

@@ -65,7 +65,7 @@ export function withRecordedVersions(input: unknown, recorded: ClusterInventory 
     const { etcd, containerd } = recorded.versions;
     const { runc, cniPlugins, pause, coredns, flannel } = recorded.release ?? {};
     const others = recorded.release && { runc, cniPlugins, pause, coredns, flannel };
-    return { ...input, versions: { etcd, containerd, ...others, ...input["versions"] } };
+    return { ...input, versions: { etcd, containerd, ...others, ...recorded.addonVersions, ...input["versions"] } };
 }
 
 /** A cluster cannot change its domain, so the recorded one stays valid even if a new cluster could no longer have it. */

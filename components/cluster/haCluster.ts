@@ -9,13 +9,14 @@ import {
 import { isNode } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
 import type { RegistryPasswords } from "../../model/cluster/registries";
+import { withPresetOf } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
 import { clusterInventory } from "../../steps/cluster/inventory";
 import { renderInventoryRecord } from "../../steps/cluster/inventoryRecord";
 import { servingSteps } from "../../steps/cluster/servingSteps";
 import { renderNodes } from "../../steps/cluster/nodesScript";
-import { renderVerify, verifiedConfig } from "../../steps/cluster/verifyScript";
+import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
 import { onlyFields } from "../../steps/controlPlane/handedOut";
 import { formedCluster, isRecordedMachine } from "../../steps/machines";
 import { populatedPools } from "../../steps/workers/pools";
@@ -73,8 +74,9 @@ export class HaCluster extends pulumi.ComponentResource {
      */
     readonly clusterIdentifier: pulumi.Output<string>;
 
-    constructor(name: string, args: HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
+    constructor(name: string, given: HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:HaCluster", name, {}, options);
+        const args = { ...given, config: withPresetOf(given.recorded, given.config) };
         const { config, access, first, recorded, joining, kubeconfigEdition = 0 } = args;
         const below = { parent: this };
         const foundingId = founding(`${name}-founding`, below);
@@ -174,6 +176,10 @@ export class HaCluster extends pulumi.ComponentResource {
             { host: first, access, script: renderVerify(config) },
             { ...below, dependsOn: [nodes, network, ...dialled] },
         );
+        for (const host of nodeHosts(config)) {
+            const script = renderVerifyNode(config);
+            hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
+        }
         const inventory = pulumi
             .all([controlPlane.caHash, foundingId, answer(verified)])
             .apply(([caHash, id, said]) => ({

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { nodeTimes } from "../../model/cluster/failureDetection";
-import { type ClusterConfig, type HostConfig, nodeHosts } from "../../model/clusterConfig";
+import { securityOf } from "../../model/cluster/security";
+import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
+import { renderApprover } from "../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../steps/kubelet/kubeletScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
@@ -21,14 +22,19 @@ export interface KubeletsArgs {
 }
 
 /**
- * Tells the kubelets their times, where the configuration has any, and returns what each node is ready by then. Kubelets that run
- * restart one after the other. The first control plane comes last, so that no controller manager is told to expect sooner
- * reports before all of them make these.
+ * Gives the kubelets their settings, and returns what each node is ready by then. Kubelets that run restart one at a time. The
+ * first control plane comes last, so that no controller manager expects sooner reports, and no API server a signed certificate,
+ * before all kubelets have them.
  */
 export function kubeletsInTurn(args: KubeletsArgs, options: pulumi.CustomResourceOptions): Steps {
     const { config, access, first, joining, admitted, runtimes } = args;
-    const times = nodeTimes(config);
-    if (times === undefined) return runtimes;
+    const approvers = (securityOf(config).verifyKubelets ? hostsWithRole(config, "control-plane") : []).map((host) =>
+        hostCommand(
+            `${host.name}-approver`,
+            { host, access, script: renderApprover(config, host) },
+            { ...options, dependsOn: [runtimes.get(host.name)].filter((runtime) => runtime !== undefined) },
+        ),
+    );
     const others = nodeHosts(config).filter(({ name }) => name !== first.name);
     const steps = new Map<string, pulumi.Resource>();
     let last = admitted;
@@ -36,10 +42,12 @@ export function kubeletsInTurn(args: KubeletsArgs, options: pulumi.CustomResourc
         const runs = !joining.has(host.name);
         const step = hostCommand(
             `${host.name}-kubelet`,
-            { host, access, script: renderKubelet(times) },
+            { host, access, script: renderKubelet(config, host) },
             {
                 ...options,
-                dependsOn: [runtimes.get(host.name), runs ? last : undefined].filter((before) => before !== undefined),
+                dependsOn: [runtimes.get(host.name), ...(runs ? [last, ...approvers] : [])].filter(
+                    (before) => before !== undefined,
+                ),
             },
         );
         steps.set(host.name, step);

@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import { z } from "zod";
 import { etcdSchema } from "../../model/cluster/controlPlane";
+import { networkSchema } from "../../model/cluster/network";
 import { artifactsSchema, bundledImageSchema, versionsSchema } from "../../model/cluster/programs";
+import { type SecurityConfig, securitySchema } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
 import { parseConfig } from "../../model/parseConfig";
@@ -18,7 +20,7 @@ import { readProject } from "../init/project";
 import { StackFile } from "../init/stackFile";
 
 /** What a stack says about its bundle. */
-export interface BundleSpec extends Pick<ClusterConfig, "versions" | "etcd"> {
+export interface BundleSpec extends Pick<ClusterConfig, "versions" | "etcd">, SecurityConfig {
     /** The checksums and digests that the stack adds to the catalogue, and where the files and images come from. */
     readonly artifacts: Exclude<ClusterConfig["artifacts"], { source: "bundle" }>;
     readonly images: readonly { readonly name: string; readonly reference: string }[];
@@ -48,6 +50,9 @@ export interface BundleImage {
 const stackSchema = z.object({
     versions: versionsSchema,
     etcd: etcdSchema.prefault({}),
+    security: securitySchema.optional(),
+    metricsServer: z.boolean().optional(),
+    network: z.object({ mode: networkSchema.shape.mode }).prefault({}),
     artifacts: z.looseObject({ images: z.array(bundledImageSchema).default([]) }).prefault({}),
 });
 
@@ -56,12 +61,12 @@ export function readBundleSpec(project: string, stack: string): BundleSpec {
     const file = join(project, readProject(project).stackFile(stack));
     const kind = { source: "stack file", maxMiB: 16, remedy: "check --stack and --cwd" };
     const cluster = new StackFile(file, readTextFile(file, kind)).cluster;
-    const { versions, etcd, artifacts: given } = parseConfig(stackSchema, cluster, file);
+    const { artifacts: given, ...keys } = parseConfig(stackSchema, cluster, file);
     const { images, source, checksums, digests, url, imageRegistry } = given;
     const origin = source === "mirror" ? { source, url, imageRegistry } : { source: "release" };
     const schema = z.object({ artifacts: artifactsSchema });
     const parsed = parseConfig(schema, { artifacts: { ...origin, checksums, digests } }, file);
-    const spec = { versions, etcd, images, artifacts: parsed.artifacts as BundleSpec["artifacts"] };
+    const spec = { ...keys, images, artifacts: parsed.artifacts as BundleSpec["artifacts"] };
     const problems = [...releaseProblems(spec), ...digestProblems(spec), ...images.flatMap(referenceProblems)];
     if (problems.length > 0) throw new ConfigError(file, problems);
     return spec;

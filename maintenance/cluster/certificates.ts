@@ -110,7 +110,7 @@ const SERVED_BY_KUBELET = "/var/lib/kubelet/pki/kubelet.crt";
 /** By its file, or by the address where an API server presents it. A CA signs all others: a new one is a new cluster to every client. */
 export function renewerOf(path: string): Renewer {
     if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "nobody";
-    if (path.endsWith("/kubelet-client-current.pem")) return "kubelet";
+    if (/\/kubelet-(client|server)-current\.pem$/.test(path)) return "kubelet";
     if (path === CLIENT_CERTIFICATE) return "pulumi up";
     const isOurs =
         [...RENEWED, ...KUBECONFIGS, ...OF_BALANCERS, SERVED_BY_KUBELET].includes(path) || path.startsWith("https://");

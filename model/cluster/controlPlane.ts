@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { atMost, durationWithDefault, positiveDurationWithDefault } from "../duration";
 import { reservedCpuSchema, reservedMemorySchema } from "../quantity";
+import { extraSettingsFields, kubeletFieldsSchema } from "./extraSettings";
+import { oidcSchema } from "./oidc";
 
 export const etcdSchema = z.strictObject({
     topology: z
@@ -35,7 +37,12 @@ export const etcdSchema = z.strictObject({
                 "`heartbeatInterval`, and `50s` or less.",
             later: "upgrade",
         }),
+    ...extraSettingsFields("etcd"),
 });
+
+export const controllerManagerSchema = z.strictObject(extraSettingsFields("controllerManager"));
+
+export const schedulerSchema = z.strictObject(extraSettingsFields("scheduler"));
 
 export const apiServerSchema = z.strictObject({
     /** TRAPS 18. */
@@ -68,6 +75,11 @@ export const apiServerSchema = z.strictObject({
         .min(1)
         .default(10)
         .meta({ description: "Number of rotated audit log files to keep.", later: "yes" }),
+    oidc: oidcSchema.optional().meta({
+        description: "OpenID Connect (OIDC) issuers whose ID tokens authenticate users.",
+        later: "yes",
+    }),
+    ...extraSettingsFields("apiServer"),
 });
 
 const reservedSchema = (whom: string) =>
@@ -98,4 +110,10 @@ export const kubeletSchema = z.strictObject({
     kubeReserved: reservedSchema("Kubernetes").prefault({}),
     /** Kubernetes refuses them otherwise since 1.35. */
     allowCgroupV1: z.boolean().default(false).meta({ description: "Accepts hosts with cgroup v1.", later: "upgrade" }),
+    extraConfig: kubeletFieldsSchema.optional().meta({
+        description:
+            "Fields of the KubeletConfiguration of every node, such as `maxPods`. Fields that quorate manages are " +
+            "refused. A change restarts the kubelets one at a time; containers keep running.",
+        later: "yes",
+    }),
 });

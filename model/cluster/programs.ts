@@ -20,6 +20,11 @@ export const versionsSchema = z.strictObject({
     }),
     coredns: versionWithDefault("1.14.6").meta({ description: "Version of CoreDNS, the cluster DNS.", later: "yes" }),
     flannel: versionWithDefault("0.28.4").meta({ description: "Version of flannel, the pod network.", later: "yes" }),
+    metricsServer: versionWithDefault("0.8.1").meta({ description: "Version of metrics-server.", later: "yes" }),
+    kubeNetworkPolicies: versionWithDefault("1.1.1").meta({
+        description: "Version of kube-network-policies.",
+        later: "yes",
+    }),
     pause: imageTagSchema.default("3.10.2").meta({
         description: "Tag of the sandbox image. A change restarts containerd; containers keep running.",
         later: "yes",

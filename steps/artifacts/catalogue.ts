@@ -55,7 +55,7 @@ export const KNOWN_DIGESTS: ReadonlyMap<string, string> = new Map(
 );
 
 /** For lookups whose result does not depend on the version. */
-const ANY_VERSION = "1.0.0";
+export const ANY_VERSION = "1.0.0";
 
 const BINARIES = [
     "kubeadm",
@@ -112,6 +112,22 @@ export function images(versions: Versions, role: NodeRole): readonly Image[] {
     return role === "control-plane" ? [...controlPlane, ...everywhere] : everywhere;
 }
 
+/** The images of the optional add-ons. Every node has those that are enabled. */
+export function addonImages({ metricsServer, kubeNetworkPolicies }: Versions): readonly Image[] {
+    return [
+        {
+            name: "metrics-server",
+            reference: `registry.k8s.io/metrics-server/metrics-server:${metricsServer}`,
+            version: "metricsServer",
+        },
+        {
+            name: "kube-network-policies",
+            reference: `registry.k8s.io/networking/kube-network-policies:${kubeNetworkPolicies}`,
+            version: "kubeNetworkPolicies",
+        },
+    ];
+}
+
 /** etcd's image carries the packaging revision that kubeadm's own list gives it. */
 export function etcdImageTag(versions: Versions): string {
     return `${versions.etcd.bare}-0`;
@@ -165,7 +181,9 @@ export function artifactsOf(component: Component, version: string): ComponentArt
     return {
         versions,
         files: upstreamFiles(versions).filter((file) => file.component === component),
-        images: images(versions, "control-plane").filter((image) => image.version === component),
+        images: [...images(versions, "control-plane"), ...addonImages(versions)].filter(
+            (image) => image.version === component,
+        ),
     };
 }
 

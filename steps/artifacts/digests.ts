@@ -1,10 +1,19 @@
+import { optionalAddons, type SecurityConfig } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import type { ConfigProblem } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
-import { type Image, type NodeRole, KNOWN_DIGESTS, filesWithoutChecksum, images, incompleteVersion } from "./catalogue";
+import {
+    type Image,
+    type NodeRole,
+    KNOWN_DIGESTS,
+    addonImages,
+    filesWithoutChecksum,
+    images,
+    incompleteVersion,
+} from "./catalogue";
 
 type Digests = Readonly<Record<string, string>>;
-type Settings = Pick<ClusterConfig, "artifacts" | "versions">;
+type Settings = Pick<ClusterConfig, "artifacts" | "versions"> & SecurityConfig;
 
 /** An image with the digest by which it is pulled; without one it comes from a bundle, checked by the bundle's own sums. */
 export interface PinnedImage extends Image {
@@ -15,9 +24,10 @@ export interface PinnedImage extends Image {
  * The images of a node's own programs, as they are pulled.
  * @throws Error naming an image that no digest is known of
  */
-export function pinnedImages({ artifacts, versions }: Settings, role: NodeRole): readonly PinnedImage[] {
-    if (artifacts.source === "bundle") return images(versions, role);
-    return images(versions, role).map((image) => {
+export function pinnedImages(config: Settings, role: NodeRole): readonly PinnedImage[] {
+    const { artifacts } = config;
+    if (artifacts.source === "bundle") return neededImages(config, role);
+    return neededImages(config, role).map((image) => {
         const digest = digestOf(image, artifacts.digests);
         if (digest === undefined)
             throw new Error(`${digestKey(image.reference)} is missing; ${lookUp(image.reference)}`);
@@ -26,9 +36,10 @@ export function pinnedImages({ artifacts, versions }: Settings, role: NodeRole):
 }
 
 /** Every missing digest with the command that prints it, and every digest for an image that the cluster does not run. */
-export function digestProblems({ artifacts, versions }: Settings): ConfigProblem[] {
+export function digestProblems(config: Settings): ConfigProblem[] {
+    const { artifacts, versions } = config;
     if (artifacts.source === "bundle") return [];
-    const all = images(versions, "control-plane");
+    const all = neededImages(config, "control-plane");
     const references = all.map(({ reference }) => reference);
     const missing = all.filter((image) => digestOf(image, artifacts.digests) === undefined);
     // releaseProblems reports these versions.
@@ -48,6 +59,12 @@ export function digestProblems({ artifacts, versions }: Settings): ConfigProblem
                 message: `is not an image of this cluster; write one of ${references.join(", ")}`,
             })),
     ];
+}
+
+function neededImages(config: Settings, role: NodeRole): readonly Image[] {
+    const isEnabled = (image: Image) =>
+        optionalAddons(config).some((addon) => addon.name === image.name && addon.isEnabled);
+    return [...images(config.versions, role), ...addonImages(config.versions).filter(isEnabled)];
 }
 
 /** A configured digest overrides the catalogue's: an image that was pushed to a mirror again can have another one. */

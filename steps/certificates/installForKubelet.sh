@@ -1,5 +1,5 @@
 # Puts a kubelet's prepared certificate where kubelet itself puts one, and its old one back when kubelet does not come up with it or
-# nobody accepts it. What kubelet presents to the API server is signed by itself, and made anew at its start. Needs retry.sh.
+# nobody accepts it. At its start, kubelet requests or self-signs a new serving certificate. Needs retry.sh.
 cd "$pki" || exit 1
 umask 077
 before=$(readlink -f kubelet-client-current.pem)
@@ -8,7 +8,7 @@ use() { ln -sfn "$1" kubelet-client-new.pem && mv -T kubelet-client-new.pem kube
 if [ -s "$prepared.crt" ] && [ -s "$prepared.key" ]; then
     new="$PWD/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem"
     cat "$prepared.crt" "$prepared.key" >"$new" && sync "$new" && use "$new" || exit 1
-    rm -f "$prepared.crt" "$prepared.key" kubelet.crt kubelet.key
+    rm -f "$prepared.crt" "$prepared.key" kubelet.crt kubelet.key kubelet-server-*.pem
 fi
 
 timeout 120 systemctl is-active --quiet kubelet || exit 0

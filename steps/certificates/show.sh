@@ -1,6 +1,6 @@
 # Prints `file <path>`, then what is public in it: PEM blocks of certificates, or a kubeconfig's client certificate in base64. Private
 # keys stay on the host.
-for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/kubelet/pki/{kubelet-client-current.pem,kubelet.crt} \
+for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/kubelet/pki/{kubelet-{client,server}-current.pem,kubelet.crt} \
     /etc/haproxy/quorate/certificates/{ca.crt,endpoint.pem,front-proxy-client.pem}; do
     [ -e "$file" ] && echo "file $file" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$file"
 done

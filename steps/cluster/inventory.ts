@@ -1,4 +1,5 @@
 import { nodeTimes } from "../../model/cluster/failureDetection";
+import { securityPreset } from "../../model/cluster/security";
 import { sshLogin } from "../../model/hosts";
 import { alarmAge, takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts, ingressHosts } from "../../model/clusterConfig";
@@ -27,6 +28,11 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             containerd: versions.containerd.bare,
         },
         release: declaredRelease(config),
+        addonVersions: {
+            metricsServer: versions.metricsServer.bare,
+            kubeNetworkPolicies: versions.kubeNetworkPolicies.bare,
+        },
+        securityPreset: securityPreset(config),
         endpoint: {
             kind: endpoint.kind,
             address: endpoint.address,

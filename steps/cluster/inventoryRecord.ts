@@ -1,5 +1,5 @@
 import { type ClusterInventory, INVENTORY_RECORD } from "../../model/inventory";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { HostScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 

@@ -1,5 +1,5 @@
 import { type ClusterConfig, type HostConfig, ingressHosts, nodeHosts } from "../../model/clusterConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { controlPlaneTaints, taintText } from "../controlPlane/kubeadmConfig";
 import { machines } from "../machines";
 import { type HostScript, loadScript } from "../hostScript";

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { nodeTimes } from "../../model/cluster/failureDetection";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -33,7 +32,6 @@ import { renderLoadBalancer } from "../loadBalancer/loadBalancerScript";
  * @param kubeconfigEdition as its step has it
  */
 export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfigEdition: number): string {
-    const times = nodeTimes(config);
     const steps: readonly HostScript[] = [
         ...balancerHosts(config).flatMap((host) => [renderPrepare(host, config), renderLoadBalancer(host, config)]),
         ...hostsWithRole(config, "control-plane").flatMap((host) => [
@@ -51,11 +49,16 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
         renderIdentity(),
         renderInitialise(config, first, kubeconfigEdition),
         renderFinalize(config),
-        ...(times === undefined ? [] : [renderKubelet(times)]),
+        renderKubelet(config, first),
         ...(config.etcd.topology === "external" ? etcdSteps(config) : []),
         ...(config.endpoint.localBalancer ? [renderLocalBalancer(first, config), renderKubeletServer(config)] : []),
     ];
-    return createHash("sha256").update(JSON.stringify(steps)).digest("hex").slice(0, 16);
+    // A kubelet that restarts during a drain would be in the way, too.
+    const pools = config.pools.flatMap(({ kubelet }) => kubelet ?? []);
+    return createHash("sha256")
+        .update(JSON.stringify([steps, pools]))
+        .digest("hex")
+        .slice(0, 16);
 }
 
 function etcdSteps(config: ClusterConfig): readonly HostScript[] {

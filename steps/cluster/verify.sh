@@ -1,4 +1,4 @@
-# The end of `up`: what was promised is there. Needs steps.sh.
+# The end of `up`: what was promised is there. Needs steps.sh and dnsAnswers.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 etcd_pki=/etc/kubernetes/pki/etcd
 export ETCDCTL_CACERT=$etcd_pki/ca.crt ETCDCTL_CERT=$etcd_pki/healthcheck-client.crt ETCDCTL_KEY=$etcd_pki/healthcheck-client.key
@@ -42,28 +42,27 @@ dead_leavers() {
 # Of the newest generation as many as wanted are there and available, and one at least; a field that is not yet there makes
 # a line too short.
 deployed() {
-    local fields dead node
+    local fields dead node optional
     dead=$(dead_leavers) || { echo "the API did not list the nodes"; return 1; }
     # They are removed only after this step, and may have had all replicas, whose eviction takes longer than this step waits.
     for node in $dead; do
-        kubectl --request-timeout=10s -n kube-system delete pod -l k8s-app=kube-dns --field-selector "spec.nodeName=$node" --wait=false >/dev/null
+        kubectl --request-timeout=10s -n kube-system delete pod -l 'k8s-app in (kube-dns,metrics-server)' --field-selector "spec.nodeName=$node" --wait=false >/dev/null
     done
     fields='{.metadata.name} {.metadata.generation} {.status.observedGeneration} {.spec.replicas}{.status.desiredNumberScheduled}'
     fields+=' {.status.updatedReplicas}{.status.updatedNumberScheduled} {.status.availableReplicas}{.status.numberAvailable}'
-    kubectl --request-timeout=10s -n kube-system get deployment/coredns daemonset/kube-proxy daemonset/flannel \
+    optional=$(kubectl --request-timeout=10s -n kube-system get deployments,daemonsets -l "$addon_label" -o name) || return
+    kubectl --request-timeout=10s -n kube-system get deployment/coredns daemonset/kube-proxy daemonset/flannel $optional \
         -o "jsonpath={range .items[*]}$fields{\"\\n\"}{end}" |
         awk -v dead="$(wc -w <<<"$dead")" 'NF { lines++ }
             NF && ($2 != $3 || $4 - $5 > dead || $4 - $6 > dead || $6 < 1) { print "not yet: " $0; waiting = 1 }
             END { exit waiting || lines < 3 }'
 }
 
-# A question for the API service's own name, asked as DNS does: header, then the name label by label, type A, class IN.
-dns_answers() {
-    local reply
-    # dd makes one datagram of it; the shell would begin a new one at the byte that looks like a newline.
-    reply=$(exec 3<>"/dev/udp/$dns_address/53" && printf '%b' "$dns_question" | dd bs=1k iflag=fullblock status=none >&3 &&
-        timeout 2 head -c 4 <&3 | od -An -tx1 | tr -d ' \n')
-    [[ $reply == 5152????* && $reply == *0 ]] || { echo "reply: ${reply:-none}"; return 1; }
+# The API server reaches metrics-server, which has scraped the kubelets; unless the site has no image for it.
+serves_metrics() {
+    local found
+    found=$(kubectl --request-timeout=10s get apiservices -l "$addon_label" -o name) || return
+    [ -z "$found" ] || kubectl --request-timeout=10s get --raw /apis/metrics.k8s.io/v1beta1/nodes >/dev/null
 }
 
 wait_for 120 "all etcd members to be voting and in sync" voters_in_sync
@@ -73,5 +72,6 @@ if [ "$pod_network" = true ]; then
     wait_for 240 "all nodes to be Ready" nodes_ready
     wait_for 240 "CoreDNS and the DaemonSets to be rolled out" deployed
     wait_for 60 "cluster DNS at $dns_address to answer" dns_answers
+    [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 120 "the metrics API to respond" serves_metrics
 fi
 printf 'verified %s\n' "${machines[@]}"

@@ -1,7 +1,9 @@
+import { optionalAddons, securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
 import { STATUS_PORT } from "../../model/ports";
 import { machine } from "../machines";
-import { type HostScript, loadScript } from "../hostScript";
+import { type HostScript, loadScript, type ShellSettings } from "../hostScript";
+import { ADDON_LABEL } from "../network/addonObjects";
 import { dnsAddress } from "../network/coredns";
 
 /** The last step of `up`: waits, with deadlines, until the cluster is what the configuration says, or says what is not. */
@@ -18,12 +20,29 @@ export function renderVerify(config: ClusterConfig): HostScript {
             servers: controlPlanes.map((host) => host.name),
             names: nodeHosts(config).map((host) => host.name),
             machines: config.hosts.map(machine),
-            pod_network: config.network.mode !== "none",
-            dns_address: dnsAddress(config),
-            dns_question: dnsQuestion(`kubernetes.default.svc.${config.network.domain}`),
+            ...dnsSettings(config),
+            addons: optionalAddons(config).flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
+            addon_label: ADDON_LABEL,
         },
-        body: loadScript(__dirname, "verify.sh"),
+        body: ["dnsAnswers.sh", "verify.sh"].map((name) => loadScript(__dirname, name)).join("\n"),
         output: "own",
+    };
+}
+
+/** Follows {@link renderVerify} on every node, for what only the node can see. */
+export function renderVerifyNode(config: ClusterConfig): HostScript {
+    return {
+        step: "verify-node",
+        settings: { ...dnsSettings(config), has_certificate: securityOf(config).verifyKubelets },
+        body: ["dnsAnswers.sh", "verifyNode.sh"].map((name) => loadScript(__dirname, name)).join("\n"),
+    };
+}
+
+function dnsSettings(config: ClusterConfig): ShellSettings {
+    return {
+        pod_network: config.network.mode !== "none",
+        dns_address: dnsAddress(config),
+        dns_question: dnsQuestion(`kubernetes.default.svc.${config.network.domain}`),
     };
 }
 

@@ -49,20 +49,33 @@ has_image() {
 import_image() { # import_image NAME REFERENCE
     local archive=$bundle/images/$1.tar expected
     expected=$(awk -v path="images/$1.tar" '$2 == path { print $1 }' "$bundle/SHA256SUMS")
+    [ -n "$expected" ] || refuse "$bundle has no images/$1.tar; build the bundle for this configuration with quorate bundle create"
     [ "$(sha256sum <"$archive" | cut -d' ' -f1)" = "$expected" ] ||
         refuse "$archive does not have the sha256 that SHA256SUMS says; copy the bundle again"
     limited 900 ctr -n k8s.io images import --snapshotter overlayfs "$archive"
     has_image "$2" || refuse "$archive does not contain $2; build the bundle for the configured versions"
 }
 
-# pull_image REFERENCE DIGEST: by digest, which containerd checks; then it gets the name that manifests use.
-pull_image() {
+# source_of REFERENCE DIGEST: by digest, which containerd checks.
+source_of() {
     local repository=${1%:*} source
     source=${registry:+$registry/${repository#*/}}
-    source=${source:-$repository}@$2
-    limited 1800 ctr -n k8s.io images pull --hosts-dir "$hosts_directory" --snapshotter overlayfs "$source"
+    printf '%s' "${source:-$repository}@$2"
+}
+pull() { limited 1800 ctr -n k8s.io images pull --hosts-dir "$hosts_directory" --snapshotter overlayfs "$1"; }
+
+# pull_image REFERENCE DIGEST: it then gets the name that manifests use.
+pull_image() {
+    local source
+    source=$(source_of "$@")
+    pull "$source"
     limited 60 ctr -n k8s.io images tag --force "$source" "$1"
     has_image "$1" "$2" || refuse "$source was pulled, but $1 is another image; see: ctr -n k8s.io images ls name==$1"
+}
+
+# is_offered NAME REFERENCE DIGEST: whether the bundle or the mirror has it.
+is_offered() {
+    if [ -n "$bundle" ]; then grep -q " images/$1.tar$" "$bundle/SHA256SUMS"; else pull "$(source_of "$2" "$3")"; fi
 }
 
 # pin REFERENCE: keeps kubelet from deleting it when the disk is full and nobody uses it; a bundle's cannot be had again, and a
@@ -76,6 +89,8 @@ pinned=io.cri-containerd.pinned=pinned
 for item in "${images[@]}"; do
     read -r name reference digest <<<"$item"
     if ! has_image "$reference" "$digest"; then
+        # The add-ons' step reports it.
+        [[ " ${optional_images[*]} " != *" $name "* ]] || is_offered "$name" "$reference" "$digest" || continue
         changed "image $reference"
         if [ -n "$bundle" ]; then import_image "$name" "$reference"; else pull_image "$reference" "$digest"; fi
     fi

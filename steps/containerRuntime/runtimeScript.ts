@@ -1,3 +1,4 @@
+import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
 import { type PinnedImage, pinnedImages } from "../artifacts/digests";
@@ -23,6 +24,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
         settings: {
             bundle: artifacts.source === "bundle" ? artifacts.directory : "",
             images: [...ofNode(role, config), ...own].map(imageLine),
+            optional_images: optionalImages(config),
             registry: artifacts.source === "mirror" ? artifacts.imageRegistry : "",
             ...REMOVE_REGISTRIES.settings,
             has_registries: effectiveRegistries(config).length > 0,
@@ -40,8 +42,8 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
                 isVersioned: true,
             },
             { path: "/etc/systemd/system/containerd.service", mode: "0644", content: CONTAINERD_UNIT },
-            { path: "/etc/systemd/system/kubelet.service", mode: "0644", content: KUBELET_UNIT },
-            { path: "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", mode: "0644", content: KUBELET_DROP_IN },
+            { path: "/etc/systemd/system/kubelet.service", mode: "0600", content: KUBELET_UNIT },
+            { path: "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", mode: "0600", content: KUBELET_DROP_IN },
             shutdownDelay(kubelet.shutdownGracePeriod),
             ...proxyDropIn("containerd.service", proxy),
             ...(network.mode === "none" ? [] : podNetworkFiles()),
@@ -49,6 +51,14 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
         ],
         body: packetFilterBody() + REMOVE_REGISTRIES.body + loadScript(__dirname, "runtime.sh"),
     };
+}
+
+/** A bundle or a mirror may lack the image of an add-on that only the preset asks for. */
+function optionalImages(config: ClusterConfig): readonly string[] {
+    if (config.artifacts.source === "release") return [];
+    return optionalAddons(config).flatMap(({ name, isEnabled, isExplicit }) =>
+        isEnabled && !isExplicit ? [name] : [],
+    );
 }
 
 /** Name, reference and, where it is pulled, digest. */

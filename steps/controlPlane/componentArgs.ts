@@ -1,8 +1,8 @@
+import type { Extensible } from "../../model/cluster/extraSettings";
 import { leaderTimes, nodeTimes } from "../../model/cluster/failureDetection";
+import { securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
-
-/** Folder on control planes with what the API server reads beside its certificates. */
-export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
+import { apiServerFiles, SETTINGS_DIRECTORY } from "./componentFiles";
 
 /** Where kubeadm finds what it is to change in its own manifests. */
 export const PATCHES_DIRECTORY = "/etc/kubernetes/patches";
@@ -12,21 +12,47 @@ export interface Argument {
     readonly value: string;
 }
 
-const asArguments = (flags: Readonly<Record<string, string | number>>): Argument[] =>
-    Object.entries(flags).map(([name, value]) => ({ name, value: String(value) }));
+/** kubeadm's entries of list flags, which an extra flag would otherwise replace. */
+const KEPT: Readonly<Partial<Record<Extensible, Readonly<Record<string, string>>>>> = {
+    apiServer: { "enable-admission-plugins": "NodeRestriction" },
+    etcd: { "feature-gates": "InitialCorruptCheck=true" },
+};
+
+/** quorate's flags, followed by the component's `extraArgs` and `featureGates`. Their order in the configuration is no change. */
+function withExtras(
+    config: ClusterConfig,
+    component: Extensible,
+    flags: Readonly<Record<string, string | number>>,
+): Argument[] {
+    const { extraArgs = {}, featureGates = {} } = config[component] ?? {};
+    const gates = Object.entries(featureGates).map(([name, isOn]) => `${name}=${isOn}`);
+    const extras = Object.entries({
+        ...extraArgs,
+        ...(gates.length > 0 && { "feature-gates": gates.sort().join(",") }),
+    })
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([name, value]) => {
+            const [, kept] = Object.entries(KEPT[component] ?? {}).find(([flag]) => flag === name) ?? [];
+            return [name, kept === undefined ? value : `${kept},${value}`] as const;
+        });
+    return [...new Map([...Object.entries(flags), ...extras])].map(([name, value]) => ({ name, value: String(value) }));
+}
 
 /** kube-apiserver's flags beyond kubeadm's own (TRAPS 18, 19, 23). */
 export function apiServerArgs(config: ClusterConfig): Argument[] {
     const { apiServer } = config;
     const several = hostsWithRole(config, "control-plane").length > 1;
     const evictAfter = nodeTimes(config)?.evictAfter.wholeSeconds;
-    return asArguments({
+    const { verifyKubelets, extendTokenExpiration } = securityOf(config);
+    const files = Object.entries(apiServerFiles(config)).map(([flag, { path }]) => [flag, path] as const);
+    const { "authentication-config": authentication = "", ...otherFiles } = Object.fromEntries(files);
+    return withExtras(config, "apiServer", {
         "shutdown-delay-duration": apiServer.shutdownDelay.toString(),
         "shutdown-send-retry-after": "true",
         ...(several && { "goaway-chance": "0.001" }),
-        "authentication-config": `${SETTINGS_DIRECTORY}/authentication.yaml`,
+        "authentication-config": authentication,
         "encryption-provider-config": `${SETTINGS_DIRECTORY}/encryption.yaml`,
-        "audit-policy-file": `${SETTINGS_DIRECTORY}/audit-policy.yaml`,
+        ...otherFiles,
         "audit-log-path": "/var/log/kubernetes/audit/audit.log",
         "audit-log-maxage": apiServer.auditLogMaxAgeDays,
         "audit-log-maxsize": apiServer.auditLogMaxSizeMegabytes,
@@ -36,6 +62,8 @@ export function apiServerArgs(config: ClusterConfig): Argument[] {
             "default-unreachable-toleration-seconds": evictAfter,
         }),
         profiling: "false",
+        ...(verifyKubelets && { "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt" }),
+        ...(!extendTokenExpiration && { "service-account-extend-token-expiration": "false" }),
     });
 }
 
@@ -52,7 +80,7 @@ function leaderElectionFlags(config: ClusterConfig) {
 
 export function controllerManagerArgs(config: ClusterConfig): Argument[] {
     const times = nodeTimes(config);
-    return asArguments({
+    return withExtras(config, "controllerManager", {
         ...leaderElectionFlags(config),
         ...(times && { "node-monitor-grace-period": times.nodeGracePeriod.toString() }),
         profiling: "false",
@@ -60,12 +88,13 @@ export function controllerManagerArgs(config: ClusterConfig): Argument[] {
 }
 
 export function schedulerArgs(config: ClusterConfig): Argument[] {
-    return asArguments({ ...leaderElectionFlags(config), profiling: "false" });
+    return withExtras(config, "scheduler", { ...leaderElectionFlags(config), profiling: "false" });
 }
 
 /** etcd's flags beyond kubeadm's own; kubeadm already asks for the corruption check at start (TRAPS 10). */
-export function etcdArgs({ etcd }: ClusterConfig): Argument[] {
-    return asArguments({
+export function etcdArgs(config: ClusterConfig): Argument[] {
+    const { etcd } = config;
+    return withExtras(config, "etcd", {
         "quota-backend-bytes": etcd.quotaBackendBytes,
         "heartbeat-interval": etcd.heartbeatInterval.milliseconds,
         "election-timeout": etcd.electionTimeout.milliseconds,

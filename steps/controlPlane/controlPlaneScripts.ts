@@ -5,7 +5,7 @@ import { ETCD_CONFIG, MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "./etcdCerti
 import { machines } from "../machines";
 import { type HostScript, loadScript } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
-import { SETTINGS_DIRECTORY } from "./componentArgs";
+import { SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
 
@@ -116,7 +116,7 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
         },
         files: [{ path: `${SETTINGS_DIRECTORY}/join.yaml`, mode: "0600", content: renderJoinConfig(config, host) }],
         body: [
-            scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh"),
+            scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh", "applySettings.sh"),
             ...beside,
             script("member.sh"),
         ].join("\n"),

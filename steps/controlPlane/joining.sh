@@ -14,10 +14,10 @@ refuse_other_release() {
     refuse "the cluster runs ${other//$'\n'/ and }, not the declared versions; run quorate upgrade, or declare the versions that run, then run pulumi up again"
 }
 
-# join_cluster AUTHORITY: with the token in $token and the CA's certificate in a file. A join that broke off goes on: once the
+# join_cluster AUTHORITY [SKIPPED_PHASE]: with the token in $token and the CA's certificate in a file. A join that broke off goes on: once the
 # kubelet has its own certificate its node is there, which kubeadm would take for another machine of that name.
 join_cluster() {
-    local skipped=preflight
+    local skipped=preflight${2:+,$2}
     keep discovery.conf <<CONF
 apiVersion: v1
 kind: Config

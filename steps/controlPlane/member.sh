@@ -1,9 +1,7 @@
 # One control plane at a time: joins one that is not a founding member, as a learner that kubeadm promotes when it is in
 # sync (TRAPS 1), takes out members that are dead for good (TRAPS 74), and applies changed settings of a member. Needs
-# steps.sh, release.sh, secrets.sh, membership.sh, joining.sh, servingCertificate.sh.
+# steps.sh, release.sh, secrets.sh, membership.sh, joining.sh, servingCertificate.sh, applySettings.sh.
 kubernetes=/etc/kubernetes
-components=(kube-apiserver kube-controller-manager kube-scheduler)
-applying=$kubernetes/quorate/applying
 open_private
 
 local_api_ready() {
@@ -71,63 +69,11 @@ join() {
     wait_for 60 "a token for this join" make_token
     token=$(<"$private/token")
     at_end=forget_token
-    join_cluster $kubernetes/pki/ca.crt
+    # kubeadm would render the settings that were uploaded last, whose files this host may not have.
+    write_manifests
+    join_cluster $kubernetes/pki/ca.crt control-plane-prepare/control-plane
     wait_for 180 "this API server to be ready" local_api_ready
     touch $kubernetes/quorate/formed $kubernetes/quorate/member
-}
-
-manifest_sum() { sha256sum <"$kubernetes/manifests/$1.yaml" | cut -d' ' -f1; }
-
-# A line for each component, durable before its manifest is written: when, and what it was until then. A turn that broke off
-# leaves its lines, so whoever finishes it waits for the same components.
-note_manifests() {
-    local component
-    for component in "${components[@]}"; do printf '%s %s %s\n' "$component" "$(date +%s)" "$(manifest_sum "$component")"; done >>"$applying"
-    sync -d "$applying"
-}
-
-# was_written COMPONENT: its manifest is not what it was before one of the noted moments.
-was_written() { awk -v component="$1" -v now="$(manifest_sum "$1")" '$1 == component && $3 != now { seen = 1 } END { exit !seen }' "$applying"; }
-
-# runs_as_written COMPONENT: when its newest process began, its manifest was what it is now.
-runs_as_written() {
-    local pid began from
-    pid=$(pgrep -n -f "^$1 ") || { echo "$1 is not running"; return 1; }
-    began=$(($(date +%s) - $(ps -o etimes= -p "$pid")))
-    from=$(awk -v component="$1" -v began="$began" '$1 == component && $2 > began { print $3; exit }' "$applying")
-    [ "${from:-$(manifest_sum "$1")}" = "$(manifest_sum "$1")" ] || { echo "$1 still runs with the previous settings"; return 1; }
-}
-
-read_recorded() {
-    as_admin kubectl --namespace kube-system get configmap kubeadm-config --ignore-not-found -o 'jsonpath={.data.ClusterConfiguration}' | recorded_release | keep recorded
-}
-
-# Only `quorate upgrade` changes the versions in it, once all control planes run them.
-upload_configuration() {
-    local file=$kubernetes/quorate/cluster.yaml
-    if [ -e $kubernetes/quorate/formed ]; then
-        wait_for 60 "the cluster to report its versions" read_recorded
-        with_release "$private/recorded" <$file | keep upload.yaml
-        file=$private/upload.yaml
-    fi
-    limited 120 kubeadm init phase upload-config all --config "$file"
-}
-
-apply_settings() {
-    local component
-    note_manifests
-    with_proxy limited 120 kubeadm init phase control-plane all --config $kubernetes/quorate/cluster.yaml
-    for component in "${components[@]}"; do
-        was_written "$component" || continue
-        changed "$component settings"
-        wait_for 180 "$component to run with the new settings" runs_as_written "$component"
-    done
-    renew_serving_certificate
-    wait_for 180 "this API server to be ready" local_api_ready
-    # What joins and upgrades read; equal on all control planes.
-    upload_configuration
-    printf '%s\n' "$configuration" >$kubernetes/quorate/applied
-    rm -f "$applying"
 }
 
 # Programs here have the address in their files since the founding. Once the cluster is formed the preview refuses another one.
@@ -141,6 +87,5 @@ elif [ -e $kubernetes/quorate/formed ]; then
     # Without quorum nobody tells who the members are; then there is nothing to take out.
     ! look_at_members || remove_the_departed
 fi
-# A host that joined has the settings that were uploaded last, which may be older. After a turn that broke off it may have
-# settings that nobody wants any more.
+# After an interrupted step, the host may have settings that nobody wants any more.
 if [ -e "$applying" ] || [ "$(cat $kubernetes/quorate/applied 2>/dev/null)" != "$configuration" ]; then apply_settings; fi

@@ -1,75 +1,55 @@
 import { stringify } from "yaml";
+import { EXTENSIBLE, EXTRA_FILES, type Extensible } from "../../model/cluster/extraSettings";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import type { HostFile } from "../hostScript";
-import { renderApiServerPatch } from "./apiServerPatch";
-import { PATCHES_DIRECTORY, SETTINGS_DIRECTORY } from "./componentArgs";
+import { PATCHES_DIRECTORY } from "./componentArgs";
+import { apiServerFiles, extraFiles, SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderClusterConfig } from "./kubeadmConfig";
-import { renderStartupPatch, type StaticPod } from "./startupPatch";
+
+/** The static pod of each component; it has one container, of the same name. */
+const STATIC_PODS: Readonly<Record<Extensible, string>> = {
+    apiServer: "kube-apiserver",
+    etcd: "etcd",
+    controllerManager: "kube-controller-manager",
+    scheduler: "kube-scheduler",
+};
 
 /**
- * Anonymous requests reach the health paths only: load balancers ask without credentials (TRAPS 19), nobody else may.
+ * kubeadm asks a static pod for the first time after 10 s and then every 10 s, so one that serves after 2 s counts as ready
+ * after 10 to 20 s, and a control plane that reboots is away for that long. Asked every second, it has the same four minutes.
  */
-const AUTHENTICATION = {
-    apiVersion: "apiserver.config.k8s.io/v1",
-    kind: "AuthenticationConfiguration",
-    anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
-};
-
-/** Who did what: bodies only where something changes, never of secrets; the noise of watches and leases left out. */
-const AUDIT_POLICY = {
-    apiVersion: "audit.k8s.io/v1",
-    kind: "Policy",
-    omitStages: ["RequestReceived"],
-    rules: [
-        { level: "None", nonResourceURLs: ["/healthz*", "/livez*", "/readyz*", "/version"] },
-        { level: "None", resources: [{ group: "coordination.k8s.io", resources: ["leases"] }] },
-        {
-            level: "None",
-            verbs: ["get", "list", "watch"],
-            userGroups: ["system:nodes", "system:serviceaccounts:kube-system"],
-        },
-        {
-            level: "None",
-            users: ["system:apiserver", "system:kube-scheduler", "system:kube-controller-manager"],
-            verbs: ["get", "list", "watch"],
-        },
-        {
-            level: "Metadata",
-            resources: [
-                { group: "", resources: ["secrets", "configmaps", "serviceaccounts/token"] },
-                { group: "authentication.k8s.io", resources: ["tokenreviews"] },
-            ],
-        },
-        { level: "Metadata", verbs: ["get", "list", "watch"] },
-        { level: "Request" },
-    ],
-};
-
-/** What API servers read once, when they start. */
-const API_SERVER_FILES: readonly HostFile[] = [
-    { path: `${SETTINGS_DIRECTORY}/authentication.yaml`, mode: "0600", content: stringify(AUTHENTICATION) },
-    { path: `${SETTINGS_DIRECTORY}/audit-policy.yaml`, mode: "0600", content: stringify(AUDIT_POLICY) },
-];
-
-/** Changed in their startup probe only. An etcd that runs gets its own with the next manifest that kubeadm writes. */
-const STARTUP_PATCHED: readonly StaticPod[] = ["etcd", "kube-controller-manager", "kube-scheduler"];
+const STARTUP_PROBE = { initialDelaySeconds: 1, periodSeconds: 1, failureThreshold: 240 };
 
 /** Everything without secrets that a control plane is configured with. */
 export function settingsFiles(config: ClusterConfig, host: HostConfig): readonly HostFile[] {
     return [
+        // First, because the others name them.
+        ...Object.values(apiServerFiles(config)),
+        ...EXTENSIBLE.flatMap((component) => extraFiles(config, component)?.files ?? []),
         {
             path: `${SETTINGS_DIRECTORY}/cluster.yaml`,
             mode: "0600",
             content: renderClusterConfig(config, host),
             isVersioned: true,
         },
-        ...API_SERVER_FILES,
-        patchFile("kube-apiserver", renderApiServerPatch(config, API_SERVER_FILES)),
-        ...STARTUP_PATCHED.map((pod) => patchFile(pod, renderStartupPatch(pod))),
+        ...EXTENSIBLE.map((component) => patchFile(config, component)),
     ];
 }
 
-/** Named as kubeadm looks for them (`kubeadm init --patches`). */
-function patchFile(pod: StaticPod, content: string): HostFile {
-    return { path: `${PATCHES_DIRECTORY}/${pod}0+strategic.yaml`, mode: "0600", content };
+/**
+ * What kubeadm is to change in its own manifest (`kubeadm init --patches`). A running etcd gets it with its next upgrade. Kubelet
+ * must not kill an API server that still serves out its shutdown delay (TRAPS 18).
+ */
+function patchFile(config: ClusterConfig, component: Extensible): HostFile {
+    const name = STATIC_PODS[component];
+    const path = extraFiles(config, component)?.directory;
+    const volumeMounts = [{ name: "extra", mountPath: EXTRA_FILES, readOnly: true }];
+    const spec = {
+        containers: [{ name, startupProbe: STARTUP_PROBE, ...(path !== undefined && { volumeMounts }) }],
+        ...(path !== undefined && { volumes: [{ name: "extra", hostPath: { path, type: "Directory" } }] }),
+        ...(component === "apiServer" && {
+            terminationGracePeriodSeconds: config.apiServer.terminationGracePeriod.wholeSeconds,
+        }),
+    };
+    return { path: `${PATCHES_DIRECTORY}/${name}0+strategic.yaml`, mode: "0600", content: stringify({ spec }) };
 }

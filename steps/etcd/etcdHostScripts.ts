@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { extraFiles } from "../controlPlane/componentFiles";
 import { identityScript, membershipSettings } from "../controlPlane/controlPlaneScripts";
 import { type HostScript, loadScript } from "../hostScript";
 import { MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "../controlPlane/etcdCertificates";
@@ -19,7 +20,7 @@ export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostSc
     return {
         step: "etcd-found",
         settings: { name: host.name, beginning: ETCD_BEGINNING },
-        files: [etcdConfigFile(config, host), etcdUnitFile(config, host)],
+        files: [...(extraFiles(config, "etcd")?.files ?? []), etcdConfigFile(config, host), etcdUnitFile(config, host)],
         body: [shared("founders.sh"), MAKE_ETCD_CERTIFICATES, own("begin.sh"), own("found.sh")].join("\n"),
     };
 }

@@ -1,6 +1,8 @@
+import { EXTRA_FILES } from "../../model/cluster/extraSettings";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { PORTS } from "../../model/ports";
 import { etcdArgs } from "../controlPlane/componentArgs";
+import { extraFiles } from "../controlPlane/componentFiles";
 import type { HostFile } from "../hostScript";
 
 /** systemd's unit of a member that has a host of its own; others are static pods of their control plane. */
@@ -17,7 +19,11 @@ export const ETCD_BEGINNING = "/etc/kubernetes/quorate/etcd-beginning";
  * Without a file that tells how it begins it joins what is there or nothing, whatever has become of its data.
  */
 export function etcdUnitFile(config: ClusterConfig, host: HostConfig): HostFile {
-    const flags = flagsOf(config, host).map(([name, value]) => `    --${name}=${value}`);
+    const flags = [...new Map(flagsOf(config, host))].map(
+        ([name, value]) => `    ${systemdWord(`--${name}=${value}`)}`,
+    );
+    const directory = extraFiles(config, "etcd")?.directory;
+    const mount = directory === undefined ? "" : `BindReadOnlyPaths=${directory}:${EXTRA_FILES}\n`;
     const content = `[Unit]
 Description=etcd member of the Kubernetes cluster ${config.name}
 Wants=network-online.target
@@ -36,11 +42,17 @@ ${flags.join(" \\\n")}
 Restart=always
 RestartSec=1
 LimitNOFILE=65536
-
+${mount}
 [Install]
 WantedBy=multi-user.target
 `;
     return { path: `/etc/systemd/system/${ETCD_UNIT}.service`, mode: "0644", content };
+}
+
+/** One argument of `ExecStart=`, without specifiers or variables (systemd.service(5), "Command lines"). */
+function systemdWord(text: string): string {
+    if (/^[\w=:/,.-]+$/.test(text)) return text;
+    return `"${text.replaceAll(/["\\]/g, "\\$&").replaceAll(/[$%]/g, "$&$&")}"`;
 }
 
 function flagsOf(config: ClusterConfig, { name, address }: HostConfig): readonly (readonly [string, string])[] {

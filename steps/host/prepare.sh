@@ -53,3 +53,9 @@ done
 while read -r key _ value; do
     [ -w "/proc/sys/${key//.//}" ] && { timeout 10 sysctl -qw "$key=$value" || echo "could not set $key"; } || echo "no $key here"
 done <"$sysctl_file"
+
+if [ -n "$network_policy" ] && ! timeout 20 nft --check 'add table inet quorate-check; add chain inet quorate-check c; add rule inet quorate-check c queue'; then
+    said="its kernel lacks nft_queue, so NetworkPolicies are not enforced for its pods; boot a kernel that has it, or set security.networkPolicy: false"
+    [ "$network_policy" = wanted ] || refuse "$said"
+    echo "$(hostname): warning: $said" >&4
+fi

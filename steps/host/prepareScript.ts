@@ -1,3 +1,4 @@
+import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import { Version } from "../../model/version";
@@ -37,6 +38,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const hasOwnBalancer = node && config.endpoint.localBalancer;
     const { kubernetes } = config.versions;
     const nftFix = NFT_FIXED_IN[kubernetes.minor];
+    const policies = optionalAddons(config).find(({ name }) => name === "kube-network-policies");
     const modules = node ? NODE_MODULES : [];
     return {
         step: "prepare",
@@ -48,6 +50,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             is_node: node,
             address: host.address,
             nft_fix: node && nftFix !== undefined && kubernetes.compare(Version.parse(nftFix)) < 0 ? nftFix : "",
+            network_policy: node && policies?.isEnabled ? (policies.isExplicit ? "required" : "wanted") : "",
             ...packageSettings(config, host),
             held: [
                 ...(balances || hasOwnBalancer ? ["haproxy"] : []),

@@ -1,49 +1,79 @@
-import { stringify } from "yaml";
-import type { NodeTimes } from "../../model/cluster/failureDetection";
+import { nodeTimes, type NodeTimes } from "../../model/cluster/failureDetection";
+import { securityOf } from "../../model/cluster/security";
+import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { KUBELET_CONFIG } from "../containerRuntime/containerdConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
+import { poolOf } from "../workers/pools";
+import { yamlDocuments } from "../yaml";
 
 /** Whatever ends in `.conf` here comes on top of what kubeadm has written when the node joined (`--config-dir`). */
 const FOLDER = `${SETTINGS_DIRECTORY}/kubelet`;
 const DROP_IN_FOLDER = "/etc/systemd/system/kubelet.service.d";
 
 /**
- * The step that tells a node's kubelet how often to report, and how soon a connection is dead. kubeadm writes a kubelet's
- * configuration once, when its node joins, so that would never reach nodes that are there.
+ * The step that gives a node's kubelet its timings, security settings and extra fields. kubeadm writes a kubelet's configuration
+ * once, when its node joins, so that would never reach nodes that are there. Without any, the step changes nothing.
  */
-export function renderKubelet(times: NodeTimes): HostScript {
+export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScript {
+    const times = nodeTimes(config);
+    const fields = settings(config, host);
+    const hasSettings = Object.keys(fields).length > 0;
     return {
         step: "kubelet",
-        settings: { folder: FOLDER, drop_in_folder: DROP_IN_FOLDER },
+        settings: {
+            folder: FOLDER,
+            drop_in_folder: DROP_IN_FOLDER,
+            has_settings: hasSettings,
+            requests_certificate: securityOf(config).verifyKubelets,
+        },
         files: [
-            { path: `${FOLDER}/times.conf`, mode: "0644", content: configuration(times) },
-            { path: `${DROP_IN_FOLDER}/20-quorate.conf`, mode: "0644", content: dropIn(times) },
+            ...(times ? [{ path: `${FOLDER}/times.conf`, mode: "0644", content: document(timeFields(times)) }] : []),
+            ...(hasSettings ? [{ path: `${FOLDER}/settings.conf`, mode: "0600", content: document(fields) }] : []),
+            ...(times || hasSettings
+                ? [{ path: `${DROP_IN_FOLDER}/20-quorate.conf`, mode: "0644", content: dropIn(times) }]
+                : []),
         ],
         body: loadScript(__dirname, "kubelet.sh"),
     };
 }
 
-function configuration({ nodeStatusInterval, nodeLeaseDuration }: NodeTimes): string {
-    return stringify({
-        apiVersion: "kubelet.config.k8s.io/v1beta1",
-        kind: "KubeletConfiguration",
+function settings(config: ClusterConfig, host: HostConfig): object {
+    const { verifyKubelets, seccompDefault, podPidsLimit } = securityOf(config);
+    return {
+        ...(verifyKubelets && { serverTLSBootstrap: true }),
+        ...(seccompDefault && { seccompDefault }),
+        ...(podPidsLimit !== -1 && { podPidsLimit }),
+        ...config.kubelet.extraConfig,
+        ...(host.role === "worker" && poolOf(config, host).kubelet),
+    };
+}
+
+function document(fields: object): string {
+    return yamlDocuments([{ apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration", ...fields }]);
+}
+
+function timeFields({ nodeStatusInterval, nodeLeaseDuration }: NodeTimes): object {
+    return {
         nodeStatusUpdateFrequency: nodeStatusInterval.toString(),
         // Its own default, which is another one where the line above is written: all of the status each time (SetDefaults_KubeletConfiguration).
         nodeStatusReportFrequency: "5m",
         nodeLeaseDurationSeconds: nodeLeaseDuration.wholeSeconds,
-    });
+    };
+}
+
+function dropIn(times: NodeTimes | undefined): string {
+    return `[Service]
+Environment="KUBELET_CONFIG_ARGS=${KUBELET_CONFIG} --config-dir=${FOLDER}"
+${times ? connectionTimes(times) : ""}`;
 }
 
 /**
  * client-go asks on a connection that is silent for two thirds of the time, and waits for the answer for the last one; these
  * variables are the only way to tell it (kubernetes#95981).
  */
-function dropIn({ connectionTimeout }: NodeTimes): string {
+function connectionTimes({ connectionTimeout }: NodeTimes): string {
     const answer = Math.floor(connectionTimeout.wholeSeconds / 3);
     const silence = connectionTimeout.wholeSeconds - answer;
-    return `[Service]
-Environment="KUBELET_CONFIG_ARGS=${KUBELET_CONFIG} --config-dir=${FOLDER}"
-Environment=HTTP2_READ_IDLE_TIMEOUT_SECONDS=${silence} HTTP2_PING_TIMEOUT_SECONDS=${answer}
-`;
+    return `Environment=HTTP2_READ_IDLE_TIMEOUT_SECONDS=${silence} HTTP2_PING_TIMEOUT_SECONDS=${answer}\n`;
 }

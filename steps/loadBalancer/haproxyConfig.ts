@@ -1,3 +1,4 @@
+import { securityOf } from "../../model/cluster/security";
 import {
     type ClusterConfig,
     type HealthCheck,
@@ -13,6 +14,9 @@ import { checkTimes } from "./checkTimes";
 import { END_SESSIONS, endSessionsLines } from "./endSessions";
 
 export const ADMIN_SOCKET = "/run/haproxy/admin.sock";
+
+/** An empty directory. It has no /dev/log, so HAProxy logs to the journal through standard error. */
+export const CHROOT = "/etc/haproxy/quorate/empty";
 
 export interface Server {
     readonly name: string;
@@ -33,6 +37,8 @@ export interface Backend {
     readonly checkOverTls: boolean;
     /** How long a server may leave a request unanswered, in `http` mode. */
     readonly responseTimeout?: Duration;
+    /** Whether a client's own X-Forwarded-For is deleted, in `http` mode. */
+    readonly resetsForwardedFor?: boolean;
 }
 
 export interface Frontend {
@@ -54,7 +60,9 @@ export function frontends(config: BalancedConfig): readonly Frontend[] {
             name,
             purpose: "ingress" as const,
             mode: protocol,
-            ...(protocol === "http" ? { responseTimeout } : {}),
+            ...(protocol === "http"
+                ? { responseTimeout, resetsForwardedFor: !securityOf(config).trustForwardedFor }
+                : {}),
             servers: ingressHosts(config).map((host) => server(host, targetPort ?? port)),
             ...(checkPath === undefined ? {} : { checkPath }),
             checkOverTls: false,
@@ -131,7 +139,8 @@ export function renderSections(sections: readonly string[]): string {
 /** @param more how much it may take of its host, and what else only one of them has */
 export function renderGlobal(adminSocket: string, more: readonly string[]): string {
     return `global
-    log /dev/log local0 notice
+    chroot ${CHROOT}
+    log stderr format short local0 notice
     stats socket ${adminSocket} mode 660 level admin expose-fd listeners
     stats timeout 30s
 ${more.map((line) => `    ${line}\n`).join("")}    user haproxy
@@ -208,9 +217,10 @@ function renderFrontend({ name, address = "", port, backend }: Frontend): string
     ].join("\n");
 }
 
-function httpFrontend({ responseTimeout }: Backend): string[] {
+function httpFrontend({ responseTimeout, resetsForwardedFor }: Backend): string[] {
     return [
         "    mode http",
+        ...(resetsForwardedFor ? ["    http-request del-header X-Forwarded-For"] : []),
         "    option forwardfor",
         "    http-request set-header X-Forwarded-Proto http",
         "    timeout http-request 10s",

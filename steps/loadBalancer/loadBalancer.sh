@@ -17,6 +17,7 @@ filled=${filled/@INTERFACE@/"$interface"}
 filled=${filled/@FORMER_PEERS@$'\n'/"$former"}
 put_file 0640 /etc/haproxy/quorate/keepalived.filled.conf <<<"$filled"
 
+mkdir -p "$chroot"
 said=$(limited 30 haproxy -c -f /etc/haproxy/quorate/haproxy.cfg 2>&1) || refuse "HAProxy refuses the configuration: $said"
 said=$(limited 30 keepalived -t -f /etc/haproxy/quorate/keepalived.filled.conf 2>&1) || refuse "keepalived refuses its configuration: $said"
 

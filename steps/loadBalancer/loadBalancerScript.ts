@@ -6,7 +6,7 @@ import { type HostFile, type HostScript, loadScript } from "../hostScript";
 import { balancerRules, balancingNodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { CERTIFICATE_USER } from "./behindPound";
 import { END_SESSIONS, endSessionsFile } from "./endSessions";
-import { renderHaproxyConfig } from "./haproxyConfig";
+import { CHROOT, renderHaproxyConfig } from "./haproxyConfig";
 import { renderKeepalivedConfig } from "./keepalivedConfig";
 import { renderPoundConfig, THREADS } from "./poundConfig";
 import { restartDropIns } from "./restartDropIns";
@@ -46,6 +46,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             vip: config.endpoint.address,
             status_port: STATUS_PORT,
             end_sessions: END_SESSIONS,
+            chroot: CHROOT,
             ...(hasPound && { oldest_pound: OLDEST_POUND, preference_file: PREFERENCE_FILE }),
         },
         files: [

@@ -68,9 +68,12 @@ const GOODBYE = `        Rewrite response
             SetHeader "Connection: close"
         End`;
 
-function ingress({ name, port, backend: { servers, responseTimeout } }: Frontend, streamTimeout: Duration): string {
+function ingress(frontend: Frontend, streamTimeout: Duration): string {
+    const { name, port } = frontend;
+    const { servers, responseTimeout, resetsForwardedFor } = frontend.backend;
     const wait = seconds(responseTimeout ?? streamTimeout);
     return listener({ name, port, idle: wait }, [
+        ...(resetsForwardedFor ? ['        DeleteHeader "^X-Forwarded-For:"'] : []),
         GOODBYE,
         ...servers.map((server) => backend(server.address, wait, server.port)),
     ]);

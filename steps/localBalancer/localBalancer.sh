@@ -1,4 +1,5 @@
 # Puts this node's own load balancer into service; a wrong configuration never reaches a running one. Needs steps.sh.
+mkdir -p "$chroot"
 said=$(limited 30 haproxy -c -f "$rendered" 2>&1) || refuse "HAProxy refuses the configuration: $said"
 put_file 0644 "$config" <"$rendered"
 

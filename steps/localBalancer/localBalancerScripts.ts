@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 import { endSessionsFile } from "../loadBalancer/endSessions";
+import { CHROOT } from "../loadBalancer/haproxyConfig";
 import { LOCAL_END_SESSIONS, renderLocalBalancerConfig } from "./localBalancerConfig";
 import { LOCAL_BALANCER_CONFIG, LOCAL_BALANCER_UNIT, LOCAL_BALANCER_UNIT_FILE } from "./localBalancerUnit";
 import { localServer, podKubeconfig, type Server } from "./podKubeconfig";
@@ -26,7 +27,13 @@ const scripts = (...names: readonly string[]) => names.map((name) => loadScript(
 export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     return {
         step: "local-balancer",
-        settings: { unit: UNIT, rendered: RENDERED, config: LOCAL_BALANCER_CONFIG, end_sessions: LOCAL_END_SESSIONS },
+        settings: {
+            unit: UNIT,
+            rendered: RENDERED,
+            config: LOCAL_BALANCER_CONFIG,
+            chroot: CHROOT,
+            end_sessions: LOCAL_END_SESSIONS,
+        },
         files: [
             endSessionsFile(LOCAL_END_SESSIONS),
             { path: RENDERED, mode: "0644", content: renderLocalBalancerConfig(host, config) },

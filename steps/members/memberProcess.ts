@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, type ShellSettings } from "../hostScript";
 import { END_SERVERS, OWN_SERVERS, RETRY } from "../maintenanceScript";

@@ -1,4 +1,39 @@
 # Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs steps.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 # Nodes join meanwhile: a balancer may take this API server for dead for a moment and cut the connection.
-wait_for 120 "the add-ons to be applied" kubectl apply --request-timeout=30s --server-side --force-conflicts --field-manager=quorate -f "$manifest"
+apply() { wait_for 120 "the add-ons to be applied" kubectl apply --request-timeout=30s --server-side --force-conflicts --field-manager=quorate -f "$1"; }
+apply "$manifest"
+
+# find_foreign FILE: notes the objects of this manifest that exist, but are not quorate's.
+foreign=/run/quorate-foreign
+find_foreign() {
+    kubectl get --request-timeout=30s --ignore-not-found -f "$1" --no-headers \
+        -o "custom-columns=KIND:.kind,NAME:.metadata.name,OURS:.metadata.labels.${addon_label//./\\.}" |
+        awk '$3 == "<none>" { print $1 "/" $2 }' >$foreign
+}
+
+for item in "${enabled[@]}"; do
+    read -r name key image <<<"$item"
+    file=${manifest%.yaml}-$name.yaml
+    wait_for 120 "the API to list the objects of $name" find_foreign "$file"
+    if [ -s $foreign ]; then
+        why="the cluster already has $(head -n 1 $foreign). Uninstall your own $name"
+    elif [ -z "$(limited 60 ctr -n k8s.io images ls -q "name==$image")" ]; then
+        why="the bundle or mirror has no $image. Add it"
+    else
+        apply "$file"
+        continue
+    fi
+    # A restore from another cluster applies the files that are here.
+    rm -f "$file"
+    [[ " ${required[*]} " != *" $name "* ]] || refuse "$name cannot be installed: $why, or set $key: false"
+    echo "$(hostname): warning: $name was not installed: $why and set $key: true, or set $key: false" >&4
+done
+rm -f $foreign
+
+# The APIService goes first: without a backend, it would break API discovery.
+for name in "${disabled[@]}"; do
+    rm -f "${manifest%.yaml}-$name.yaml"
+    wait_for 120 "$name to be deleted" kubectl delete --request-timeout=30s --namespace kube-system --wait=false -l "$addon_label=$name" \
+        apiservices,deployments,daemonsets,poddisruptionbudgets,services,rolebindings,clusterrolebindings,clusterroles,serviceaccounts
+done

@@ -1,20 +1,49 @@
+import { type OptionalAddon, optionalAddons } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { addonImages } from "../artifacts/catalogue";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
 import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { yamlDocuments } from "../yaml";
+import { ADDON_LABEL } from "./addonObjects";
 import { corednsObjects } from "./coredns";
 import { flannelObjects } from "./flannel";
+import { metricsServerObjects } from "./metricsServer";
+import { networkPolicyObjects } from "./networkPolicies";
 
-/** The step that applies flannel and CoreDNS through the API. */
+const OBJECTS: Readonly<Record<OptionalAddon["name"], (config: ClusterConfig, image: string) => readonly object[]>> = {
+    "metrics-server": metricsServerObjects,
+    "kube-network-policies": (_, image) => networkPolicyObjects(image),
+};
+
+/** The step that applies flannel, CoreDNS and the enabled optional add-ons through the API, and deletes the disabled ones. */
 export function renderAddons(config: ClusterConfig): HostScript {
     const manifest = `${SETTINGS_DIRECTORY}/addons.yaml`;
     const objects = [...(config.network.mode === "none" ? [] : flannelObjects(config)), ...corednsObjects(config)];
+    const addons = optionalAddons(config);
+    const enabled = addons.filter(({ isEnabled }) => isEnabled);
+    const imageOf = (name: string) =>
+        addonImages(config.versions).find((image) => image.name === name)?.reference ?? "";
     return {
         step: "addons",
-        // Reruns the step when a revert of the staged keys activates the images that were staged with them.
-        settings: { manifest, release: releaseLines(declaredRelease(config)) },
-        files: [{ path: manifest, mode: "0600", content: yamlDocuments(objects), isVersioned: true }],
+        settings: {
+            manifest,
+            // Reruns the step when a revert of the staged keys activates the images that were staged with them.
+            release: releaseLines(declaredRelease(config)),
+            enabled: enabled.map(({ name, key }) => `${name} ${key} ${imageOf(name)}`),
+            disabled: addons.flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name])),
+            addon_label: ADDON_LABEL,
+            // Reruns the step when the operator has followed its warning.
+            required: enabled.flatMap(({ name, isExplicit }) => (isExplicit ? [name] : [])),
+        },
+        files: [
+            { path: manifest, mode: "0600", content: yamlDocuments(objects), isVersioned: true },
+            ...enabled.map(({ name }) => ({
+                path: `${SETTINGS_DIRECTORY}/addons-${name}.yaml`,
+                mode: "0600",
+                content: yamlDocuments(OBJECTS[name](config, imageOf(name))),
+            })),
+        ],
         body: loadScript(__dirname, "addons.sh"),
     };
 }

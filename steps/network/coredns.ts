@@ -1,28 +1,21 @@
-import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
-import { spreadRules } from "../../model/spread";
-import { poolOf } from "../workers/pools";
+import type { ClusterConfig } from "../../model/clusterConfig";
+import { accessObjects, replicatedObjects } from "./addonObjects";
 
 const labels = { "k8s-app": "kube-dns" };
-/** Set by Kubernetes on the pods of a revision. */
-const REVISION_LABEL = "pod-template-hash";
-const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
-const REPLICAS = 2;
 
 /** The address that kubelets give to pods: the tenth of the service network, as kubeadm has it. */
 export function dnsAddress(config: Pick<ClusterConfig, "network">): string {
     return config.network.services.addressAt(10);
 }
 
-/**
- * CoreDNS with two replicas on different nodes and a budget that always leaves one (TRAPS 41); a stopping replica keeps
- * answering while the rest of the cluster forgets it. Where workers are few, control planes take replicas, too: every worker
- * can be drained, even the only one, and DNS answers meanwhile.
- */
+/** CoreDNS. A stopping replica keeps answering while the rest of the cluster forgets it. */
 export function corednsObjects(config: ClusterConfig): readonly object[] {
     const metadata = { name: "coredns", namespace: "kube-system", labels };
     return [
-        { apiVersion: "v1", kind: "ServiceAccount", metadata },
-        ...accessRules(),
+        ...accessObjects(metadata, "system:coredns", [
+            { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: ["list", "watch"] },
+            { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"] },
+        ]),
         { apiVersion: "v1", kind: "ConfigMap", metadata, data: { Corefile: corefile(config.network.domain) } },
         {
             apiVersion: "v1",
@@ -42,49 +35,7 @@ export function corednsObjects(config: ClusterConfig): readonly object[] {
                 ],
             },
         },
-        {
-            apiVersion: "policy/v1",
-            kind: "PodDisruptionBudget",
-            metadata,
-            spec: { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: { matchLabels: labels } },
-        },
-        {
-            apiVersion: "apps/v1",
-            kind: "Deployment",
-            metadata,
-            spec: {
-                replicas: REPLICAS,
-                selector: { matchLabels: labels },
-                strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
-                template: { metadata: { labels }, spec: podSpec(config) },
-            },
-        },
-    ];
-}
-
-function accessRules(): readonly object[] {
-    const name = "system:coredns";
-    return [
-        {
-            apiVersion: "rbac.authorization.k8s.io/v1",
-            kind: "ClusterRole",
-            metadata: { name, labels },
-            rules: [
-                {
-                    apiGroups: [""],
-                    resources: ["endpoints", "services", "pods", "namespaces"],
-                    verbs: ["list", "watch"],
-                },
-                { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"] },
-            ],
-        },
-        {
-            apiVersion: "rbac.authorization.k8s.io/v1",
-            kind: "ClusterRoleBinding",
-            metadata: { name, labels },
-            roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name },
-            subjects: [{ kind: "ServiceAccount", name: "coredns", namespace: "kube-system" }],
-        },
+        ...replicatedObjects(config, metadata, labels, podSpec(config)),
     ];
 }
 
@@ -112,43 +63,6 @@ function corefile(domain: string): string {
 `;
 }
 
-/** Workers that take pods which tolerate nothing. */
-function openWorkers(config: ClusterConfig): number {
-    return hostsWithRole(config, "worker").filter((host) =>
-        poolOf(config, host).taints.every(({ effect }) => effect === "PreferNoSchedule"),
-    ).length;
-}
-
-/**
- * Where replicas go. Nodes that are not Ready do not count, so without `minDomains` the first node of a new cluster would
- * get both; with it, two nodes must be left while one is away.
- */
-function placement(config: ClusterConfig) {
-    const workers = openWorkers(config);
-    const needsControlPlanes = workers <= REPLICAS;
-    const nodes = workers + (needsControlPlanes ? hostsWithRole(config, "control-plane").length : 0);
-    const { affinity, topologySpreadConstraints } = spreadRules({ nodes: "required", zones: false }, labels, [
-        REVISION_LABEL,
-    ]);
-    const onWorkers = { matchExpressions: [{ key: CONTROL_PLANE, operator: "DoesNotExist" }] };
-    return {
-        tolerations: [
-            { key: "CriticalAddonsOnly", operator: "Exists" },
-            ...(needsControlPlanes ? [{ key: CONTROL_PLANE, operator: "Exists", effect: "NoSchedule" }] : []),
-        ],
-        topologySpreadConstraints: topologySpreadConstraints.map((constraint) => ({
-            ...constraint,
-            ...(nodes > REPLICAS && { minDomains: REPLICAS }),
-        })),
-        affinity: {
-            ...affinity,
-            nodeAffinity: {
-                preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: onWorkers }],
-            },
-        },
-    };
-}
-
 function podSpec(config: ClusterConfig) {
     const http = (path: string, port: number) => ({ path, port, scheme: "HTTP" });
     return {
@@ -156,7 +70,6 @@ function podSpec(config: ClusterConfig) {
         priorityClassName: "system-cluster-critical",
         dnsPolicy: "Default",
         nodeSelector: { "kubernetes.io/os": "linux" },
-        ...placement(config),
         terminationGracePeriodSeconds: 30,
         containers: [
             {

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { localServer, podKubeconfig } from "../localBalancer/podKubeconfig";
+import { accessObjects } from "./addonObjects";
 
 const labels = { "app.kubernetes.io/name": "flannel" };
 
@@ -15,24 +16,11 @@ export function flannelObjects(config: ClusterConfig): readonly object[] {
     const backend = network.mode === "vxlan" ? { Type: "vxlan" } : { Type: "host-gw" };
     const metadata = { name: "flannel", namespace: "kube-system", labels };
     return [
-        { apiVersion: "v1", kind: "ServiceAccount", metadata },
-        {
-            apiVersion: "rbac.authorization.k8s.io/v1",
-            kind: "ClusterRole",
-            metadata: { name: "flannel", labels },
-            rules: [
-                { apiGroups: [""], resources: ["pods"], verbs: ["get"] },
-                { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch"] },
-                { apiGroups: [""], resources: ["nodes/status"], verbs: ["patch"] },
-            ],
-        },
-        {
-            apiVersion: "rbac.authorization.k8s.io/v1",
-            kind: "ClusterRoleBinding",
-            metadata: { name: "flannel", labels },
-            roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "flannel" },
-            subjects: [{ kind: "ServiceAccount", name: "flannel", namespace: "kube-system" }],
-        },
+        ...accessObjects(metadata, "flannel", [
+            { apiGroups: [""], resources: ["pods"], verbs: ["get"] },
+            { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list", "watch"] },
+            { apiGroups: [""], resources: ["nodes/status"], verbs: ["patch"] },
+        ]),
         {
             apiVersion: "v1",
             kind: "ConfigMap",

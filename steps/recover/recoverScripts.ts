@@ -1,5 +1,5 @@
 import type { InventoryMember } from "../../model/inventory";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { ETCD_BINARY, type EtcdTopology, MEMBER, memberProcess } from "../members/memberProcess";

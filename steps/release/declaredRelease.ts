@@ -3,6 +3,7 @@ import type { ClusterConfig } from "../../model/clusterConfig";
 import { type Release, RELEASE_KEYS } from "../../model/release";
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { etcdArgs } from "../controlPlane/componentArgs";
+import { extraFiles } from "../controlPlane/componentFiles";
 import { kubeletConfiguration } from "../controlPlane/kubeadmConfig";
 
 /** The release that a configuration declares. */
@@ -18,7 +19,7 @@ export function declaredRelease(config: ClusterConfig): Release {
         coredns: coredns.bare,
         flannel: flannel.bare,
         kubeletSettings: hashOf(kubeletConfiguration(config)),
-        etcdSettings: hashOf(etcdArgs(config)),
+        etcdSettings: hashOf([...etcdArgs(config), ...(extraFiles(config, "etcd")?.files ?? [])]),
     };
 }
 

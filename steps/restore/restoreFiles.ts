@@ -1,4 +1,4 @@
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { ClusterInventory } from "../../model/inventory";
 import { loadScript, type ShellSettings } from "../hostScript";
 

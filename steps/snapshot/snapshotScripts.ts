@@ -4,7 +4,7 @@ import type { SnapshotsConfig, SnapshotStore } from "../../model/cluster/snapsho
 import type { ClusterInventory } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
 import type { SnapshotSecrets } from "../../model/snapshotSecrets";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, LIBRARY_DIRECTORY, loadScript, renderSettings } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { AS_POD, ETCD_BINARY, type EtcdTopology } from "../members/memberProcess";

@@ -1,5 +1,5 @@
 import type { ClusterConfig, HostConfig, PoolConfig } from "../../model/clusterConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentArgs";
+import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { renderJoinConfig } from "../controlPlane/kubeadmConfig";
 import { type HostScript, loadScript } from "../hostScript";
 

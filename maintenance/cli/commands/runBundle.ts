@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { versionsSchema } from "../../../model/cluster/programs";
-import { images, programs } from "../../../steps/artifacts/catalogue";
+import { ANY_VERSION, images, programs } from "../../../steps/artifacts/catalogue";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { bundleFiles, bundleImages, readBundleSpec } from "../../bundle/bundleContents";
@@ -34,7 +34,7 @@ export function runList({ cwd, stack, arch, json }: BundleOptions, io: Io): void
 /** `quorate bundle verify`. */
 export async function runVerify(directory: string, io: Io): Promise<void> {
     // The names of the archives are the same in every version.
-    const archives = images(versionsSchema.parse({ kubernetes: "1.0.0" }), "control-plane");
+    const archives = images(versionsSchema.parse({ kubernetes: ANY_VERSION }), "control-plane");
     const required = [
         ...programs().map(({ inBundle }) => inBundle),
         // External etcd needs the binary, and stacked etcd the image.

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { until } from "../../../lab/wait";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
-import { renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
+import { CHROOT, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { testAuthority } from "../../fakes/testCertificates";
 import { configWith } from "../../unit/model/sampleConfig";
 import { balancerPrograms } from "./balancerPrograms";
@@ -85,6 +85,7 @@ describe("HAProxy before the API", function () {
             [lua.path, lua.content],
             ["/etc/haproxy/haproxy.cfg", text],
             ["/run/haproxy/.keep", ""],
+            [`${CHROOT}/.keep`, ""],
         ] as const) {
             mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
             writeFileSync(path.join(folder, name), content);

@@ -17,5 +17,5 @@ export function onLoopback(text: string, { folder, network }: Loopback): string 
         .replace(/bind :/g, `bind ${network}10:`)
         .replace(/ user _pound/g, "")
         .replace(/^ *(User|Group|user|group) \S+\n/gm, "")
-        .replace(/^ +log \/dev\/log.*\n/m, "");
+        .replace(/^ +log stderr.*\n/m, "");
 }

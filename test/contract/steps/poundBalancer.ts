@@ -10,7 +10,7 @@ import { openBalancers } from "../../../maintenance/adapters/openBalancers";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { CERTIFICATE_FILES, CERTIFICATE_USER, SEAL_HEADER } from "../../../steps/loadBalancer/behindPound";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
-import { renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
+import { CHROOT, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { renderPoundConfig } from "../../../steps/loadBalancer/poundConfig";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { loadScript } from "../../../steps/hostScript";
@@ -172,6 +172,7 @@ export class PoundBalancer {
             "/etc/haproxy/haproxy.cfg": this.adapted(renderHaproxyConfig(this.config)),
             "/etc/pound.cfg": this.adapted(renderPoundConfig(this.config)),
             "/run/haproxy/.keep": "",
+            [`${CHROOT}/.keep`]: "",
         };
         for (const [name, text] of Object.entries(files)) {
             mkdirSync(path.dirname(this.at(name)), { recursive: true });
@@ -193,7 +194,9 @@ export class PoundBalancer {
                 if (request.url === "/readyz") response.statusCode = this.leaving.has(name) ? 500 : 200;
                 response.end(JSON.stringify(seen(name, request)));
             });
-            const ingress = http.createServer((_, response) => response.end(name));
+            const ingress = http.createServer(({ headers }, response) =>
+                response.setHeader("Forwarded-For", String(headers["x-forwarded-for"])).end(name),
+            );
             ingress.on("upgrade", (_, socket) => {
                 socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
                 socket.pipe(socket).on("error", () => undefined);

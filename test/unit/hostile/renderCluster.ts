@@ -1,4 +1,3 @@
-import { PRESETS, nodeTimes } from "../../../model/cluster/failureDetection";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -25,6 +24,7 @@ import { renderEtcdFound, renderEtcdTurn } from "../../../steps/etcd/etcdHostScr
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
+import { renderApprover } from "../../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../../steps/kubelet/kubeletScript";
 import { renderLoadBalancer } from "../../../steps/loadBalancer/loadBalancerScript";
 import {
@@ -103,7 +103,8 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     addons: renderAddons,
     nodes: renderNodes,
     verification: renderVerify,
-    kubelet: (config) => renderKubelet(nodeTimes(config) ?? PRESETS.default.node),
+    kubelet: (config) => renderKubelet(config, one(config, "worker")),
+    approver: (config) => renderApprover(config, one(config, "control-plane")),
     snapshots: (config) => {
         const surroundings = { inventory: clusterInventory(config, "sha256:0a", "0a"), hasCredentials: true };
         return renderSnapshots(config, one(config, "control-plane"), surroundings);

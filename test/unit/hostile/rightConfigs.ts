@@ -49,6 +49,8 @@ const STORES: readonly Stores[] = [
     ],
 ];
 
+const EXTRAS = { extraArgs: { "log-level": "info" }, featureGates: { Gate: true }, files: { "a.txt": "text" } };
+
 /** One for each source of artifacts. */
 const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index) => {
     const { hosts, ...sample } = sampleInput();
@@ -65,6 +67,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                 name: "gpu",
                 labels: { "example.org/purpose": "gpu" },
                 taints: [{ key: "example.org/gpu", value: "l4", effect: "NoSchedule" }],
+                kubelet: { cpuManagerPolicy: "static" },
             },
         ],
         ssh: { user: "deploy", proxy: { host: "bastion.example.org", user: "jump", hostKey: HOST_KEY } },
@@ -87,6 +90,23 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             nodeStatusInterval: "10s",
             connectionTimeout: "45s",
         },
+        apiServer: {
+            ...EXTRAS,
+            oidc: [
+                {
+                    issuer: "https://login.example.org",
+                    audiences: ["kubectl"],
+                    ca: testAuthority().pem,
+                    groupsClaim: "groups",
+                    requiredClaims: { hd: "example.org" },
+                },
+            ],
+        },
+        controllerManager: EXTRAS,
+        scheduler: EXTRAS,
+        etcd: EXTRAS,
+        kubelet: { extraConfig: { topologyManagerPolicy: "none" } },
+        security: { preset: "hardened", podSecurity: "restricted" },
         leaderElection: { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s" },
         artifacts,
     };
@@ -115,6 +135,7 @@ export const rightWorkloads: WorkloadsConfigInput = {
             readinessPath: "/ready",
             resources: { requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "128Mi" } },
             host: "web.example.org",
+            tlsSecret: "web-tls",
         },
     ],
     backups: {

@@ -105,6 +105,8 @@ describe("a changed version", () => {
             pause: "3.10",
             coredns: "1.13.1",
             flannel: "0.27.4",
+            metricsServer: "0.7.2",
+            kubeNetworkPolicies: "1.0.0",
         };
         const before = configWith((input) => (input.versions = versions));
         const next = (named: object) => {

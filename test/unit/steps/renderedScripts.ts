@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { PRESETS } from "../../../model/cluster/failureDetection";
 import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -7,7 +6,7 @@ import * as balancer from "../../../steps/certificates/balancerScripts";
 import * as certificates from "../../../steps/certificates/certificateScripts";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
-import { renderVerify } from "../../../steps/cluster/verifyScript";
+import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
 import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
 import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
@@ -25,6 +24,7 @@ import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
+import { renderApprover } from "../../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../../steps/kubelet/kubeletScript";
 import { renderMakeCertificates, renderTakeCertificates } from "../../../steps/loadBalancer/balancerCertificates";
 import { renderForgetPeer } from "../../../steps/loadBalancer/forgetPeer";
@@ -110,7 +110,12 @@ export function steps(): readonly HostScript[] {
         renderAddons(config),
         renderNodes(config),
         renderVerify(config),
-        renderKubelet(PRESETS.fast.node),
+        renderKubelet(
+            configWith((input) => (input.failureDetection = { preset: "fast" })),
+            w1,
+        ),
+        renderApprover(config, cp1),
+        renderVerifyNode(config),
         snapshotStep(),
         renderSnapshotCredentials(),
         renderInventoryRecord(sampleInventory()),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
-import { images } from "../../../../steps/artifacts/catalogue";
+import { addonImages, images } from "../../../../steps/artifacts/catalogue";
 import { digestProblems, pinnedImages } from "../../../../steps/artifacts/digests";
 import known from "../../../../steps/artifacts/imageDigests.json";
 import releases from "../../../../steps/artifacts/releases.json";
@@ -86,6 +86,9 @@ describe("an image from a registry", () => {
             input.artifacts = { source: "bundle", directory: "/b", sha256sums: "a".repeat(64) };
         });
         assert.deepEqual(digestProblems(config), []);
-        assert.deepEqual(pinnedImages(config, "control-plane"), images(config.versions, "control-plane"));
+        assert.deepEqual(pinnedImages(config, "control-plane"), [
+            ...images(config.versions, "control-plane"),
+            ...addonImages(config.versions),
+        ]);
     });
 });

@@ -55,7 +55,7 @@ describe("the verification of what is rolled out", () => {
             .calls()
             .filter((call) => call.includes(" delete "));
         assert.deepEqual(
-            deletions.map((call) => /k8s-app=kube-dns .*spec.nodeName=(\S+)/.exec(call)?.[1]),
+            deletions.map((call) => /kube-dns.*spec.nodeName=(\S+)/.exec(call)?.[1]),
             ["w8", "w9"],
         );
     });

@@ -12,7 +12,7 @@ const OTHER = `sha256:${"b".repeat(64)}`;
 function step(settings: HostScript["settings"]): Partial<HostScript> {
     const { body } = renderRuntime("worker", configWith());
     return {
-        settings: { hosts_directory: "/certs.d", bundle: "", registry: "", ...settings },
+        settings: { hosts_directory: "/certs.d", bundle: "", registry: "", optional_images: [], ...settings },
         body: body.slice(body.indexOf("# has_image")),
     };
 }
@@ -77,6 +77,17 @@ describe("the images of a node", () => {
         host().write("/opt/bundle/images/kube-proxy.tar", "other");
         host().write("/images", "");
         assert.match(host().step(step({ bundle, images: [`kube-proxy ${PROXY}`] })).stderr, /does not have the sha256/);
+    });
+
+    it("may be missing from an older bundle or mirror only if they are optional", () => {
+        host().write("/opt/bundle/SHA256SUMS", "");
+        host().fake("ctr", '[ "$4" != pull ]');
+        const images = [`metrics-server ${PROXY} ${DIGEST}`];
+        for (const source of [{ bundle: host().at("/opt/bundle") }, { registry: "mirror.example" }]) {
+            assert.deepEqual(changes({ ...source, images, optional_images: ["metrics-server"] }), []);
+        }
+        const { stderr } = host().step(step({ bundle: host().at("/opt/bundle"), images }));
+        assert.match(stderr, /has no images\/metrics-server\.tar; build the bundle/);
     });
 
     it("stop the step when a registry gives something else", () => {

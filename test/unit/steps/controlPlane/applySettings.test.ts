@@ -117,6 +117,42 @@ describe("changed settings of a member", () => {
         assert.equal(host().exists("/etc/kubernetes/quorate/applying"), false);
     });
 
+    describe("with which a component crashes", () => {
+        beforeEach(() => {
+            prepare(host(), { "kube-scheduler": "wrong", "kube-apiserver": "new" });
+            // No two events happen in the same second.
+            const clock = host().at("/clock");
+            host().fake("date", `echo >>${clock}; echo $((2000 + $(wc -l <${clock})))`);
+            const logs = host().at("/var/log/pods/kube-system_kube-scheduler-cp1_0a/kube-scheduler");
+            host().fake(
+                "curl",
+                `[[ $* == *:10259/* ]] && grep -q wrong ${host().at("/running/kube-scheduler")} || exit 0
+                mkdir -p ${logs} && echo 'time stderr F Error: unknown flag' >${logs}/2.log && touch ${logs}/.. && false`,
+            );
+        });
+
+        function assertRolledBack(): void {
+            const { code, stderr } = apply(host());
+            assert.equal(code, 1);
+            assert.match(stderr, /kube-scheduler did not become healthy .* rolled back.*\nError: unknown flag/);
+            for (const component of COMPONENTS) assert.equal(running(host(), component), "old\n");
+            assert.equal(host().exists("/etc/kubernetes/quorate/applied"), false);
+        }
+
+        it("are rolled back, and corrected ones are applied", () => {
+            assertRolledBack();
+            host().write("/wanted/kube-scheduler", "right\n");
+            assert.equal(apply(host()).code, 0);
+            assert.equal(running(host(), "kube-scheduler"), "right\n");
+        });
+
+        it("are rolled back to what worked, also after an interrupted step has written them", () => {
+            host().write("/break-off", "");
+            apply(host());
+            assertRolledBack();
+        });
+    });
+
     it("come to the same end when their turn is killed @simulation", function () {
         this.timeout(120_000);
         prepare(host(), { "kube-apiserver": "new", "kube-scheduler": "new" });

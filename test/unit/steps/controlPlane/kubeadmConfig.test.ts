@@ -120,7 +120,7 @@ describe("kubeadm's cluster configuration", () => {
         );
         assert.equal(args["encryption-provider-config"], "/etc/kubernetes/quorate/encryption.yaml");
         assert.equal(args["authentication-config"], "/etc/kubernetes/quorate/authentication.yaml");
-        assert.equal(args["audit-policy-file"], "/etc/kubernetes/quorate/audit-policy.yaml");
+        assert.match(args["audit-policy-file"], /^\/etc\/kubernetes\/quorate\/audit-policy-\w+\.yaml$/);
         assert.equal(args["audit-log-path"], "/var/log/kubernetes/audit/audit.log");
         assert.equal(args["audit-log-maxage"], "7");
         assert.deepEqual(

@@ -12,7 +12,7 @@ function files(change?: (input: ClusterConfigInput) => void) {
 }
 
 function content(name: string, change?: (input: ClusterConfigInput) => void): unknown {
-    const file = files(change).find(({ path }) => path.endsWith(`/${name}`));
+    const file = files(change).find(({ path }) => path.replace(/-[0-9a-f]{12}\./, ".").endsWith(`/${name}`));
     assert.ok(file, name);
     return parse(file.content);
 }

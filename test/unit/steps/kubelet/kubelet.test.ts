@@ -1,13 +1,23 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { PRESETS } from "../../../../model/cluster/failureDetection";
 import { KUBELET_DROP_IN } from "../../../../steps/containerRuntime/containerdConfig";
 import { renderKubelet } from "../../../../steps/kubelet/kubeletScript";
+import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 
-const step = renderKubelet(PRESETS.fast.node);
+function stepWith(settings, name = "w1") {
+    const config = configWith((input) => Object.assign(input, { security: { preset: "none" } }, settings));
+    return renderKubelet(
+        config,
+        config.hosts.find((host) => host.name === name)!,
+    );
+}
+const withPreset = (preset) => stepWith({ failureDetection: { preset } });
+const withPool = (kubelet) => stepWith({ pools: [{ name: "default", kubelet }] });
+
+const step = withPreset("fast");
 const [configuration, dropIn] = step.files ?? [];
 const RESTART = "systemctl restart kubelet.service";
 
@@ -32,7 +42,7 @@ describe("the times of a kubelet", () => {
 
     it("end a dead connection in time: two thirds of silence and one for an answer, Kubernetes' own 30 s and 15 s by default", () => {
         assert.match(dropIn?.content ?? "", /READ_IDLE_TIMEOUT_SECONDS=8 HTTP2_PING_TIMEOUT_SECONDS=4$/m);
-        const usual = renderKubelet(PRESETS.default.node).files?.[1]?.content ?? "";
+        const usual = withPreset("default").files?.[1]?.content ?? "";
         assert.match(usual, /READ_IDLE_TIMEOUT_SECONDS=30 HTTP2_PING_TIMEOUT_SECONDS=15$/m);
     });
 });
@@ -50,9 +60,24 @@ describe("the step that tells a kubelet its times", () => {
 
     beforeEach(() => {
         fakeSystemd(host(), {
-            "kubelet.service": ["/etc/kubernetes/quorate/kubelet/", "/etc/systemd/system/kubelet.service.d/"],
+            "kubelet.service": [
+                "/etc/kubernetes/quorate/kubelet/times.conf",
+                "/etc/kubernetes/quorate/kubelet/settings.conf",
+                "/etc/systemd/system/kubelet.service.d/",
+            ],
         });
         host().fake("curl");
+        host().fake("ps", "echo 3");
+        // kubelet crashes with a negative number.
+        const systemctl = host()
+            .read("/fakes/systemctl")
+            .split("\n")
+            .slice(2)
+            .join("\n")
+            .replaceAll('"/', `"${host().at("/")}`);
+        const crashes = `grep -c 'maxPods: -' ${host().at("/services/kubelet.service.loaded")}`;
+        host().fake("systemctl", `[[ $* != *NRestarts* ]] || { ${crashes}; exit; }\n${systemctl}`);
+        host().fake("journalctl", "echo 'E1227 invalid configuration: maxPods'");
     });
 
     it("restarts one that runs, waits until it is well, and nothing happens the second time", () => {
@@ -60,7 +85,11 @@ describe("the step that tells a kubelet its times", () => {
         assert.ok(host().changes(step).includes("kubelet.service restart"));
         assert.match(loaded(host(), "kubelet.service"), /nodeLeaseDurationSeconds: 12/);
         assert.match(host().read("/services/units"), /HTTP2_PING_TIMEOUT_SECONDS=4/);
-        assert.ok(host().calls().at(-1)?.startsWith("curl "));
+        assert.ok(
+            host()
+                .calls()
+                .some((call) => call.startsWith("curl ")),
+        );
         assert.deepEqual(host().changes(step), []);
         assert.equal(restarts(), 1);
     });
@@ -68,9 +97,38 @@ describe("the step that tells a kubelet its times", () => {
     it("starts none on a host that has still to join, nor one that somebody has stopped", () => {
         assert.equal(host().changes(step).length, 2);
         host().write("/etc/kubernetes/kubelet.conf", "server: x\n");
-        host().changes(renderKubelet(PRESETS.default.node));
+        host().changes(withPreset("default"));
         assert.equal(restarts(), 0);
         assert.equal(host().exists("/services/kubelet.service.active"), false);
+    });
+
+    it("changes nothing in a cluster that has no such settings", () => {
+        joined();
+        assert.deepEqual(host().changes(stepWith({})), []);
+    });
+
+    it("gives a pool's fields to its workers only, over those of all nodes, and removes them again", () => {
+        joined();
+        const settings = {
+            kubelet: { extraConfig: { maxPods: 1 } },
+            pools: [{ name: "default", kubelet: { maxPods: 2 } }],
+        };
+        host().changes(stepWith(settings, "cp1"));
+        assert.match(loaded(host(), "kubelet.service"), /maxPods: 1/);
+        host().changes(stepWith(settings));
+        assert.match(loaded(host(), "kubelet.service"), /maxPods: 2/);
+        host().changes(stepWith({}));
+        assert.doesNotMatch(loaded(host(), "kubelet.service"), /maxPods/);
+    });
+
+    it("rolls back fields with which kubelet crashes, every time", () => {
+        joined();
+        host().changes(withPool({ maxPods: 2 }));
+        for (const maxPods of [-1, -1, -2]) {
+            assert.match(host().step(withPool({ maxPods })).stderr, /rolled back.*invalid configuration: maxPods/);
+            assert.match(loaded(host(), "kubelet.service"), /maxPods: 2/);
+        }
+        assert.deepEqual(host().changes(withPool({ maxPods: 2 })), []);
     });
 
     it("ends alike when it is killed at any line @simulation", () => {

@@ -1,0 +1,158 @@
+import { z } from "zod";
+
+/** The control plane components that take extra settings, by their section of the configuration. */
+export const EXTENSIBLE = ["apiServer", "controllerManager", "scheduler", "etcd"] as const;
+export type Extensible = (typeof EXTENSIBLE)[number];
+
+/** Where a component finds its `files`. */
+export const EXTRA_FILES = "/etc/kubernetes/extra";
+
+const MAX_FILE_KIB = 256;
+
+/** What to write instead, by a pattern of names. */
+type Owned = Readonly<Record<string, string>>;
+
+const FIXED = "remove it";
+const SHARED: Owned = {
+    "feature-gates": "use featureGates",
+    "profiling|secure-port|(authentication-|authorization-)?kubeconfig|master": FIXED,
+    "client-ca-file|tls-cert-file|tls-private-key-file|requestheader-.*": FIXED,
+};
+const ELECTED: Owned = { ...SHARED, "leader-elect.*": "use leaderElection" };
+
+/** The flags that quorate or kubeadm sets and relies on. */
+const OWNED_FLAGS: Readonly<Record<Extensible, Owned>> = {
+    apiServer: {
+        ...SHARED,
+        "advertise-address|bind-address|anonymous-auth|enable-bootstrap-token-auth|goaway-chance": FIXED,
+        "etcd-(servers|cafile|certfile|keyfile|prefix)|encryption-provider-config|proxy-client-.*": FIXED,
+        "kubelet-client-.*|service-account-(key-file|signing-key-file)|shutdown-send-retry-after|audit-log-path": FIXED,
+        "oidc-.*|authentication-config": "use apiServer.oidc",
+        "audit-log-max.*": "use apiServer.auditLogMaxAgeDays, auditLogMaxSizeMegabytes or auditLogMaxFiles",
+        "shutdown-delay-duration": "use apiServer.shutdownDelay",
+        "default-(not-ready|unreachable)-toleration-seconds": "use failureDetection.evictAfter",
+        "service-cluster-ip-range": "use network.services",
+        "kubelet-certificate-authority": "use security.verifyKubelets",
+        "service-account-extend-token-expiration": "use security.extendTokenExpiration",
+    },
+    controllerManager: {
+        ...ELECTED,
+        "allocate-node-cidrs|cluster-name|cluster-signing-.*-file|node-cidr-mask-size.*": FIXED,
+        "root-ca-file|service-account-private-key-file|use-service-account-credentials": FIXED,
+        "cluster-cidr": "use network.pods",
+        "service-cluster-ip-range": "use network.services",
+        "node-monitor-grace-period": "use failureDetection.nodeGracePeriod",
+    },
+    scheduler: ELECTED,
+    etcd: {
+        "feature-gates": "use featureGates",
+        "name|data-dir|wal-dir|config-file|force-new-cluster|discovery.*|initial-(cluster.*|advertise-peer-urls)":
+            FIXED,
+        "advertise-client-urls|listen-(client|client-http|peer)-urls": FIXED,
+        "(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)": FIXED,
+        "quota-backend-bytes": "use etcd.quotaBackendBytes",
+        "heartbeat-interval": "use etcd.heartbeatInterval",
+        "election-timeout": "use etcd.electionTimeout",
+    },
+};
+
+/** quorate's health checks connect to these listeners on 127.0.0.1. */
+const LISTENERS: Readonly<Record<string, readonly string[]>> = {
+    "bind-address": ["127.0.0.1", "0.0.0.0"],
+    "listen-metrics-urls": ["http://127.0.0.1:2381", "http://0.0.0.0:2381"],
+};
+
+const OWNED_KUBELET_FIELDS: Owned = {
+    "apiVersion|kind|authentication|authorization|cgroupDriver|containerRuntimeEndpoint|staticPodPath": FIXED,
+    "address|port|healthz.*|registerNode|rotateCertificates|tlsCertFile|tlsPrivateKeyFile": FIXED,
+    clusterDomain: "use network.domain",
+    registerWithTaints: "use pools[].taints",
+    serverTLSBootstrap: "use security.verifyKubelets",
+    failCgroupV1: "use kubelet.allowCgroupV1",
+    "shutdownGracePeriod.*": "use kubelet.shutdownGracePeriod",
+    "nodeLeaseDurationSeconds|nodeStatus(Update|Report)Frequency": "use failureDetection",
+};
+
+function ownedProblem(owned: Owned, name: string): string | undefined {
+    const [, advice] = Object.entries(owned).find(([pattern]) => new RegExp(`^(${pattern})$`).test(name)) ?? [];
+    return advice === undefined ? undefined : `is managed by quorate; ${advice}`;
+}
+
+function flagProblem(component: Extensible, name: string, value: unknown): string | undefined {
+    if (!/^[a-z][a-z0-9-]*$/.test(name))
+        return "is not a flag name; omit the leading dashes, as in `max-requests-inflight: 800`";
+    const allowed = Object.hasOwn(LISTENERS, name) ? LISTENERS[name] : undefined;
+    const isUnreachable = allowed !== undefined && !allowed.includes(String(value));
+    return (
+        ownedProblem(OWNED_FLAGS[component], name) ??
+        (isUnreachable ? `must accept health checks on 127.0.0.1; write ${allowed.join(" or ")}` : undefined)
+    );
+}
+
+/** A check that reports each entry of a map for which `problemOf` has a message. */
+function eachEntry(problemOf: (name: string, value: unknown) => string | undefined) {
+    return (entries: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void => {
+        for (const [name, value] of Object.entries(entries)) {
+            const message = problemOf(name, value);
+            if (message !== undefined) context.addIssue({ code: "custom", path: [name], message });
+        }
+    };
+}
+
+const flagValueSchema = z.union(
+    [z.string().regex(/^\P{Cc}*$/u, { error: "contains a line break or control character" }), z.number(), z.boolean()],
+    { error: "write one line of text, a number or a boolean; separate the items of a list with commas" },
+);
+
+/** No message repeats the content. */
+function fileProblem(name: string, value: unknown): string | undefined {
+    const content = String(value);
+    if (!/^\w[\w.-]{0,99}$/.test(name)) return "is not a file name; write it without a directory, as in `policy.yaml`";
+    if (Buffer.byteLength(content) > MAX_FILE_KIB * 1024) return `is larger than ${MAX_FILE_KIB} KiB`;
+    if (/\0|^QUORATE_FILE$/m.test(content)) return "contains a NUL character or the line QUORATE_FILE; remove it";
+    if (!/PRIVATE KEY-|client-key-data/.test(content)) return undefined;
+    return "holds a private key, which previews would show; copy the file to /etc/kubernetes/pki on the hosts yourself";
+}
+
+/** The keys `extraArgs`, `featureGates` and `files` of a component. */
+export function extraSettingsFields(component: Extensible) {
+    const later = component === "etcd" ? "upgrade" : "yes";
+    return {
+        extraArgs: z
+            .record(z.string(), flagValueSchema)
+            .superRefine(eachEntry((name, value) => flagProblem(component, name, value)))
+            .optional()
+            .meta({
+                description: "Additional flags, by name without the dashes. Flags that quorate manages are refused.",
+                later,
+            }),
+        featureGates: z
+            .record(z.string(), z.boolean())
+            .superRefine(
+                eachEntry((name) => (/^[A-Z]\w*$/.test(name) ? undefined : "is not the name of a feature gate")),
+            )
+            .optional()
+            .meta({ description: "Feature gates, as `Name: true`.", later }),
+        files: z
+            .record(z.string(), z.string({ error: "is not text; write the file's content as a block after `|`" }))
+            .superRefine(eachEntry(fileProblem))
+            .optional()
+            .meta({
+                description:
+                    `The content of files by name, up to ${MAX_FILE_KIB} KiB each. The component reads them as ` +
+                    `\`${EXTRA_FILES}/NAME\`. Previews show them, so they must not hold secrets.`,
+                later,
+            }),
+    };
+}
+
+/** Fields of a KubeletConfiguration. */
+export const kubeletFieldsSchema = z
+    .record(z.string(), z.unknown())
+    .superRefine(
+        eachEntry((name) =>
+            /^[a-z][A-Za-z0-9]*$/.test(name)
+                ? ownedProblem(OWNED_KUBELET_FIELDS, name)
+                : "is not a field of KubeletConfiguration; write for example `maxPods: 200`",
+        ),
+    );

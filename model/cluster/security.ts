@@ -1,0 +1,166 @@
+import { z } from "zod";
+import type { ClusterConfig } from "../clusterConfig";
+import type { ConfigProblem } from "../configError";
+import { problem } from "../rule";
+
+const POD_SECURITY_LEVELS = ["privileged", "baseline", "restricted"] as const;
+
+/** The security settings of a cluster, with its preset applied. */
+export interface Security {
+    readonly verifyKubelets: boolean;
+    readonly networkPolicy: boolean;
+    readonly podSecurity: (typeof POD_SECURITY_LEVELS)[number];
+    readonly seccompDefault: boolean;
+    readonly podPidsLimit: number;
+    readonly auditSecretReads: boolean;
+    readonly extendTokenExpiration: boolean;
+    readonly trustForwardedFor: boolean;
+}
+
+/** The names of the presets. */
+export const SECURITY_PRESETS = ["hardened", "none"] as const;
+export type SecurityPreset = (typeof SECURITY_PRESETS)[number];
+
+const PRESETS: Readonly<Record<SecurityPreset, Security>> = {
+    hardened: {
+        verifyKubelets: true,
+        networkPolicy: true,
+        podSecurity: "baseline",
+        seccompDefault: true,
+        podPidsLimit: 4096,
+        auditSecretReads: true,
+        extendTokenExpiration: false,
+        trustForwardedFor: false,
+    },
+    none: {
+        verifyKubelets: false,
+        networkPolicy: false,
+        podSecurity: "privileged",
+        seccompDefault: false,
+        podPidsLimit: -1,
+        auditSecretReads: false,
+        extendTokenExpiration: true,
+        trustForwardedFor: true,
+    },
+};
+
+const setting = (key: keyof Security, description: string) =>
+    ({
+        description: `${description} \`${PRESETS.hardened[key]}\` with \`hardened\`, \`${PRESETS.none[key]}\` with \`none\`.`,
+        later: "yes",
+    }) as const;
+const flag = (key: keyof Security, description: string) => z.boolean().optional().meta(setting(key, description));
+
+export const securitySchema = z.strictObject({
+    preset: z
+        .enum(SECURITY_PRESETS)
+        .optional()
+        .meta({
+            description:
+                "`hardened` or `none`: the defaults of the keys below and of `metricsServer`. If omitted, a new " +
+                "cluster gets `hardened` and an existing cluster keeps its preset.",
+            later: "yes",
+        }),
+    verifyKubelets: flag(
+        "verifyKubelets",
+        "The cluster's CA signs the kubelets' serving certificates, and the API servers verify them.",
+    ),
+    networkPolicy: flag(
+        "networkPolicy",
+        "Runs kube-network-policies, which enforces NetworkPolicies. The preset does not apply with `network.mode: none`.",
+    ),
+    podSecurity: z
+        .enum(POD_SECURITY_LEVELS)
+        .optional()
+        .meta(
+            setting(
+                "podSecurity",
+                "The Pod Security Standard of namespaces that have no label for it, except `kube-system`: " +
+                    "`privileged`, `baseline` or `restricted`.",
+            ),
+        ),
+    seccompDefault: flag("seccompDefault", "New containers without a seccomp profile get `RuntimeDefault`."),
+    podPidsLimit: z
+        .number()
+        .int()
+        .refine((limit) => limit === -1 || limit >= 100, { error: "write 100 or more, or -1 for no limit" })
+        .optional()
+        .meta(setting("podPidsLimit", "Maximum number of processes and threads in a new pod; `-1` for no limit.")),
+    auditSecretReads: flag(
+        "auditSecretReads",
+        "The audit log also has the reads of Secrets by nodes and by components in `kube-system`.",
+    ),
+    extendTokenExpiration: flag(
+        "extendTokenExpiration",
+        "A pod's service account token stays valid for a year, for clients that never reload it.",
+    ),
+    trustForwardedFor: flag(
+        "trustForwardedFor",
+        "The load balancers keep a client's own `X-Forwarded-For` header, as needed behind a CDN.",
+    ),
+});
+
+/** The keys that decide the security settings and the optional add-ons. */
+export type SecurityConfig = Pick<ClusterConfig, "security" | "metricsServer"> & {
+    readonly network: Pick<ClusterConfig["network"], "mode">;
+};
+
+/** Without {@link withPresetOf}, a configuration counts as that of a new cluster. */
+export function securityPreset({ security }: Pick<ClusterConfig, "security">): SecurityPreset {
+    return security?.preset ?? "hardened";
+}
+
+/** An existing cluster keeps its preset unless its configuration names another one. */
+export function withPresetOf(
+    recorded: { readonly securityPreset?: SecurityPreset | undefined } | undefined,
+    config: ClusterConfig,
+): ClusterConfig {
+    if (recorded === undefined || config.security?.preset !== undefined) return config;
+    return { ...config, security: { ...config.security, preset: recorded.securityPreset ?? "none" } };
+}
+
+/** The preset, overridden by each key that is set. */
+export function securityOf(config: SecurityConfig): Security {
+    const { preset: _, ...keys } = config.security ?? {};
+    return {
+        ...PRESETS[securityPreset(config)],
+        ...(config.network.mode === "none" && { networkPolicy: false }),
+        ...(config.metricsServer === true && { verifyKubelets: true }),
+        ...Object.fromEntries(Object.entries(keys).filter(([, value]) => value !== undefined)),
+    };
+}
+
+/** An add-on that a cluster can run without. */
+export interface OptionalAddon {
+    readonly name: "metrics-server" | "kube-network-policies";
+    /** The configuration key that turns it on or off. */
+    readonly key: string;
+    readonly isEnabled: boolean;
+    /** False if only the preset asks for it. A site that cannot run it then gets a warning instead of an error. */
+    readonly isExplicit: boolean;
+}
+
+/** Every optional add-on, enabled or not. */
+export function optionalAddons(config: SecurityConfig): readonly OptionalAddon[] {
+    const { verifyKubelets, networkPolicy } = securityOf(config);
+    return [
+        {
+            name: "metrics-server",
+            key: "metricsServer",
+            isEnabled: config.metricsServer ?? (securityPreset(config) === "hardened" && verifyKubelets),
+            isExplicit: config.metricsServer !== undefined,
+        },
+        {
+            name: "kube-network-policies",
+            key: "security.networkPolicy",
+            isEnabled: networkPolicy,
+            isExplicit: config.security?.networkPolicy !== undefined,
+        },
+    ];
+}
+
+/** quorate never runs metrics-server with `--kubelet-insecure-tls`. */
+export function metricsFromVerifiedKubelets({ metricsServer, security }: ClusterConfig): ConfigProblem[] {
+    if (metricsServer !== true || security?.verifyKubelets !== false) return [];
+    return [problem("metricsServer", "needs verified kubelet certificates; remove security.verifyKubelets: false")];
+}

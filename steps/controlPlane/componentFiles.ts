@@ -1,0 +1,136 @@
+import { createHash } from "node:crypto";
+import type { Extensible } from "../../model/cluster/extraSettings";
+import type { OidcIssuer } from "../../model/cluster/oidc";
+import { securityOf } from "../../model/cluster/security";
+import type { ClusterConfig } from "../../model/clusterConfig";
+import { certificatesIn } from "../../model/caCertificates";
+import type { HostFile } from "../hostScript";
+import { yamlDocuments } from "../yaml";
+
+/** Folder on control planes with what the API server reads beside its certificates. */
+export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
+
+/** The hashes of the files of 0.1.0. They keep their plain names, or existing API servers would restart for nothing. */
+const RELEASED = ["106731474a3b", "0b13b16a43e5"];
+
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
+
+/**
+ * All control planes get their files at once. A file's path therefore changes with its content: it takes effect with the
+ * manifest that names it, one control plane at a time, and the previous manifest still finds the previous file.
+ */
+function apiServerFile(name: string, document: object): HostFile {
+    const content = yamlDocuments([document]);
+    const hash = hashOf(content);
+    const suffix = RELEASED.includes(hash) ? "" : `-${hash}`;
+    return { path: `${SETTINGS_DIRECTORY}/${name}${suffix}.yaml`, mode: "0600", content };
+}
+
+/** quorate's own files for the API server, by the flag that names each. */
+export function apiServerFiles(config: ClusterConfig): Readonly<Record<string, HostFile>> {
+    const { auditSecretReads, podSecurity } = securityOf(config);
+    return {
+        "authentication-config": apiServerFile("authentication", authentication(config.apiServer.oidc ?? [])),
+        "audit-policy-file": apiServerFile("audit-policy", auditPolicy(auditSecretReads)),
+        ...(podSecurity !== "privileged" && {
+            "admission-control-config-file": apiServerFile("admission", admission(podSecurity)),
+        }),
+    };
+}
+
+/** The `files` of a component, in a directory that is named after their content; undefined if it has none. */
+export function extraFiles(
+    config: ClusterConfig,
+    component: Extensible,
+): { readonly directory: string; readonly files: readonly HostFile[] } | undefined {
+    const entries = Object.entries(config[component]?.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+    if (entries.length === 0) return undefined;
+    const directory = `${SETTINGS_DIRECTORY}/files/${hashOf(JSON.stringify(entries))}`;
+    const files = entries.map(([name, content]) => ({ path: `${directory}/${name}`, mode: "0600", content }));
+    return { directory, files };
+}
+
+/** Anonymous requests reach the health paths only: load balancers ask without credentials (TRAPS 19), nobody else may. */
+function authentication(issuers: readonly OidcIssuer[]): object {
+    return {
+        apiVersion: "apiserver.config.k8s.io/v1",
+        kind: "AuthenticationConfiguration",
+        anonymous: { enabled: true, conditions: ["/livez", "/readyz", "/healthz"].map((path) => ({ path })) },
+        ...(issuers.length > 0 && { jwt: issuers.map(jwtAuthenticator) }),
+    };
+}
+
+function jwtAuthenticator(oidc: OidcIssuer): object {
+    const { issuer, audiences, ca, groupsClaim, requiredClaims } = oidc;
+    const message = "names that start with system: are reserved";
+    return {
+        issuer: {
+            url: issuer,
+            audiences: [...new Set(audiences)],
+            audienceMatchPolicy: "MatchAny",
+            ...(ca !== undefined && { certificateAuthority: certificatesIn(ca).join("") }),
+        },
+        claimValidationRules: Object.entries(requiredClaims).map(([claim, requiredValue]) => ({
+            claim,
+            requiredValue,
+        })),
+        claimMappings: {
+            username: { claim: oidc.usernameClaim, prefix: oidc.usernamePrefix },
+            ...(groupsClaim !== undefined && { groups: { claim: groupsClaim, prefix: oidc.groupsPrefix } }),
+        },
+        // With an empty prefix, the issuer could otherwise name system:masters.
+        userValidationRules: [
+            { expression: "!user.username.startsWith('system:')", message },
+            { expression: "user.groups.all(group, !group.startsWith('system:'))", message },
+        ],
+    };
+}
+
+/** Who did what: bodies only where something changes, never of secrets; the noise of watches and leases left out. */
+function auditPolicy(auditSecretReads: boolean): object {
+    const secrets = { level: "Metadata", resources: [{ group: "", resources: ["secrets"] }] };
+    return {
+        apiVersion: "audit.k8s.io/v1",
+        kind: "Policy",
+        omitStages: ["RequestReceived"],
+        rules: [
+            ...(auditSecretReads ? [secrets] : []),
+            { level: "None", nonResourceURLs: ["/healthz*", "/livez*", "/readyz*", "/version"] },
+            { level: "None", resources: [{ group: "coordination.k8s.io", resources: ["leases"] }] },
+            {
+                level: "None",
+                verbs: ["get", "list", "watch"],
+                userGroups: ["system:nodes", "system:serviceaccounts:kube-system"],
+            },
+            {
+                level: "None",
+                users: ["system:apiserver", "system:kube-scheduler", "system:kube-controller-manager"],
+                verbs: ["get", "list", "watch"],
+            },
+            {
+                level: "Metadata",
+                resources: [
+                    { group: "", resources: ["secrets", "configmaps", "serviceaccounts/token"] },
+                    { group: "authentication.k8s.io", resources: ["tokenreviews"] },
+                ],
+            },
+            { level: "Metadata", verbs: ["get", "list", "watch"] },
+            { level: "Request" },
+        ],
+    };
+}
+
+/** kube-system has the add-ons and the ingress controller, which need the host's network or ports. */
+function admission(level: string): object {
+    const configuration = {
+        apiVersion: "pod-security.admission.config.k8s.io/v1",
+        kind: "PodSecurityConfiguration",
+        defaults: { enforce: level, warn: level },
+        exemptions: { namespaces: ["kube-system"] },
+    };
+    return {
+        apiVersion: "apiserver.config.k8s.io/v1",
+        kind: "AdmissionConfiguration",
+        plugins: [{ name: "PodSecurity", configuration }],
+    };
+}
