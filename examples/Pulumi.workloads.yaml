@@ -17,7 +17,7 @@ config:
     ingress:
       # `none` when you install an ingress proxy yourself.
       controller: skipper
-      image: registry.opensource.zalan.do/teapot/skipper:v0.26.0
+      image: ghcr.io/zalando/skipper:v0.26.0
       # Where it listens on its hosts, which the cluster's stack must say, too, and no other port that nobody serves:
       #   endpoint:
       #     ingress:

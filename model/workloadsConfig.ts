@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { positiveDurationWithDefault } from "./duration";
-import { argumentSchema, httpPathSchema, nameSchema, portSchema, servedNameSchema } from "./fields";
+import { argumentSchema, domainSchema, httpPathSchema, nameSchema, portSchema, servedNameSchema } from "./fields";
 import { imageSchema } from "./image";
 import { parseConfig } from "./parseConfig";
 import { cpuSchema, memorySchema } from "./quantity";
@@ -13,6 +13,15 @@ const skipperSchema = z.strictObject({
             "Port that Skipper listens on, on the ingress hosts. Must match the cluster's " +
             "`endpoint.ingress[].targetPort`, or else its `port`.",
     }),
+    tls: z
+        .boolean()
+        .optional()
+        .meta({
+            description:
+                "Terminates TLS with the Secrets that Ingresses name, for which Skipper can list all Secrets. On by " +
+                "default if the cluster has the `hardened` preset and forwards a `tcp` port to `tlsPort`.",
+        }),
+    tlsPort: portSchema.default(443).meta({ description: "Like `port`, for TLS." }),
     drain: positiveDurationWithDefault("10s").meta({
         description:
             "How long a terminating Skipper pod keeps serving while its health check fails. Must be longer " +
@@ -50,6 +59,9 @@ const applicationSchema = z.strictObject({
         description: "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",
     }),
     host: servedNameSchema.meta({ description: "Host name of the Ingress." }),
+    tlsSecret: domainSchema.optional().meta({
+        description: "A Secret of type `kubernetes.io/tls` in the namespace, with the certificate for `host`.",
+    }),
 });
 
 /** Two of one name are one object, and requests for a host that two have reach either. */

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from "../model/workloadsConfig";
 
 /** An application of the configuration as the component takes it. */
 export function applicationArgs(application: ApplicationConfig, className: string): HaWorkloadArgs {
-    const { namespace, image, args, port, readinessPath, replicas, resources, user, host } = application;
+    const { namespace, image, args, port, readinessPath, replicas, resources, user, host, tlsSecret } = application;
     return {
         namespace,
         image,
@@ -13,6 +13,6 @@ export function applicationArgs(application: ApplicationConfig, className: strin
         probes: { readiness: { path: readinessPath } },
         resources,
         ...(user !== undefined && { security: { user } }),
-        ingress: { host, className },
+        ingress: { host, className, ...(tlsSecret !== undefined && { tlsSecret }) },
     };
 }

@@ -1,6 +1,6 @@
 import { ConfigError } from "../model/configError";
 import type { ClusterInventory } from "../model/inventory";
-import type { WorkloadsConfig } from "../model/workloadsConfig";
+import type { SkipperConfig, WorkloadsConfig } from "../model/workloadsConfig";
 
 /** Where a stack is, for names that say less than all of it. */
 export interface Project {
@@ -18,8 +18,10 @@ export function referenceTo(stack: string, { organization, project }: Project): 
  * without their servers let no host be rebooted.
  * @throws ConfigError when no frontend leads to the proxy at all
  */
-export function proxyWarnings({ cluster, ingress }: WorkloadsConfig, inventory: ClusterInventory): readonly string[] {
+export function proxyWarnings(config: WorkloadsConfig, inventory: ClusterInventory): readonly string[] {
+    const { cluster, ingress, applications } = config;
     if (ingress.controller === "none") return [];
+    const hasTls = terminatesTls(ingress, inventory);
     const frontends = ingressFrontends(inventory);
     const others = frontends.filter(({ target }) => target !== ingress.port);
     if (frontends.length > 0 && others.length === frontends.length) {
@@ -29,12 +31,26 @@ export function proxyWarnings({ cluster, ingress }: WorkloadsConfig, inventory: 
             `port, or change endpoint.ingress of the stack "${cluster}"`;
         throw new ConfigError("quorate:workloads", [{ path: "ingress.port", message }]);
     }
-    return others.map(
-        ({ name, port, target }) =>
-            `the load balancers' frontend ${name} (port ${port}) forwards to port ${target} of the ingress ` +
-            "hosts, where Skipper does not listen. `quorate reboot` refuses until something listens there: " +
-            `install it, or remove ${name} from endpoint.ingress of the stack "${cluster}"`,
+    const unserved = others
+        .filter(({ target }) => !hasTls || target !== ingress.tlsPort)
+        .map(
+            ({ name, port, target }) =>
+                `the load balancers' frontend ${name} (port ${port}) forwards to port ${target} of the ingress ` +
+                "hosts, where Skipper does not listen. `quorate reboot` refuses until something listens there: " +
+                `set ingress.tls and ingress.tlsPort, install something else, or remove ${name} from endpoint.ingress of the stack "${cluster}"`,
+        );
+    const unused = applications.flatMap(({ name, tlsSecret }) =>
+        hasTls || tlsSecret === undefined ? [] : [`the tlsSecret of ${name} has no effect; set ingress.tls: true`],
     );
+    return [...unserved, ...unused];
+}
+
+/** Skipper on an older cluster keeps its ports and permissions unless `tls` is set. */
+export function terminatesTls({ tls, port, tlsPort }: SkipperConfig, inventory: ClusterInventory): boolean {
+    const isForwarded = ingressFrontends(inventory).some(
+        ({ target, protocol }) => target === tlsPort && protocol === "tcp",
+    );
+    return tls ?? (inventory.securityPreset === "hardened" && isForwarded && tlsPort !== port);
 }
 
 /** Ports of the balancers that lead to ingress hosts, with the port there. All balancers are alike. */
@@ -42,6 +58,8 @@ function ingressFrontends({ loadBalancers }: ClusterInventory) {
     const { frontends = [], backends = [] } = loadBalancers[0] ?? {};
     return frontends.flatMap(({ name, port, backend: wanted }) => {
         const backend = backends.find((candidate) => candidate.name === wanted && candidate.purpose === "ingress");
-        return (backend?.servers ?? []).slice(0, 1).map((server) => ({ name, port, target: server.port }));
+        return (backend?.servers ?? [])
+            .slice(0, 1)
+            .map((server) => ({ name, port, target: server.port, protocol: backend?.protocol }));
     });
 }

@@ -2,11 +2,20 @@ import type { HaIngressArgs } from "../components/workload/haIngress";
 import type { Duration } from "../model/duration";
 import type { ClusterInventory } from "../model/inventory";
 import type { SkipperConfig } from "../model/workloadsConfig";
+import { terminatesTls } from "./onCluster";
 import { DISABLED_FILTERS, SKIPPER_ADMISSION } from "./skipperFilters";
 
 const LISTEN_PORT = 9999;
+const TLS_PORT = 9443;
 const SUPPORT_PORT = 9911;
-/** It needs nothing of its image's root: both ports are above 1023. */
+const TLS_ARGS = [
+    "-kubernetes-enable-tls",
+    `-address=:${TLS_PORT}`,
+    `-insecure-address=:${LISTEN_PORT}`,
+    // The load balancers cannot set it in an encrypted request.
+    "-forwarded-headers=X-Forwarded-Proto=auto",
+];
+/** It needs nothing of its image's root: its ports are above 1023. */
 const NOBODY = 65534;
 
 /**
@@ -17,11 +26,14 @@ const NOBODY = 65534;
  * @param balancerNotices how long the load balancers take to notice a failing check
  */
 export function skipperArgs(
-    { image, port, drain }: SkipperConfig,
+    config: SkipperConfig,
     className: string,
-    { network }: ClusterInventory,
+    inventory: ClusterInventory,
     balancerNotices: Duration | undefined,
 ): HaIngressArgs {
+    const { image, port, tlsPort, drain } = config;
+    const { network } = inventory;
+    const hasTls = terminatesTls(config, inventory);
     return {
         image,
         command: ["/usr/bin/skipper"],
@@ -32,7 +44,7 @@ export function skipperArgs(
             "-enable-kubernetes-endpointslices",
             "-kubernetes-https-redirect=false",
             "-proxy-preserve-host",
-            `-address=:${LISTEN_PORT}`,
+            ...(hasTls ? TLS_ARGS : [`-address=:${LISTEN_PORT}`]),
             `-support-listener=:${SUPPORT_PORT}`,
             "-source-poll-timeout=1000",
             // A pod whose node has lost its power is an endpoint for another 50 s. A request without a body goes to another one then, and
@@ -51,7 +63,10 @@ export function skipperArgs(
             "-kubernetes-only-allowed-external-names",
             "-experimental-upgrade",
         ],
-        ports: [{ name: "http", containerPort: LISTEN_PORT, hostPort: port }],
+        ports: [
+            { name: "http", containerPort: LISTEN_PORT, hostPort: port },
+            ...(hasTls ? [{ name: "https", containerPort: TLS_PORT, hostPort: tlsPort }] : []),
+        ],
         health: { port: LISTEN_PORT, path: "/kube-system/healthz" },
         metricsPort: SUPPORT_PORT,
         resources: {
@@ -64,7 +79,7 @@ export function skipperArgs(
             // All that it asks for once a second (dataclients/kubernetes/clusterclient.go); it watches nothing.
             { apiGroups: ["networking.k8s.io"], resources: ["ingresses"], verbs: ["list"] },
             { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list"] },
-            { apiGroups: [""], resources: ["services"], verbs: ["list"] },
+            { apiGroups: [""], resources: ["services", ...(hasTls ? ["secrets"] : [])], verbs: ["list"] },
         ],
         ingressClass: { name: className, controller: "zalando.org/skipper", default: true },
         admission: SKIPPER_ADMISSION,

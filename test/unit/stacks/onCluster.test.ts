@@ -19,8 +19,9 @@ describe("the stack of the cluster", () => {
 
 describe("Skipper behind the balancers", () => {
     type Ingress = ClusterConfigInput["endpoint"]["ingress"];
-    const warnings = (ingress: Ingress, port = 80, kind: "haproxy" | "external" = "haproxy") => {
+    const warnings = (ingress: Ingress, port = 80, kind: "haproxy" | "external" = "haproxy", preset = "none") => {
         const config = configWith((input) => {
+            input.security = { preset };
             input.endpoint = { ...input.endpoint, kind, ingress };
             if (kind === "external") input.hosts = input.hosts.filter(({ role }) => role !== "load-balancer");
         });
@@ -39,8 +40,12 @@ describe("Skipper behind the balancers", () => {
         assert.deepEqual(others, []);
         assert.match(
             warning ?? "",
-            /ingress-https \(port 443\).*`quorate reboot` refuses until something listens there: install it, or remove/,
+            /ingress-https \(port 443\).*`quorate reboot` refuses until something listens there: set ingress.tls/,
         );
+    });
+
+    it("serves the default's port 443 on a hardened cluster", () => {
+        assert.deepEqual(warnings(undefined, 80, "haproxy", "hardened"), []);
     });
 
     it("is refused on a port to which none leads", () => {

@@ -6,13 +6,13 @@ import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { skipperArgs } from "../../../stacks/skipper";
 import { DISABLED_FILTERS, HARMLESS_FILTERS, SKIPPER_ADMISSION, filtersPattern } from "../../../stacks/skipperFilters";
 
-function args() {
+function args(more = {}) {
     const { ingress, ingressClass } = parseWorkloadsConfig({
         cluster: "prod",
-        ingress: { controller: "skipper", image: "registry.example/skipper:v0.26.0" },
+        ingress: { controller: "skipper", image: "registry.example/skipper:v0.26.0", ...more },
     });
     assert.ok(ingress.controller === "skipper");
-    const inventory = { network: { domain: "cluster.local" } } as ClusterInventory;
+    const inventory = { network: { domain: "cluster.local" }, loadBalancers: [] } as ClusterInventory;
     return skipperArgs(ingress, ingressClass, inventory, undefined);
 }
 
@@ -28,6 +28,15 @@ describe("Skipper", () => {
         for (const name of [...dangerous, ...elsewhere, "jwtValidation", "opaServeResponse", "oauthGrant"])
             assert.ok(off.includes(name), name);
         assert.ok(args().args?.includes("-lua-sources=none"));
+    });
+
+    it("can list Secrets only if it terminates TLS", () => {
+        const readsSecrets = ({ rules }) => rules.some(({ resources }) => resources.includes("secrets"));
+        assert.deepEqual([readsSecrets(args()), readsSecrets(args({ tls: true }))], [false, true]);
+        assert.deepEqual(
+            args({ tls: true, tlsPort: 8443 }).ports.map(({ hostPort }) => hostPort),
+            [80, 8443],
+        );
     });
 
     it("keeps the filters that it uses itself", () => {
