@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { cisBenchmark } from "./cluster/cis";
 import { created } from "./cluster/created";
+import { hardened } from "./cluster/hardened";
 import { rebooted } from "./cluster/rebooted";
 import { renewed } from "./cluster/renewed";
 import { restored } from "./cluster/restored";
@@ -26,6 +28,10 @@ describe("a cluster on the lab", function () {
     });
 
     describe("once it is made", () => created(lab));
+    describe("by default", () => {
+        cisBenchmark(lab);
+        hardened(lab);
+    });
     describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
     describe("when its certificates are renewed", () => renewed(lab, RATE.light));
     describe("when it is upgraded", () => upgraded(lab, RATE.light));

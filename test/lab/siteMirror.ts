@@ -11,7 +11,7 @@ import { run } from "../../lab/process";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { versionsSchema } from "../../model/cluster/programs";
-import { images } from "../../steps/artifacts/catalogue";
+import { addonImages, images } from "../../steps/artifacts/catalogue";
 import { downloads, fileOf, upstreamFiles } from "../../steps/artifacts/downloads";
 import { type ClusterLab, untilPrinted } from "./clusterLab";
 
@@ -64,7 +64,8 @@ export class SiteMirror {
         for (const server of this.servers) server.stdout!.resume();
         const status = () => this.lab.program("curl", "-s", "--cacert", this.at("ca.crt"), `https://${REGISTRY}/v2/`);
         await untilPrinted("the registry to ask for a password", 60_000, status, /UNAUTHORIZED/);
-        const own = images(versionsSchema.parse(VERSIONS), "control-plane");
+        const versions = versionsSchema.parse(VERSIONS);
+        const own = [...images(versions, "control-plane"), ...addonImages(versions)];
         const digests = {};
         for (const recipe of imageRecipes) {
             const { reference } = own.find(({ name }) => name === recipe.name) ?? recipe;

@@ -1,0 +1,226 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { parseWorkload } from "../../../components/workload/workloadArgs";
+import { workloadObjects } from "../../../components/workload/workloadObjects";
+import { imageReference } from "../../../lab/artifacts/imageCatalogue";
+import { applicationHost } from "../../../lab/cluster/workloadsConfig";
+import { run } from "../../../lab/process";
+import { labNetwork } from "../../../lab/topology";
+import { memberNames } from "../cluster/changed";
+import { kubeletConfig } from "../cluster/cis";
+import { applyObjects, succeeds } from "../cluster/hardened";
+import { healthy } from "../cluster/healthy";
+import { replaceHost } from "../cluster/inventory";
+import { rebooted } from "../cluster/rebooted";
+import { suiteCluster, untilPrinted } from "../clusterLab";
+import { startIssuer } from "../oidcIssuer";
+import { applied } from "../preparedCluster";
+import { API, APPLICATION, RATE, whileProbing } from "../probing";
+
+const VIP = labNetwork.virtualAddress;
+const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light), ...API];
+const SCHEDULER = `apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+clientConnection: { kubeconfig: /etc/kubernetes/scheduler.conf }
+percentageOfNodesToScore: 77
+`;
+
+/** One cluster for all of it, in this order. It follows docs/guide/settings.md. */
+describe("a cluster with extra settings", function () {
+    this.timeout(20 * 60_000);
+    const lab = suiteCluster();
+    let issuer;
+    after(() => issuer?.stop());
+
+    const commandOf = (host, program) => lab.on(host, `pgrep -af '^${program} '`);
+    const curl = (...words) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...words);
+    /** A `pulumi up` that must fail, under load; the configuration is then reverted. */
+    async function refused(name, edit): Promise<string> {
+        let before, output;
+        lab.configure((cluster) => edit((before = cluster)));
+        try {
+            await whileProbing(
+                lab,
+                name,
+                async () => void (output = await lab.pulumi("up", "--yes", "--skip-preview")),
+                LOAD,
+            );
+        } finally {
+            lab.configure(() => before);
+        }
+        assert.notEqual(output.status, 0);
+        return output.stdout + output.stderr;
+    }
+
+    it("gets flags, files, OIDC and kubelet fields one host at a time, and fails no request", async () => {
+        issuer = await startIssuer(lab);
+        const oidc = {
+            issuer: issuer.url,
+            audiences: ["kubectl"],
+            ca: issuer.ca,
+            groupsClaim: "groups",
+            groupsPrefix: "",
+        };
+        lab.configure((cluster) => ({
+            ...cluster,
+            apiServer: { oidc: [oidc], extraArgs: { "enable-admission-plugins": "DenyServiceExternalIPs" } },
+            controllerManager: { extraArgs: { "horizontal-pod-autoscaler-downscale-stabilization": "15s" } },
+            scheduler: {
+                extraArgs: { config: "/etc/kubernetes/extra/scheduler.yaml" },
+                files: { "scheduler.yaml": SCHEDULER },
+            },
+            pools: [{ name: "default", kubelet: { maxPods: 77 } }],
+        }));
+        await whileProbing(lab, "new settings", async () => void (await applied(lab)), LOAD);
+        assert.match(await commandOf("cp3", "kube-apiserver"), /plugins=NodeRestriction,DenyServiceExternalIPs /);
+        assert.match(
+            await lab.on("cp3", "cat /proc/$(pgrep -f '^kube-scheduler ')/root/etc/kubernetes/extra/*"),
+            /: 77/,
+        );
+        assert.deepEqual(
+            [(await kubeletConfig(lab, "w2")).maxPods, (await kubeletConfig(lab, "cp2")).maxPods],
+            [77, 110],
+        );
+    });
+
+    it("authenticates the issuer's token, but not another audience or a system group", async () => {
+        const review = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
+        const whoAmI = (claims) =>
+            curl(
+                ...[
+                    "--insecure",
+                    "--json",
+                    review,
+                    "--oauth2-bearer",
+                    issuer.token({ sub: "operator", aud: "kubectl", ...claims }),
+                ],
+                `https://${VIP}:6443/apis/authentication.k8s.io/v1/selfsubjectreviews`,
+            );
+        const { stdout } = await untilPrinted(
+            "the token to be accepted",
+            60_000,
+            () => whoAmI({ groups: ["ops"] }),
+            /userInfo/,
+        );
+        const { username, groups } = JSON.parse(stdout).status.userInfo;
+        assert.deepEqual([username, groups], ["oidc:operator", ["ops", "system:authenticated"]]);
+        for (const claims of [{ aud: "other" }, { groups: ["system:masters"] }])
+            assert.equal(JSON.parse(await succeeds(whoAmI(claims))).code, 401);
+    });
+
+    it("rolls back a flag that stops the first API server, and fails no request", async () => {
+        const others = () => Promise.all(["cp2", "cp3"].map((host) => commandOf(host, "kube-apiserver")));
+        const before = await others();
+        const said = await refused("wrong flag", (cluster) => ({
+            ...cluster,
+            apiServer: { extraArgs: { "no-such-flag": 1 } },
+        }));
+        assert.match(said, /cp1: kube-apiserver did not become healthy .* rolled back[^]*unknown flag: --no-such-flag/);
+        assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
+        assert.deepEqual(await others(), before);
+    });
+
+    it("rolls back a field that stops the first kubelet, and fails no request", async () => {
+        const pools = [{ name: "default", kubelet: { maxPods: -1 } }];
+        const said = await refused("wrong kubelet field", (cluster) => ({ ...cluster, pools }));
+        assert.match(said, /w1: kubelet did not become healthy .* rolled back.*maxPods/);
+        await applied(lab);
+        await healthy(lab);
+        assert.equal((await kubeletConfig(lab, "w1")).maxPods, 77);
+    });
+
+    it("serves an Ingress with its Secret's certificate, and replaces a client's X-Forwarded-For", async () => {
+        const [cert, key] = ["tls.crt", "tls.key"].map((name) => path.join(lab.state, name));
+        const subject = ["-subj", `/CN=${applicationHost}`, "-addext", `subjectAltName=DNS:${applicationHost}`];
+        await run("openssl", [
+            "req",
+            "-x509",
+            "-days",
+            "1",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            ...subject,
+            "-keyout",
+            key,
+            "-out",
+            cert,
+        ]);
+        const stringData = { "tls.crt": readFileSync(cert, "utf8"), "tls.key": readFileSync(key, "utf8") };
+        await succeeds(
+            applyObjects(lab, {
+                apiVersion: "v1",
+                kind: "Secret",
+                type: "kubernetes.io/tls",
+                metadata: { name: "web" },
+                stringData,
+            }),
+        );
+        const ingress = (cluster) => [cluster.endpoint.ingress[0], { name: "ingress-https", port: 443 }];
+        lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingress: ingress(cluster) } }));
+        lab.configureWorkloads((workloads) => ({
+            ...workloads,
+            applications: [{ ...workloads.applications![0], tlsSecret: "web" }],
+        }));
+        await applied(lab);
+        await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
+        const resolve = ["--cacert", cert, "--resolve", `${applicationHost}:443:${VIP}`];
+        const secure = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-Proto`);
+        await untilPrinted("the application to respond over TLS", 60_000, secure, /^https$/);
+        const headers = ["--header", `Host: ${applicationHost}`, "--header", "X-Forwarded-For: 192.0.2.1"];
+        assert.equal(await succeeds(curl(...headers, `http://${VIP}/header?key=X-Forwarded-For`)), "10.89.0.1");
+    });
+
+    it("grows an autoscaled workload under CPU load, and shrinks it afterwards", async () => {
+        const { serviceAccount, deployment, autoscaler } = workloadObjects(
+            parseWorkload("busy", {
+                image: imageReference("agnhost"),
+                args: ["netexec", "--http-port=8080"],
+                ports: [{ name: "http", containerPort: 8080 }],
+                probes: { readiness: { path: "/healthz" } },
+                resources: { qos: "guaranteed", cpu: "100m", memory: "128Mi" },
+                security: { user: 65534 },
+                autoscaling: { min: 2, max: 3, cpuPercent: 30 },
+            }),
+        );
+        const objects = [
+            { apiVersion: "v1", kind: "ServiceAccount", ...serviceAccount },
+            { apiVersion: "apps/v1", kind: "Deployment", ...deployment },
+            { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", ...autoscaler },
+        ];
+        await succeeds(applyObjects(lab, ...objects));
+        const ready = () => lab.kubectl("get", "deployment", "busy", "-o", "jsonpath={.status.readyReplicas}");
+        await untilPrinted("two replicas", 120_000, ready, /^2$/);
+        const stress = lab.startProgram(
+            "kubectl",
+            "exec",
+            "deployment/busy",
+            "--",
+            "/agnhost",
+            "stress",
+            "--cpus",
+            "1",
+        );
+        try {
+            await untilPrinted("three replicas", 240_000, ready, /^3$/);
+        } finally {
+            stress.kill();
+            await Promise.all(["w1", "w2", "w3"].map((host) => lab.on(host, "pkill -f '^/agnhost stress' || true")));
+        }
+        await untilPrinted("two replicas again", 240_000, ready, /^2$/);
+        await succeeds(lab.kubectl("delete", "deployment,hpa,serviceaccount", "busy"));
+        await healthy(lab);
+    });
+
+    rebooted(lab, RATE.light);
+
+    it("adds a control plane in the same pulumi up that changes the API server's files", async () => {
+        await succeeds(lab.lab("power", "cp4", "on"));
+        replaceHost(lab, "cp3", "cp4");
+        lab.configure(({ apiServer: _, ...cluster }) => cluster);
+        await applied(lab);
+        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp4"]);
+        await succeeds(lab.kubectl("--namespace", "kube-system", "logs", "--tail=1", "kube-apiserver-cp4"));
+    });
+});
