@@ -24,9 +24,10 @@ function namedNetworks({ network }: ClusterConfig): (NamedNetwork & { readonly k
 export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
     const { network, endpoint, hosts } = config;
     const balancers = new Set(balancerHosts(config));
+    const networks = namedNetworks(config).filter(({ key }) => key === "hosts");
     const outside = hosts.flatMap((host, index) => {
         const path = `hosts[${index}].address`;
-        const own = namedNetworks(config).find(({ key, cidr }) => key === "hosts" && cidr.contains(host.address));
+        const own = networks.find(({ cidr }) => cidr.contains(host.address));
         if (own !== undefined && (own.cidr === network.hosts || !balancers.has(host)))
             return unusable(path, host.address, own);
         const why = own === undefined ? "" : "; a load balancer must be in the network of the VIP";

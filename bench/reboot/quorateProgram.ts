@@ -42,19 +42,22 @@ export interface QuorateReboot {
 }
 
 /**
- * `quorate reboot` of all hosts; its events go to the log. Its own prober stays out: the bench measures every way alike. What
+ * `quorate reboot` of all hosts, or another command that reboots them; its events go to the log. Its own prober stays out: the bench measures every way alike. What
  * it leaves half done is put back.
  * @throws LabError with the end of its output when it does not exit with 0
  */
-export async function quorateReboot({ run, log, stop, detail }: QuorateReboot): Promise<void> {
+export async function quorateReboot(
+    { run, log, stop, detail }: QuorateReboot,
+    [command, ...options]: readonly [string, ...string[]] = ["reboot"],
+): Promise<void> {
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
-    const { status, stderr } = await run("reboot", ["--no-probe", "--json", ...route], {
+    const { status, stderr } = await run(command, ["--no-probe", "--json", ...route, ...options], {
         stop,
         onStdoutLine: (line) => log.copy(line),
         onStderrLine: detail,
     });
     if (status === EXIT.ok) return;
-    const failure = `quorate reboot ended with status ${status}; expected 0:\n${tail(stderr, ERROR_LINES)}`;
+    const failure = `quorate ${command} ended with status ${status}; expected 0:\n${tail(stderr, ERROR_LINES)}`;
     if (NOTHING_LEFT.includes(status)) throw new LabError(failure);
     const aborted = await run("abort", ["--no-probe"]);
     const after = aborted.status === EXIT.ok ? "it was aborted" : `quorate abort: ${tail(aborted.stderr)}`;

@@ -8,7 +8,7 @@ import { up } from "../../lab/commands/up";
 import { stageRelease } from "../../lab/commands/upgrade";
 import { LabError, exitCode } from "../../lab/errors";
 import { type Detail, Progress } from "../../lab/progress";
-import { execOk, tail } from "../../maintenance/adapters/ssh/remote";
+import { execOk } from "../../maintenance/adapters/ssh/remote";
 import { startProber } from "../../maintenance/cli/proberProcess";
 import { probeReportSchema } from "../../maintenance/probe/reportShape";
 import { Duration } from "../../model/duration";
@@ -17,7 +17,7 @@ import { type EventLog, openEventLog } from "../reboot/eventLog";
 import { requestsOf } from "../reboot/figures";
 import { type LabCluster, withLabCluster } from "../reboot/labCluster";
 import { proberOptions } from "../reboot/measureWay";
-import { quorate } from "../reboot/quorateProgram";
+import { quorate, quorateReboot } from "../reboot/quorateProgram";
 import { awaitHealthy, awaitNodes } from "../reboot/whole";
 import { upgradeWithKubeadm } from "./kubeadmByHand";
 import { type Figures, METHODS, type MethodName } from "./report";
@@ -42,8 +42,16 @@ const LABS: readonly (readonly MethodName[])[] = [["reboot", "upgrade"], ["kubea
 const UPDATES = path.join(__dirname, "../../test/lab/cluster/updates.sh");
 
 const WORK: Readonly<Record<MethodName, (run: Run) => Promise<void>>> = {
-    reboot: (run) => runQuorate(run, "reboot"),
-    upgrade: (run) => runQuorate(run, "upgrade", "--no-snapshot", "--packages", "all", "--reboot", "always"),
+    reboot: (run) => quorateReboot({ ...run, run: quorate }),
+    upgrade: (run) =>
+        quorateReboot({ ...run, run: quorate }, [
+            "upgrade",
+            "--no-snapshot",
+            "--packages",
+            "all",
+            "--reboot",
+            "always",
+        ]),
     kubeadm: ({ cluster, log, stop }) => upgradeWithKubeadm(cluster, log, stop),
 };
 
@@ -103,12 +111,4 @@ async function underLoad(name: MethodName, directory: string, run: Omit<Run, "lo
     const text = readFileSync(path.join(directory, "availability", "report.json"), "utf8");
     const report = probeReportSchema.parse(JSON.parse(text));
     return { ingress: requestsOf(report, "ingress"), api: requestsOf(report, "api"), seconds, invalid: report.invalid };
-}
-
-/** Without its own prober, so that all methods are measured alike. */
-async function runQuorate({ log, stop, detail }: Run, command: string, ...options: readonly string[]): Promise<void> {
-    const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
-    const output = { stop, onStdoutLine: (line: string) => log.copy(line), onStderrLine: detail };
-    const { status, stderr } = await quorate(command, ["--no-probe", "--json", ...route, ...options], output);
-    if (status !== 0) throw new LabError(`quorate ${command} exited with status ${status}:\n${tail(stderr, 12)}`);
 }

@@ -1,13 +1,13 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
-import { chmod, copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { chmod, copyFile, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import type { Architecture } from "../../steps/artifacts/downloads";
 import { RefusedError } from "../base/refusedError";
-import { readTextFile } from "../base/textFile";
+import { readBytes } from "../base/textFile";
 import { type BundleFile, bundleFiles, bundleImages, type BundleSpec } from "./bundleContents";
 
 const SUMS = "SHA256SUMS";
@@ -31,11 +31,12 @@ export async function createBundle(
     const bundle = join(work, "bundle");
     await rm(bundle, { recursive: true, force: true });
     for (const name of ["bin", "cni", "images"]) await mkdir(join(bundle, name), { recursive: true });
-    for (const file of bundleFiles(spec, architecture)) {
+    const [files, images] = [bundleFiles(spec, architecture), bundleImages(spec)];
+    for (const file of files) {
         report(`downloading ${file.url}`);
         await place(file, await download(file, work), bundle);
     }
-    for (const { source, reference, path } of bundleImages(spec)) {
+    for (const { source, reference, path } of images) {
         report(`pulling ${source}`);
         const platform = ["--override-os", "linux", "--override-arch", architecture];
         // Relative, because a colon in the path would end it.
@@ -50,17 +51,12 @@ export async function createBundle(
         await tool(`cannot pull ${source}`, "skopeo", [...platform, ...copy], bundle);
     }
     const lines: string[] = [];
-    for (const path of requiredPaths(spec).sort()) lines.push(`${await sha256Of(join(bundle, path))}  ${path}\n`);
+    const paths = [...files.flatMap(({ members }) => Object.keys(members)), ...images.map(({ path }) => path)];
+    for (const path of paths.sort()) lines.push(`${await sha256Of(join(bundle, path))}  ${path}\n`);
     await writeFile(join(bundle, SUMS), lines.join(""));
     await rename(bundle, resolve(directory));
     await rm(work, { recursive: true });
     return sha256Of(join(directory, SUMS));
-}
-
-/** Every path of a bundle that `createBundle` writes, which is the same for each architecture. */
-function requiredPaths(spec: BundleSpec): string[] {
-    const binaries = bundleFiles(spec, "amd64").flatMap(({ members }) => Object.keys(members));
-    return [...binaries, ...bundleImages(spec).map(({ path }) => path)];
 }
 
 async function refuseUnlessPossible(directory: string): Promise<void> {
@@ -109,10 +105,13 @@ export interface BundleVerdict {
 
 /** Compares every file with SHA256SUMS, and checks that the bundle has what every cluster needs. @throws ConfigError without SHA256SUMS */
 export async function verifyBundle(directory: string, required: readonly string[]): Promise<BundleVerdict> {
-    const file = join(directory, SUMS);
-    readTextFile(file, { source: "bundle", maxMiB: 1, remedy: "give the directory of a bundle" });
     // Read as hosts read it: a byte order mark or a CR makes a line invalid there.
-    const lines = (await readFile(file, "utf8")).split("\n");
+    const sums = readBytes(join(directory, SUMS), {
+        source: "bundle",
+        maxMiB: 1,
+        remedy: "give the directory of a bundle",
+    });
+    const lines = sums.toString().split("\n");
     const problems: string[] = [];
     const listed = new Set<string>();
     for (const [index, line] of lines.entries()) {
@@ -128,7 +127,7 @@ export async function verifyBundle(directory: string, required: readonly string[
             problems.push(`${path} ${found === undefined ? "is missing or unreadable" : "is damaged"}`);
     }
     problems.push(...required.filter((path) => !listed.has(path)).map((path) => `${SUMS} does not list ${path}`));
-    return { sha256sums: await sha256Of(file), problems };
+    return { sha256sums: createHash("sha256").update(sums).digest("hex"), problems };
 }
 
 async function sha256Of(file: string): Promise<string> {

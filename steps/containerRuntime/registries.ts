@@ -7,7 +7,7 @@ import { type HostScript, loadScript } from "../hostScript";
 type Settings = Pick<ClusterConfig, "artifacts" | "registries" | "versions">;
 
 /** containerd reads it at every pull, so a change needs no restart. */
-export const HOSTS_DIRECTORY = "/etc/containerd/certs.d";
+const HOSTS_DIRECTORY = "/etc/containerd/certs.d";
 
 /** The first line of every `hosts.toml` that is quorate's. Those of the operator stay. */
 const MARKER = "# Written by quorate from `registries`.";

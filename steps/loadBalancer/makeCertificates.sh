@@ -1,5 +1,5 @@
 # What load balancers need that end TLS themselves: the endpoint's certificate, a front-proxy client certificate, and the seal by which
-# HAProxy knows what Pound has read. Made once, and anew when a name is lacking or the end may come first; later runs print the same again.
+# HAProxy knows what Pound has read. Made once, and anew when the names change or the end may come first; later runs print the same again.
 # Needs steps.sh, secrets.sh; prints a secret.
 kept=/etc/kubernetes/quorate/balancer-certificates
 # `pulumi up` asks again when the administrator's kubeconfig, which lives for a year, has 60 days left.
@@ -25,7 +25,9 @@ are_good() {
         openssl verify -CAfile /etc/kubernetes/pki/front-proxy-ca.crt "$made/front-proxy-client.crt" &&
         openssl x509 -in "$made/endpoint.crt" -noout -checkend $until_asked_again &&
         openssl x509 -in "$made/front-proxy-client.crt" -noout -checkend $until_asked_again &&
-        ! lacks_a_name
+        ! lacks_a_name &&
+        # The certificate also has kubeadm's own names, so only this list shows that one was removed.
+        { [ ! -e "$kept.names" ] || [ "$(<"$kept.names")" = "${certificate_names[*]}" ]; }
 }
 
 make_certificates() {
@@ -46,4 +48,5 @@ make_certificates() {
     limited 10 tar -czf - -C "$made" . | put_file 0600 "$kept"
 }
 [ -s "$kept" ] && are_good || make_certificates
+put_file 0600 "$kept.names" <<<"${certificate_names[*]}"
 base64 -w0 <"$kept" >&3

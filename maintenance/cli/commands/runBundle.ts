@@ -6,6 +6,7 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { bundleFiles, bundleImages, readBundleSpec } from "../../bundle/bundleContents";
 import { createBundle, verifyBundle } from "../../bundle/bundleDirectory";
+import { dataText } from "../../report/dataText";
 import type { BundleOptions } from "./bundleCommand";
 
 /** `quorate bundle create`. */
@@ -28,7 +29,7 @@ export function runList({ cwd, stack, arch, json }: BundleOptions, io: Io): void
         ...files.map(({ url, mirrorPath, sha256 }) => `file ${url} ${mirrorPath} ${sha256}`),
         ...pulled.map(({ source, mirrorPath }) => `image ${source} ${mirrorPath}`),
     ];
-    io.stdout.write(`${json ? JSON.stringify({ files, images: pulled }, undefined, 2) : lines.join("\n")}\n`);
+    io.stdout.write(json ? dataText({ files, images: pulled }, "json") : `${lines.join("\n")}\n`);
 }
 
 /** `quorate bundle verify`. */

@@ -59,6 +59,14 @@ describe("the certificates of load balancers that end TLS", () => {
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
+    it("are reissued when a name is removed (H16)", () => {
+        make();
+        make([]);
+        assert.equal(signed(), 4);
+        make([]);
+        assert.equal(signed(), 4);
+    });
+
     it("come to a load balancer with the keys that belong to them, for root alone", () => {
         host().fake("systemctl");
         const secret = make();

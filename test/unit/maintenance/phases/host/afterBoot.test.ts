@@ -1,0 +1,96 @@
+import assert from "node:assert/strict";
+import { restoreIngress } from "../../../../../maintenance/phases/traffic/restoreIngress";
+import { proveIngress } from "../../../../../maintenance/phases/traffic/proveIngress";
+import { proveNetwork } from "../../../../../maintenance/phases/node/proveNetwork";
+import { nodeBack } from "../../../../../maintenance/phases/node/nodeBack";
+import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
+import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { RebootingHost } from "../rebootingHost";
+
+describe("a host that has booted", () => {
+    it("is back when kubelet reports this boot, its own pods are ready and its member answers", async () => {
+        const host = new RebootingHost("cp1");
+        await nodeReady.run(host.scope);
+        host.unready = [["kube-system/etcd-cp1 shows its state of before the boot"], []];
+        host.memberUnhealthy = ["context deadline exceeded", ""];
+        await nodeBack.run(host.scope);
+        assert.deepEqual([host.unready, host.memberUnhealthy], [[[]], [""]]);
+    });
+
+    it("has its DaemonSet pods that the shutdown has ended removed, whenever it is seen, so that new ones come at once", async () => {
+        const host = new RebootingHost("w1");
+        host.ended = [new Error("no API server answers"), [], ["kube-system/flannel-1"], []];
+        host.unready = [
+            ["kube-system/flannel-1 has ended"],
+            ["DaemonSet kube-system/flannel has no pod there yet"],
+            [],
+        ];
+        await nodeBack.run(host.scope);
+        assert.deepEqual([host.ended, host.unready], [[[]], [[]]]);
+        assert.match(host.reports.join(), /no API server answers.*the shutdown terminated kube-system\/flannel-1/);
+    });
+
+    it("is not waited for when the lock was lost", async () => {
+        const host = new RebootingHost("w1");
+        host.ended = [new LockLostError("somebody took it")];
+        await assert.rejects(nodeBack.run(host.scope), LockLostError);
+    });
+
+    it("has again what ran on it before, or goes on with a warning when its DaemonSet does not want it any more", async () => {
+        const host = new RebootingHost("w1");
+        host.notes.set("own-work", JSON.stringify(host.ownWork));
+        host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
+        await nodeBack.run(host.scope);
+        assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.ownWork, [[]], []]);
+        host.absent = [["DaemonSet kube-system/driver has no pod there"]];
+        await nodeBack.run(host.scope);
+        assert.match(
+            host.warnings.join(),
+            /^continuing without pods that ran on w1 before: DaemonSet kube-system\/driver/,
+        );
+    });
+
+    it("is not back while the cluster keeps pods away from it, though it is Ready (TRAPS 64)", async () => {
+        const host = new RebootingHost("w1");
+        host.taints = [["node.kubernetes.io/not-ready"], []];
+        await nodeBack.run(host.scope);
+        assert.deepEqual(host.taints, [[]]);
+        host.taints = [["node.kubernetes.io/not-ready"]];
+        await assert.rejects(
+            nodeBack.run(host.scope),
+            /last seen: w1 still has the taint node.kubernetes.io\/not-ready/,
+        );
+    });
+
+    it("is asked for its boot id again when one question goes wrong", async () => {
+        const host = new RebootingHost("w1");
+        host.bootIds = [undefined, "b-1"];
+        await nodeReady.run(host.scope);
+        assert.deepEqual(host.reports, ["w1: no SSH"]);
+    });
+
+    it("is not ready with a Ready of before the boot", async () => {
+        const host = new RebootingHost("w1");
+        host.nodeBootId = "b-0";
+        await assert.rejects(nodeReady.run(host.scope), /last seen: kubelet of w1 has not reported since the boot/);
+    });
+
+    it("proves network and ingress until they pass, or fails with what was seen", async () => {
+        for (const phase of [proveNetwork, proveIngress]) {
+            const host = new RebootingHost("cp1");
+            host.proofs = [false, false, true];
+            await phase.run(host.scope);
+            host.proofs = [false];
+            await assert.rejects(phase.run(host.scope), /last seen: an answer/);
+        }
+        assert.equal(proveIngress.shouldRun?.(new RebootingHost("w1").scope), false);
+    });
+
+    it("goes back into ingress and is opened in the name of the run", async () => {
+        const host = new RebootingHost("cp1");
+        await restoreIngress.run(host.scope);
+        await uncordon.run(host.scope);
+        assert.deepEqual(host.done, ["cp1 ready", "uncordon cp1 run-1"]);
+    });
+});

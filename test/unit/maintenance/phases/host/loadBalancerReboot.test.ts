@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { balancerBack } from "../../../../../maintenance/phases/traffic/balancerBack";
+import { handOverAddress } from "../../../../../maintenance/phases/address/handOverAddress";
+import { takeAddressBack } from "../../../../../maintenance/phases/address/takeAddressBack";
+import { RebootingHost } from "../rebootingHost";
+
+describe("a load balancer", () => {
+    it("hands the address over when it has it, also when the run died on the way", async () => {
+        const host = new RebootingHost("lb1");
+        await handOverAddress.run(host.scope);
+        await handOverAddress.run(host.scope);
+        assert.deepEqual(host.done, ["note had-address", "hand over from lb1", "hand over from lb1"]);
+    });
+
+    it("waits while nobody has the address, or several have, and refuses when that does not end", async () => {
+        const host = new RebootingHost("lb1");
+        host.owners = [undefined, undefined, "lb1"];
+        await handOverAddress.run(host.scope);
+        assert.deepEqual(host.done, ["note had-address", "hand over from lb1"]);
+        const split = new RebootingHost("lb1");
+        split.owners = [undefined];
+        await assert.rejects(handOverAddress.run(split.scope), {
+            name: "RefusedError",
+            message:
+                /^reboot of lb1 refused: timed out after 20s waiting for exactly one load balancer .*; last seen: no load balancer holds it, or several do; check/,
+        });
+        assert.deepEqual(split.done, []);
+    });
+
+    it("that does not have the address changes nothing, neither now nor by undo", async () => {
+        const host = new RebootingHost("lb2");
+        await handOverAddress.run(host.scope);
+        await handOverAddress.undo?.(host.scope);
+        assert.deepEqual(host.done, []);
+        assert.equal(takeAddressBack.shouldRun?.(host.scope), false);
+    });
+
+    it("gets it back only when the run is told to", async () => {
+        const host = new RebootingHost("lb1");
+        await handOverAddress.run(host.scope);
+        assert.equal(takeAddressBack.shouldRun?.(host.scope), false);
+        await handOverAddress.undo?.(host.scope);
+        host.takeAddressBack = true;
+        assert.equal(takeAddressBack.shouldRun?.(host.scope), true);
+        await takeAddressBack.run(host.scope);
+        assert.deepEqual(host.done.slice(2), ["release lb1 later", "release lb1 now"]);
+        assert.deepEqual(host.reports, ["hand over from lb1", "release lb1 later", "release lb1 now"]);
+    });
+
+    it("is back when everything could be served", async () => {
+        const host = new RebootingHost("lb1");
+        host.unserved = [["haproxy is activating"], ["k8s-api/cp1 not checked yet"], []];
+        await balancerBack.run(host.scope);
+        host.unserved = [["no server of k8s-api is up"]];
+        await assert.rejects(balancerBack.run(host.scope), /last seen: no server of k8s-api is up/);
+    });
+});
