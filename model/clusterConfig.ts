@@ -76,7 +76,7 @@ const fields = z.strictObject({
         .meta({
             description:
                 "Runs metrics-server, for `kubectl top` and autoscaling; `true` also turns on " +
-                "`security.verifyKubelets`. On by default with the `hardened` preset.",
+                "`security.verifyKubelets`. On by default with the `hardened` preset, unless `network.mode` is `none`.",
             later: "yes",
         }),
     failureDetection: failureDetectionSchema.prefault({}).meta({

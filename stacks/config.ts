@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type ClusterConfigInput, parseClusterConfig } from "../model/clusterConfig";
 import { ConfigError } from "../model/configError";
 import { parseRegistryPasswords, REGISTRY_PASSWORDS, type RegistryPasswords } from "../model/cluster/registries";
+import { withPresetOf } from "../model/cluster/security";
 import { takesSnapshots } from "../model/cluster/snapshots";
 import { domainSchema } from "../model/fields";
 import type { ClusterInventory } from "../model/inventory";
@@ -27,7 +28,8 @@ export function readClusterSettings(
     recorded: ClusterInventory | undefined,
     cluster?: ClusterConfigInput,
 ): ClusterSettings {
-    const config = parseWithRecordedDomain(withRecordedVersions(cluster ?? configuredCluster(), recorded), recorded);
+    const parsed = parseWithRecordedDomain(withRecordedVersions(cluster ?? configuredCluster(), recorded), recorded);
+    const config = withPresetOf(recorded, parsed);
     const problems = [...releaseProblems(config), ...digestProblems(config)];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
     const privateKey = readPrivateKey(recorded === undefined);

@@ -23,7 +23,7 @@ export function proxyWarnings(config: WorkloadsConfig, inventory: ClusterInvento
     if (ingress.controller === "none") return [];
     const hasTls = terminatesTls(ingress, inventory);
     const frontends = ingressFrontends(inventory);
-    const others = frontends.filter(({ target }) => target !== ingress.port);
+    const others = frontends.filter(({ target }) => target !== ingress.port && !(hasTls && target === ingress.tlsPort));
     if (frontends.length > 0 && others.length === frontends.length) {
         const targets = [...new Set(others.map(({ target }) => target))].join(" or ");
         const message =
@@ -31,14 +31,12 @@ export function proxyWarnings(config: WorkloadsConfig, inventory: ClusterInvento
             `port, or change endpoint.ingress of the stack "${cluster}"`;
         throw new ConfigError("quorate:workloads", [{ path: "ingress.port", message }]);
     }
-    const unserved = others
-        .filter(({ target }) => !hasTls || target !== ingress.tlsPort)
-        .map(
-            ({ name, port, target }) =>
-                `the load balancers' frontend ${name} (port ${port}) forwards to port ${target} of the ingress ` +
-                "hosts, where Skipper does not listen. `quorate reboot` refuses until something listens there: " +
-                `set ingress.tls and ingress.tlsPort, install something else, or remove ${name} from endpoint.ingress of the stack "${cluster}"`,
-        );
+    const unserved = others.map(
+        ({ name, port, target }) =>
+            `the load balancers' frontend ${name} (port ${port}) forwards to port ${target} of the ingress ` +
+            "hosts, where Skipper does not listen. `quorate reboot` refuses until something listens there: " +
+            `set ingress.tls and ingress.tlsPort, install something else, or remove ${name} from endpoint.ingress of the stack "${cluster}"`,
+    );
     const unused = applications.flatMap(({ name, tlsSecret }) =>
         hasTls || tlsSecret === undefined ? [] : [`the tlsSecret of ${name} has no effect; set ingress.tls: true`],
     );

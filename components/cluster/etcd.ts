@@ -45,7 +45,7 @@ export class Etcd extends pulumi.ComponentResource {
         const ready = [prepared.get(host.name)].filter((step) => step !== undefined);
         const installed = hostCommand(
             `${host.name}-artifacts`,
-            { host, access, script: renderEtcdInstall(config) },
+            { host, access, script: renderEtcdInstall(config, host) },
             { parent: this, dependsOn: ready },
         );
         const given = hostCommand(

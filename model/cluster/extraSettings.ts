@@ -26,7 +26,8 @@ const OWNED_FLAGS: Readonly<Record<Extensible, Owned>> = {
         ...SHARED,
         "advertise-address|bind-address|anonymous-auth|enable-bootstrap-token-auth|goaway-chance": FIXED,
         "etcd-(servers|cafile|certfile|keyfile|prefix)|encryption-provider-config|proxy-client-.*": FIXED,
-        "kubelet-client-.*|service-account-(key-file|signing-key-file)|shutdown-send-retry-after|audit-log-path": FIXED,
+        "kubelet-client-.*|api-audiences|service-account-(issuer|key-file|signing-key-file)|shutdown-send-retry-after|audit-log-path":
+            FIXED,
         "oidc-.*|authentication-config": "use apiServer.oidc",
         "audit-log-max.*": "use apiServer.auditLogMaxAgeDays, auditLogMaxSizeMegabytes or auditLogMaxFiles",
         "shutdown-delay-duration": "use apiServer.shutdownDelay",
@@ -111,7 +112,7 @@ function fileProblem(name: string, value: unknown): string | undefined {
     if (Buffer.byteLength(content) > MAX_FILE_KIB * 1024) return `is larger than ${MAX_FILE_KIB} KiB`;
     if (/\0|^QUORATE_FILE$/m.test(content)) return "contains a NUL character or the line QUORATE_FILE; remove it";
     if (!/PRIVATE KEY-|client-key-data/.test(content)) return undefined;
-    return "holds a private key, which previews would show; copy the file to /etc/kubernetes/pki on the hosts yourself";
+    return "holds a private key, which previews would show; copy the file to /etc/kubernetes/pki/extra on the hosts yourself";
 }
 
 /** The keys `extraArgs`, `featureGates` and `files` of a component. */

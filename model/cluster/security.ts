@@ -143,11 +143,14 @@ export interface OptionalAddon {
 /** Every optional add-on, enabled or not. */
 export function optionalAddons(config: SecurityConfig): readonly OptionalAddon[] {
     const { verifyKubelets, networkPolicy } = securityOf(config);
+    // Without one, metrics-server could not start, and its APIService would break API discovery.
+    const hasPodNetwork = config.network.mode !== "none";
     return [
         {
             name: "metrics-server",
             key: "metricsServer",
-            isEnabled: config.metricsServer ?? (securityPreset(config) === "hardened" && verifyKubelets),
+            isEnabled:
+                config.metricsServer ?? (securityPreset(config) === "hardened" && verifyKubelets && hasPodNetwork),
             isExplicit: config.metricsServer !== undefined,
         },
         {

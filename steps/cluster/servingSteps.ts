@@ -63,10 +63,10 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
 
 function etcdSteps(config: ClusterConfig): readonly HostScript[] {
     return [
-        renderEtcdInstall(config),
         renderEtcdIdentity(),
         ...etcdHosts(config).flatMap((host) => [
             renderPrepare(host, config),
+            renderEtcdInstall(config, host),
             renderEtcdFound(config, host),
             renderEtcdTurn(config, host),
         ]),

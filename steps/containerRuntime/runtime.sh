@@ -75,7 +75,13 @@ pull_image() {
 
 # is_offered NAME REFERENCE DIGEST: whether the bundle or the mirror has it.
 is_offered() {
-    if [ -n "$bundle" ]; then grep -q " images/$1.tar$" "$bundle/SHA256SUMS"; else pull "$(source_of "$2" "$3")"; fi
+    local said
+    if [ -n "$bundle" ]; then
+        grep -q " images/$1.tar$" "$bundle/SHA256SUMS"
+    else
+        # Any other failure is that of the pull that follows.
+        said=$(pull "$(source_of "$2" "$3")" 2>&1) || [[ $said != *": not found" ]]
+    fi
 }
 
 # pin REFERENCE: keeps kubelet from deleting it when the disk is full and nobody uses it; a bundle's cannot be had again, and a

@@ -15,6 +15,7 @@ export interface Argument {
 /** kubeadm's entries of list flags, which an extra flag would otherwise replace. */
 const KEPT: Readonly<Partial<Record<Extensible, Readonly<Record<string, string>>>>> = {
     apiServer: { "enable-admission-plugins": "NodeRestriction" },
+    controllerManager: { controllers: "*,bootstrapsigner,tokencleaner" },
     etcd: { "feature-gates": "InitialCorruptCheck=true" },
 };
 

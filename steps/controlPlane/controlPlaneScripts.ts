@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { securityOf } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
 import { ETCD_CONFIG, MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "./etcdCertificates";
@@ -85,8 +86,8 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
             ...(external ? [etcdConfigFile(config, host)] : []),
         ],
         body: external
-            ? [MAKE_ETCD_CERTIFICATES, script("foundBeside.sh")].join("\n")
-            : scripts("secrets.sh", "founders.sh", "found.sh"),
+            ? [MAKE_ETCD_CERTIFICATES, scripts("foundBeside.sh", "reverted.sh")].join("\n")
+            : scripts("secrets.sh", "founders.sh", "found.sh", "reverted.sh"),
     };
 }
 
@@ -159,6 +160,7 @@ export function renderInitialise(config: ClusterConfig, first: HostConfig, editi
 }
 
 /** The last touch on a control plane, once the cluster is formed. */
-export function renderFinalize(config: Pick<ClusterConfig, "snapshots">): HostScript {
-    return { step: "finalize", settings: { snapshots: takesSnapshots(config) }, body: script("finalize.sh") };
+export function renderFinalize(config: ClusterConfig): HostScript {
+    const settings = { snapshots: takesSnapshots(config), has_approver: securityOf(config).verifyKubelets };
+    return { step: "finalize", settings, body: script("finalize.sh") };
 }

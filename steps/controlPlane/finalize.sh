@@ -30,3 +30,9 @@ if [ "$snapshots" = false ] && [ -e /usr/local/lib/quorate/snapshot ]; then
     limited 60 /usr/local/lib/quorate/snapshot retire
     rm -f /usr/local/lib/quorate/snapshot
 fi
+
+if [ "$has_approver" = false ] && [ -e /usr/local/lib/quorate/approver ]; then
+    changed "approver stopped"
+    limited 60 systemctl disable --now quorate-approver.service
+    rm -f /usr/local/lib/quorate/approver
+fi

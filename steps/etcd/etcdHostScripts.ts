@@ -4,6 +4,7 @@ import { extraFiles } from "../controlPlane/componentFiles";
 import { identityScript, membershipSettings } from "../controlPlane/controlPlaneScripts";
 import { type HostScript, loadScript } from "../hostScript";
 import { MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "../controlPlane/etcdCertificates";
+import { declaredRelease } from "../release/declaredRelease";
 import { ETCD_BEGINNING, etcdUnitFile } from "./etcdUnit";
 
 const own = (name: string) => loadScript(__dirname, name);
@@ -17,11 +18,20 @@ export function renderEtcdIdentity(): HostScript {
 
 /** Starts a founding member; all of them run at the same time. */
 export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostScript {
+    const unit = etcdUnitFile(config, host);
     return {
         step: "etcd-found",
-        settings: { name: host.name, beginning: ETCD_BEGINNING },
-        files: [...(extraFiles(config, "etcd")?.files ?? []), etcdConfigFile(config, host), etcdUnitFile(config, host)],
-        body: [shared("founders.sh"), MAKE_ETCD_CERTIFICATES, own("begin.sh"), own("found.sh")].join("\n"),
+        settings: {
+            name: host.name,
+            beginning: ETCD_BEGINNING,
+            unit_file: unit.path,
+            unit_text: unit.content,
+            etcd_settings: declaredRelease(config).etcdSettings,
+        },
+        files: [...(extraFiles(config, "etcd")?.files ?? []), etcdConfigFile(config, host)],
+        body: [shared("founders.sh"), MAKE_ETCD_CERTIFICATES, own("unit.sh"), own("begin.sh"), own("found.sh")].join(
+            "\n",
+        ),
     };
 }
 

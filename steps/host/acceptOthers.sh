@@ -54,7 +54,7 @@ look_for_data() {
     local kubernetes data other found
     kubernetes=$(real /etc/kubernetes)
     found=$(found_in "$kubernetes" ! -type d ! -path "$kubernetes/kubelet.conf" ! -path "$kubernetes/manifests/[!.]*" \
-        ! -path "$kubernetes/pki/ca.key" ! -path "$kubernetes/pki/ca.crt")
+        ! -path "$kubernetes/pki/ca.key" ! -path "$kubernetes/pki/ca.crt" ! -path "$kubernetes/pki/extra/*")
     [ -z "$found" ] || object "/etc/kubernetes contains $found: it would be used and emptied as the cluster's own; move that away"
     data=$(real /var/lib/etcd)
     ! is_there "$data/member" || object "$data/member exists: it is the data of another etcd cluster; move it away"

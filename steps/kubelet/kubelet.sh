@@ -33,11 +33,14 @@ if is_changed "$folder/" || is_changed "$drop_in_folder/"; then
     # One that has not joined yet reads them when it does, and one that somebody has stopped when it is started.
     if [ -e /etc/kubernetes/kubelet.conf ] && { is_pending "kubelet.service restart" || limited 60 systemctl is-active --quiet kubelet.service; }; then
         changed "kubelet.service restart"
+        # Resets the restart count.
+        limited 60 systemctl reset-failed kubelet.service
         limited 180 systemctl restart kubelet.service
         if ! (wait_for 60 "kubelet to be healthy" is_decided) || has_crashed; then roll_back; fi
         # The API servers verify it next.
         [ "$requests_certificate" = false ] ||
-            wait_for 120 "kubelet's serving certificate; see kubectl get csr, and quorate-approver.service on the control planes" test -e $pki/kubelet-server-current.pem
+            (wait_for 120 "kubelet's serving certificate; see kubectl get csr, and quorate-approver.service on the control planes" \
+                test -e $pki/kubelet-server-current.pem) || roll_back
     fi
     # Nothing renews the certificate that kubelet no longer uses.
     if [ "$requests_certificate" = true ]; then rm -f $pki/kubelet.{crt,key}; else rm -f $pki/kubelet-server-*.pem; fi

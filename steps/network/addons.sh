@@ -24,7 +24,7 @@ for item in "${enabled[@]}"; do
         apply "$file"
         continue
     fi
-    # A restore from another cluster applies the files that are here.
+    # A restore applies the files that are here.
     rm -f "$file"
     [[ " ${required[*]} " != *" $name "* ]] || refuse "$name cannot be installed: $why, or set $key: false"
     echo "$(hostname): warning: $name was not installed: $why and set $key: true, or set $key: false" >&4

@@ -1,5 +1,6 @@
-import type { ClusterConfig } from "../../model/clusterConfig";
+import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { STAGED_KEYS } from "../../model/release";
+import { etcdUnitFile } from "../etcd/etcdUnit";
 import { type HostScript, loadScript, type ShellSettings } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
 import { declaredRelease, releaseLines } from "./declaredRelease";
@@ -28,8 +29,8 @@ export function renderInstall(role: NodeRole, config: ClusterConfig): HostScript
     return artifactsStep(config, ["install.sh"], installation);
 }
 
-/** The same for a host that has nothing but a member of etcd. */
-export function renderEtcdInstall(config: ClusterConfig): HostScript {
+/** The same for a host that has nothing but a member of etcd. Its unit, which has etcd's flags, is staged like a binary. */
+export function renderEtcdInstall(config: ClusterConfig, host: HostConfig): HostScript {
     const wanted = etcdPrograms();
     const isWanted = ({ name }: Release): boolean => wanted.some((program) => program.name === name);
     const { artifacts } = config;
@@ -37,7 +38,11 @@ export function renderEtcdInstall(config: ClusterConfig): HostScript {
         artifacts.source === "bundle"
             ? fromBundle(artifacts, wanted)
             : fromReleases(config, downloads(config).filter(isWanted), wanted);
-    return artifactsStep(config, ["install.sh", "keepPrograms.sh"], installation);
+    const unit = etcdUnitFile(config, host);
+    return artifactsStep(config, ["install.sh", "keepPrograms.sh"], {
+        settings: { ...installation.settings, unit_text: unit.content },
+        commands: [...installation.commands, `stage_text ${unit.path} "$unit_text"`],
+    });
 }
 
 /** The commands that get binaries from one source, and their settings. */

@@ -1,6 +1,7 @@
 # Restarts the etcd member and kubelet, if $restarts names them; kubelet then starts the static pods. Needs endServers.sh.
 if [[ " ${restarts[*]} " == *" etcd "* ]]; then
     if [ -e "/etc/systemd/system/$etcd_unit.service" ]; then
+        timeout 60 systemctl daemon-reload || exit 1
         timeout 120 systemctl stop "$etcd_unit" && timeout 60 systemctl start --no-block "$etcd_unit" || exit 1
     else
         # kubelet would replace it only after the API server has started on it.

@@ -36,6 +36,16 @@ elif [ -d "$staged_directory" ] && ! declared | cmp -s - "$staged_directory/rele
     remove_staged
 fi
 
+# stage_text PATH TEXT: adds a changed file to a release that is staged. Otherwise, writing it is another step's job.
+# shellcheck disable=SC2317 # only etcd hosts have such a file
+stage_text() {
+    $is_staging && ! printf '%s' "$2" | cmp -s - "$1" || return 0
+    printf '%s' "$2" >"$assembled/text"
+    install_program "$assembled/text" "$1"
+    chmod 0644 "$assembled/files$1"
+    rm "$assembled/text"
+}
+
 # record_release: follows the last binary.
 record_release() {
     if ! $is_staging; then

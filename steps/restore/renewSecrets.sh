@@ -30,6 +30,4 @@ trap 'rm -f "$said_file"' EXIT
 retry "$seconds" 2 renew_tokens || { echo "service account tokens could not be renewed" >&2; exit 1; }
 retry "$seconds" 2 rewrite || { echo "$(grep -c . <<<"$remaining") Secrets could not be re-encrypted, such as ${remaining%%$'\n'*}: $(tail -n 1 "$said_file")" >&2; exit 1; }
 # The add-ons' rights and settings, as the last `pulumi up` has them.
-for file in "$addons" "${addons%.yaml}"-*.yaml; do
-    [ ! -e "$file" ] || retry "$seconds" 2 api apply --server-side --force-conflicts --field-manager=quorate -f "$file" >/dev/null || exit
-done
+[ ! -e "$addons" ] || retry "$seconds" 2 api apply --server-side --force-conflicts --field-manager=quorate -f "$addons" >/dev/null

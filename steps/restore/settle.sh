@@ -32,6 +32,11 @@ if [ -e "$manifest" ]; then
     retry "$seconds" 2 api apply --server-side --force-conflicts --field-manager=quorate -f "$addons" >/dev/null || exit 1
 fi
 
+# The snapshot may be older than an optional add-on, such as the one that enforces NetworkPolicies.
+for file in "${addons%.yaml}"-*.yaml; do
+    [ ! -e "$file" ] || retry "$seconds" 2 api apply --server-side --force-conflicts --field-manager=quorate -f "$file" >/dev/null || exit 1
+done
+
 # Nodes that had left. One of the inventory has not: somebody may have deleted it by mistake.
 known=$(api get nodes -o 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}') || exit 1
 for node in $known; do

@@ -148,7 +148,7 @@ describe("the security preset", () => {
         assert.deepEqual(first, { level: "Metadata", resources: [{ group: "", resources: ["secrets"] }] });
     });
 
-    it("leaves NetworkPolicy to another CNI plugin", () => {
-        assert.deepEqual(enabled(configWith((input) => (input.network.mode = "none"))), ["metrics-server"]);
+    it("runs no optional add-on with another CNI plugin", () => {
+        assert.deepEqual(enabled(configWith((input) => (input.network.mode = "none"))), []);
     });
 });

@@ -74,8 +74,8 @@ export function steps(): readonly HostScript[] {
     return [
         renderAccept(e1, beside, { founding: "0a" }),
         renderPrepare(e1, beside),
-        renderEtcdInstall(beside),
-        renderEtcdInstall(bundle),
+        renderEtcdInstall(beside, e1),
+        renderEtcdInstall(bundle, e1),
         renderPki(beside, cp1),
         renderEtcdIdentity(),
         renderEtcdFound(beside, e1),

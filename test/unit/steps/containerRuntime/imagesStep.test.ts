@@ -81,13 +81,17 @@ describe("the images of a node", () => {
 
     it("may be missing from an older bundle or mirror only if they are optional", () => {
         host().write("/opt/bundle/SHA256SUMS", "");
-        host().fake("ctr", '[ "$4" != pull ]');
+        const pullFails = (error) =>
+            host().fake("ctr", `[ "$4" != pull ] || { echo "ctr: image: ${error}" >&2; false; }`);
+        pullFails("not found");
         const images = [`metrics-server ${PROXY} ${DIGEST}`];
         for (const source of [{ bundle: host().at("/opt/bundle") }, { registry: "mirror.example" }]) {
             assert.deepEqual(changes({ ...source, images, optional_images: ["metrics-server"] }), []);
         }
         const { stderr } = host().step(step({ bundle: host().at("/opt/bundle"), images }));
         assert.match(stderr, /has no images\/metrics-server\.tar; build the bundle/);
+        pullFails("connection refused");
+        assert.equal(host().step(step({ images, optional_images: ["metrics-server"] })).code, 1);
     });
 
     it("stop the step when a registry gives something else", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderFound, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
 import { assertSameEndWhenKilled } from "../killedAtEachLine";
@@ -115,6 +115,23 @@ describe("changed settings of a member", () => {
         assert.equal(code, 0, stderr);
         assert.equal(host().read(`${MANIFESTS}/kube-apiserver.yaml`), "old\n");
         assert.equal(host().exists("/etc/kubernetes/quorate/applying"), false);
+    });
+
+    it("that were interrupted are reverted by the step before, which Pulumi reruns after a revert", () => {
+        prepare(host(), {});
+        assert.equal(apply(host()).code, 0);
+        host().write(`${MANIFESTS}/kube-apiserver.yaml`, "wrong\n");
+        host().write("/etc/kubernetes/quorate/applying", "");
+        host().changes(renderFound(config, cp1));
+        assert.equal(host().read(`${MANIFESTS}/kube-apiserver.yaml`), "old\n");
+    });
+
+    it("reach an etcd member that has never started, before the cluster is formed", () => {
+        prepare(host(), {});
+        host().run("cd /etc/kubernetes/quorate; rm formed; echo cp1=x >founding; echo token >etcd-token");
+        assert.ok(host().changes(renderFound(config, cp1)).includes("etcd settings"));
+        host().write("/var/lib/etcd/member/snap/db", "");
+        assert.deepEqual(host().changes(renderFound(config, cp1)), []);
     });
 
     describe("with which a component crashes", () => {

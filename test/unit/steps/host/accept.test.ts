@@ -28,6 +28,12 @@ describe("a host that nothing speaks against", () => {
         });
     }
 
+    it("may already have the operator's secret files for the API server", () => {
+        acceptable(host());
+        host().write("/etc/kubernetes/pki/extra/webhook.key", "x");
+        assert.equal(accept(host()).stdout, OURS);
+    });
+
     it("is not asked again once it has the mark, whatever it is like by then", () => {
         acceptable(host(), { uname: "echo 4.18.0", ss: "echo 'LISTEN 0 128 *:10250 *:*'" });
         host().write(MARK, OURS);

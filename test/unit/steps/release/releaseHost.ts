@@ -69,13 +69,18 @@ esac
 `;
 
 export interface BundleOptions {
+    readonly change?: (input: ClusterConfigInput) => void;
     readonly role?: "control-plane" | "etcd";
     /** More files by their path in the bundle, or other contents. */
     readonly files?: Readonly<Record<string, string>>;
 }
 
 /** Writes a bundle with a few binaries of these versions, and renders the step that installs them. */
-export function installStep(host: BashHost, versions: Versions, { role, files }: BundleOptions = {}): HostScript {
+export function installStep(
+    host: BashHost,
+    versions: Versions,
+    { role, files, change }: BundleOptions = {},
+): HostScript {
     const { kubernetes, etcd, containerd } = releaseOf(versions);
     const printing = (version: string) => `#!/bin/sh\necho ${version}\n`;
     const contents = Object.entries({
@@ -94,8 +99,9 @@ export function installStep(host: BashHost, versions: Versions, { role, files }:
     const config = configWith((input) => {
         input.versions = versions;
         input.artifacts = { source: "bundle", directory: "/opt/bundle", sha256sums: sha256(sums) };
+        change?.(input);
     });
-    const step = role === "etcd" ? renderEtcdInstall(config) : renderInstall("control-plane", config);
+    const step = role === "etcd" ? renderEtcdInstall(config, config.hosts[2]!) : renderInstall("control-plane", config);
     const absent = [...programs(), ...etcdPrograms()].filter(({ inBundle }) => !sums.includes(` ${inBundle}\n`));
     const lines = step.body.split("\n");
     const kept = lines.filter((line) => !absent.some(({ inBundle }) => line.startsWith(`from_bundle ${inBundle} `)));

@@ -52,6 +52,12 @@ describe("a restored cluster", () => {
         ]);
     });
 
+    it("gets the optional add-ons that its snapshot may lack", () => {
+        host().write("/etc/kubernetes/quorate/addons-kube-network-policies.yaml", "");
+        deletedWhen("none");
+        assert.match(host().read("/calls"), / apply .*addons-kube-network-policies\.yaml$/m);
+    });
+
     it("keeps the lock of the restore itself", () => {
         assert.deepEqual(deletedWhen("none"), []);
     });

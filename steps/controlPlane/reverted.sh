@@ -1,0 +1,5 @@
+# If a change was interrupted and then reverted, Pulumi does not rerun the member's step, whose recorded script is the reverted one.
+if [ -e applying ] && [ "$(cat applied 2>/dev/null)" = "$configuration" ]; then
+    changed "interrupted settings reverted"
+    with_proxy limited 120 kubeadm init phase control-plane all --config cluster.yaml
+fi
