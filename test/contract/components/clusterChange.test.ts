@@ -18,12 +18,13 @@ describe("a changed configuration", () => {
         ]);
     });
 
-    it("with one more worker touches no other host but by labels, checks and the token", async () => {
+    it("with one more worker touches no other host but by labels, checks, the token and the approvers' list", async () => {
         const [before, after] = [
             await settledCluster(),
             await changedTo((input) => input.hosts.push(hostInput("worker", "w4", 34)), ["w4"]),
         ];
         assert.deepEqual(changed(before.program, after.program), [
+            ...["cp1", "cp2", "cp3"].map((name) => `${name}-approver`),
             "sample-inventory",
             "sample-join-token",
             "sample-nodes",

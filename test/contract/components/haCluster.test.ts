@@ -25,6 +25,8 @@ describe("the resources of a cluster", () => {
                 found: count("-found"),
                 member: count("-member"),
                 finalize: count("-finalize"),
+                kubelet: count("-kubelet"),
+                approver: count("-approver"),
                 join: count("-joined"),
                 departures: count("-departure"),
                 founding: count("-founding"),
@@ -40,6 +42,8 @@ describe("the resources of a cluster", () => {
                 found: 3,
                 member: 3,
                 finalize: 3,
+                kubelet: 6,
+                approver: 3,
                 join: 3,
                 departures: 9,
                 founding: 1,
@@ -47,7 +51,7 @@ describe("the resources of a cluster", () => {
             },
         );
         assert.equal(program.ofType(LOCAL).length, 9 + 2);
-        assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 + 6 + 2 + 3 * 5 + 8);
+        assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 * 4 + 2 + 3 * 6 + 8);
     });
 
     it("all belong to the cluster, through components of ours", () => {
@@ -96,15 +100,6 @@ describe("the resources of a cluster", () => {
         assert.match(await settled(named.cluster.kubeconfig), /^ {4}server: https:\/\/k8s\.example\.org:6443$/m);
         const before = await awaited(named.cluster.kubeconfig);
         for (const name of ["cp1-member", "cp2-member", "cp3-member"]) assert.ok(before.includes(name), name);
-    });
-
-    it("are one more for each node that has times of its own for failures", async () => {
-        const { program: timed } = await record((input) => (input.failureDetection = { preset: "default" }));
-        const more = [...timed.resources.keys()].filter((name) => !program.resources.has(name));
-        assert.deepEqual(
-            more.sort(),
-            ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-kubelet`),
-        );
     });
 
     it("are the same in a preview, when nothing is known yet", async () => {

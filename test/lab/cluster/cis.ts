@@ -143,7 +143,7 @@ async function observe(lab: ClusterLab, host: string): Promise<Observed> {
 export function cisBenchmark(lab: ClusterLab): void {
     it("passes the automated checks of CIS 1.12, except 1.1.12", async () => {
         const all = { ...CONTROL_PLANE, ...NODE };
-        assert.equal(Object.keys(all).length, 64);
+        assert.equal(Object.keys(all).length, 65);
         const failed = async (host, checks: Record<string, Check>) => {
             const observed = await observe(lab, host);
             return Object.keys(checks).filter((id) => !checks[id](observed));

@@ -40,13 +40,12 @@ export function hardened(lab: ClusterLab): void {
             overrides,
         );
         assert.match(rejected.stderr, /violates PodSecurity "baseline:latest"/);
-        const limit =
-            "cat /sys/fs/cgroup/{pids/,}$(sed -n 's/^[0-9]*:\\(pids\\)\\?://p' /proc/$pid/cgroup | head -n 1)/../pids.max 2>/dev/null";
-        const seen = await lab.on(
-            "w1",
-            `pid=$(pgrep -n -f 'agnhost netexec'); grep ^Seccomp: /proc/$pid/status; ${limit}; true`,
-        );
-        assert.equal(seen, "Seccomp:\t2\n4096");
+        // The host itself runs under the lab's seccomp filters.
+        const filters = (pid) => `$(awk '/^Seccomp_filters/ { print $2 }' /proc/${pid}/status)`;
+        const added = `echo $((${filters("$(pgrep -n -f '^/agnhost netexec')")} - ${filters("self")}))`;
+        assert.equal(await lab.on("w1", added), "1");
+        const limits = "find /sys/fs/cgroup/ -regex '.*pod[0-9a-f_-]+[.slice]*/pids.max' | xargs cat | sort -u";
+        assert.equal(await lab.on("w1", limits), "4096");
     });
 
     it("logs a node's read of a Secret", async () => {

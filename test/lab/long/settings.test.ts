@@ -73,7 +73,7 @@ describe("a cluster with extra settings", function () {
             pools: [{ name: "default", kubelet: { maxPods: 77 } }],
         }));
         await whileProbing(lab, "new settings", async () => void (await applied(lab)), LOAD);
-        assert.match(await commandOf("cp3", "kube-apiserver"), /plugins=NodeRestriction,DenyServiceExternalIPs /);
+        assert.match(await commandOf("cp3", "kube-apiserver"), /plugins=NodeRestriction,DenyServiceExternalIPs\b/);
         assert.match(
             await lab.on("cp3", "cat /proc/$(pgrep -f '^kube-scheduler ')/root/etc/kubernetes/extra/*"),
             /: 77/,
@@ -175,6 +175,7 @@ describe("a cluster with extra settings", function () {
     it("grows an autoscaled workload under CPU load, and shrinks it afterwards", async () => {
         const { serviceAccount, deployment, autoscaler } = workloadObjects(
             parseWorkload("busy", {
+                namespace: "default",
                 image: imageReference("agnhost"),
                 args: ["netexec", "--http-port=8080"],
                 ports: [{ name: "http", containerPort: 8080 }],

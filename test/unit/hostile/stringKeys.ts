@@ -38,6 +38,7 @@ export function stringKeys(schema: z.core.$ZodType, path: readonly Step[] = []):
     const { type, shape = {}, element, keyType, valueType, options = [] } = definitionOf(inner);
     switch (type) {
         case "string":
+        case "unknown":
         case "enum":
         case "literal":
             return [{ path, schema, byDefault }];

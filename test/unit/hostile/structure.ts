@@ -1,4 +1,4 @@
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import type { HostFile, HostScript } from "../../../steps/hostScript";
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w+/=\n]+-----END CERTIFICATE-----\n/g;
@@ -24,8 +24,12 @@ export function structureOf({ settings = {}, files = [] }: HostScript): readonly
         ...files.map((file) => {
             // It is named after its store, and may hold any number of certificates, but nothing else.
             if (/\/ca-[a-z0-9-]+\.crt$/.test(file.path)) return `a CA: ${file.content.replace(CERTIFICATE, "")}`;
+            // Its content is the operator's own.
+            if (file.path.includes("/quorate/files/")) return "an extra file";
             const key = `${file.path}\n${file.content}`;
-            const structure = known.get(key) ?? `${file.path}: ${JSON.stringify(fileStructure(file))}`;
+            const structure =
+                known.get(key) ??
+                `${file.path.replace(/-[0-9a-f]{12}\./, ".")}: ${JSON.stringify(fileStructure(file))}`;
             known.set(key, structure);
             return structure;
         }),
@@ -38,10 +42,13 @@ export function structureOf({ settings = {}, files = [] }: HostScript): readonly
  */
 function fileStructure({ path, content }: HostFile): unknown {
     if (path.startsWith("/etc/systemd/")) return linesOf(content, OTHERS_IN_UNIT);
+    // A field of kubelet's may be any text.
+    if (path.endsWith("/kubelet/settings.conf")) return valueStructure(parse(content, { version: "1.1" }));
     if (!/\.(yaml|json)$/.test(path)) return linesOf(content);
     return parseAllDocuments(content, { version: "1.1" }).map((document) => {
         if (document.errors.length > 0) throw document.errors[0]!;
-        return valueStructure(document.toJS(), (text) => (text.includes("\n") ? linesOf(text) : "text"));
+        const isFile = (text: string) => text.replace(CERTIFICATE, "").includes("\n");
+        return valueStructure(document.toJS(), (text) => (isFile(text) ? linesOf(text) : "text"));
     });
 }
 

@@ -25,7 +25,11 @@ describe("the lab's releases", () => {
         );
         assert.deepEqual(
             older.filter(({ build }) => build.module !== "older"),
-            clusterArtifacts.filter(({ name }) => ["cni-plugins", "agnhost", "flannel", "skipper"].includes(name)),
+            clusterArtifacts.filter(({ name }) =>
+                ["cni-plugins", "agnhost", "flannel", "metrics-server", "kube-network-policies", "skipper"].includes(
+                    name,
+                ),
+            ),
         );
     });
 

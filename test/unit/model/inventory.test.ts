@@ -63,6 +63,9 @@ describe("an inventory", () => {
     const reaches: Readonly<Record<string, (inventory: ReturnType<typeof full>, text: string) => void>> = {
         clusterName: (inventory, text) => (inventory.clusterName = text),
         "versions.kubernetes": ({ versions }, text) => (versions.kubernetes = text),
+        "addonVersions.metricsServer": ({ addonVersions }, text) => (addonVersions!.metricsServer = text),
+        "addonVersions.kubeNetworkPolicies": ({ addonVersions }, text) => (addonVersions!.kubeNetworkPolicies = text),
+        securityPreset: (inventory, text) => (inventory.securityPreset = text),
         "endpoint.address": ({ endpoint }, text) => (endpoint.address = text),
         "hosts[0].name": ({ hosts }, text) => (hosts[0]!.name = text),
         "hosts[0].address": ({ hosts }, text) => (hosts[0]!.address = text),

@@ -41,9 +41,7 @@ describe("lab artifacts: image archives", () => {
     });
 
     it("find static pods' commands, which have no path, in the search path", () => {
-        for (const { name, programs } of imageRecipes.filter(
-            ({ name }) => name.startsWith("kube-") || name === "etcd",
-        )) {
+        for (const { name, programs } of imageRecipes.filter(({ name }) => /^(kube-(?!network)|etcd$)/.test(name))) {
             assert.ok(`/usr/local/bin/${name}` in programs, name);
         }
         assert.match(renderImageConfig(recipe, []), /PATH=[^"]*\/usr\/local\/bin/);
