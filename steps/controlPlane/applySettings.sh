@@ -79,12 +79,12 @@ crash_log() {
     return 1
 }
 
-is_decided() { is_healthy "$1" || crash_log "$1"; }
+is_decided() { is_healthy "$1" || crash_log "$1" >/dev/null; }
 
 # roll_back COMPONENT: the one that failed.
 roll_back() {
-    local component log said=
-    if log=$(crash_log "$1"); then said=$(tail -n 5 "$log" | cut -d' ' -f4- | cut -c1-400); fi
+    local component crashed said=
+    if crashed=$(crash_log "$1"); then said=$(tail -n 5 "$crashed" | cut -d' ' -f4- | cut -c1-400); fi
     note_manifests
     for component in "${components[@]}"; do
         [ -e "$previous/$component.yaml" ] || continue
@@ -110,7 +110,7 @@ apply_settings() {
         was_written "$component" || continue
         changed "$component settings"
         (wait_for 180 "$component to run with the new settings" is_decided "$component") || roll_back "$component"
-        ! crash_log "$component" || is_healthy "$component" || roll_back "$component"
+        ! crash_log "$component" >/dev/null || is_healthy "$component" || roll_back "$component"
     done
     renew_serving_certificate
     wait_for 180 "this API server to be ready" local_api_ready

@@ -154,6 +154,7 @@ describe("changed settings of a member", () => {
             assert.match(stderr, /kube-scheduler did not become healthy .* rolled back.*\nError: unknown flag/);
             for (const component of COMPONENTS) assert.equal(running(host(), component), "old\n");
             assert.equal(host().exists("/etc/kubernetes/quorate/applied"), false);
+            assert.doesNotMatch(stderr, /failed with exit code/);
         }
 
         it("are rolled back, and corrected ones are applied", () => {
