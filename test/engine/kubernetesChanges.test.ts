@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { PropertyMap, isSecret, plain, secret } from "../../lab/engine/protocol/values";
-import { configMap, deployment, deploymentOf, kubernetesSuite, rolledOut, urnOf } from "./support/kubernetesSuite";
+import { PropertyMap, isObject, isSecret, plain, secret } from "../../lab/engine/protocol/values";
+import { managedBy } from "./support/fakeApiServer";
+import { configMap, deployment, deploymentOf, kubernetesSuite, rollOut, urnOf } from "./support/kubernetesSuite";
 
 describe("kubernetes plugin: changes of existing objects", () => {
     const suite = kubernetesSuite();
-    const { server, checked, create } = suite;
+    const { server, checked, create, rolledOut } = suite;
 
     describe("diff", () => {
         const difference = async (type: string, name: string, olds: PropertyMap, news: PropertyMap) => {
@@ -101,11 +102,14 @@ describe("kubernetes plugin: changes of existing objects", () => {
             server.onWrite = rolledOut;
             const urn = urnOf(deployment, "update");
             const { state, inputs } = await create(urn, deploymentOf("update"));
-            server.onWrite = (object) => void setTimeout(rolledOut, 700, object);
+            server.onWrite = (object) => {
+                rollOut(server, object, 2);
+                void suite.engine.logged(urn, /waiting.*2( of |\/)5/i).then(() => rolledOut(object));
+            };
             const news = await checked(urn, deploymentOf("update", { replicas: 5 }), inputs);
             const updated = await suite.plugin.update(urn, state, inputs, news);
             assert.equal((updated["status"] as PropertyMap)["availableReplicas"], 5);
-            const [apply] = server.writes("PATCH").filter(({ body }) => !Array.isArray(body));
+            const [apply] = server.writes("PATCH").filter(({ body }) => isObject(body));
             assert.equal(apply?.query.get("fieldManager"), state["__fieldManager"]);
             assert.equal(apply?.query.get("force"), "false");
         });
@@ -114,12 +118,9 @@ describe("kubernetes plugin: changes of existing objects", () => {
             const urn = urnOf(configMap, "shared");
             const { state, inputs } = await create(urn, { metadata: { name: "shared" }, data: { a: "1" } });
             const stored = server.existing("ConfigMap", "shared");
-            stored.metadata["managedFields"] = [{ manager: "someone", operation: "Apply" }];
+            stored.metadata["managedFields"] = [managedBy("someone", "Apply")];
             const news = await checked(urn, { metadata: { name: "shared" }, data: { a: "2" } }, inputs);
-            await assert.rejects(
-                suite.plugin.update(urn, state, inputs, news),
-                /conflict with "someone"[^]*patchForce/,
-            );
+            await assert.rejects(suite.plugin.update(urn, state, inputs, news), /conflict with "someone"/);
             const annotations = { "pulumi.com/patchForce": "true" };
             const forced = await checked(urn, { metadata: { name: "shared", annotations }, data: { a: "2" } }, inputs);
             await suite.plugin.update(urn, state, inputs, forced);

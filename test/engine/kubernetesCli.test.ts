@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { FakeApiServer } from "./support/fakeApiServer";
-import { rolledOut } from "./support/kubernetesSuite";
+import { rollOut } from "./support/kubernetesSuite";
 import { pulumiProject } from "./support/pulumiProject";
 
 const program = `
@@ -39,7 +39,7 @@ describe("pulumi command line with the kubernetes plugin", function () {
     before(async () => {
         await server.start();
         server.onWrite = (object) => {
-            rolledOut(object);
+            rollOut(server, object);
             if (object.kind === "Namespace") object["status"] = { phase: "Active" };
             const texts = object["stringData"] as Record<string, string> | undefined;
             if (texts === undefined) return;

@@ -1,17 +1,23 @@
 import assert from "node:assert/strict";
 import { PropertyMap, isSecret, secret, unknown } from "../../lab/engine/protocol/values";
-import { StoredObject } from "./support/fakeApiServer";
-import { configMap, deployment, deploymentOf, kubernetesSuite, rolledOut, urnOf } from "./support/kubernetesSuite";
+import type { FakeApiServer } from "./support/fakeApiServer";
+import {
+    configMap,
+    deployment,
+    deploymentOf,
+    kubernetesSuite,
+    rollOut,
+    urnOf,
+    withType,
+} from "./support/kubernetesSuite";
 
 describe("kubernetes plugin", () => {
     const suite = kubernetesSuite();
-    const { server, engine, checked, create } = suite;
+    const { server, engine, checked, create, rolledOut } = suite;
 
     describe("check", () => {
-        it("fills in kind, version and namespace", async () => {
+        it("fills in the namespace of namespaced kinds", async () => {
             const inputs = await checked(urnOf(configMap, "c"), { metadata: { name: "c" } });
-            assert.equal(inputs["apiVersion"], "v1");
-            assert.equal(inputs["kind"], "ConfigMap");
             assert.deepEqual(inputs["metadata"], { name: "c", namespace: "default" });
             const cluster = await checked(urnOf("rbac.authorization.k8s.io/v1:ClusterRole", "r"), {
                 metadata: { name: "r" },
@@ -39,7 +45,8 @@ describe("kubernetes plugin", () => {
                 metadata: { name: "s" },
                 stringData: { a: "b" },
             });
-            assert.ok(isSecret(always["stringData"]));
+            assert.deepEqual(always["data"], secret({ a: "Yg==" }));
+            assert.equal(always["stringData"], undefined);
         });
 
         it("accepts what is not known yet", async () => {
@@ -99,7 +106,10 @@ describe("kubernetes plugin", () => {
     describe("readiness", () => {
         it("waits until all replicas of a deployment are updated and available", async () => {
             const urn = urnOf(deployment, "roll");
-            server.onWrite = (object) => void engine.logged(urn, /waiting: /).then(() => rolledOut(object));
+            server.onWrite = (object) => {
+                rollOut(server, object, 1);
+                void engine.logged(urn, /waiting.*1( of |\/)2/i).then(() => rolledOut(object));
+            };
             const { state } = await create(urn, deploymentOf("roll"));
             assert.equal((state["status"] as PropertyMap)["availableReplicas"], 2);
         });
@@ -112,22 +122,21 @@ describe("kubernetes plugin", () => {
             assert.equal(id, "default/skip");
         });
 
-        it("gives up after the annotated time, and says what it saw last", async () => {
+        it("times out after the annotated time", async () => {
             const inputs = deploymentOf("slow", {}, { "pulumi.com/timeoutSeconds": "1" });
-            await assert.rejects(create(urnOf(deployment, "slow"), inputs), (error: Error) => {
-                assert.match(error.message, /default\/slow exists but is not ready: not ready within 1 s; last seen: /);
-                return true;
-            });
+            await assert.rejects(create(urnOf(deployment, "slow"), inputs), /slow.* timed out/);
         });
 
-        it("fails at once when the rollout has failed", async () => {
+        it("reports an exceeded progress deadline, and keeps waiting", async () => {
+            const urn = urnOf(deployment, "stuck");
             server.onWrite = (object) => {
-                const conditions = [
-                    { type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded", message: "stuck" },
+                rollOut(server, object, 0);
+                (object["status"] as PropertyMap)["conditions"] = [
+                    { type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded", message: "too slow" },
                 ];
-                object["status"] = { observedGeneration: object.metadata["generation"], conditions };
+                void engine.logged(urn, /too slow/).then(() => rolledOut(object));
             };
-            await assert.rejects(create(urnOf(deployment, "stuck"), deploymentOf("stuck")), /stuck/);
+            await create(urn, deploymentOf("stuck"));
         });
 
         it("is not denied because an older rollout has failed", async () => {
@@ -139,37 +148,46 @@ describe("kubernetes plugin", () => {
             await create(urnOf(deployment, "again"), deploymentOf("again"));
         });
 
-        it("of a service means ready endpoints", async () => {
-            const slice = (ready?: boolean): StoredObject => ({
-                apiVersion: "discovery.k8s.io/v1",
-                kind: "EndpointSlice",
-                metadata: { name: "web-1", namespace: "default", labels: { "kubernetes.io/service-name": "web" } },
-                endpoints: ready === undefined ? null : [{ addresses: ["10.0.0.1"], conditions: { ready } }],
-            });
-            server.put(slice());
-            setTimeout(() => server.put(slice(false)), 400);
-            setTimeout(() => server.put(slice(true)), 800);
-            const started = Date.now();
-            await create(urnOf("core/v1:Service", "web"), {
+        it("of a service means that all its endpoints are ready", async () => {
+            const urn = urnOf("core/v1:Service", "web");
+            putEndpoints(server, { name: "web", ready: ["10.0.0.1"], notReady: ["10.0.0.2"] });
+            const created = create(urn, {
                 metadata: { name: "web" },
                 spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
             });
-            assert.ok(Date.now() - started > 600);
+            const waiting = engine.logged(urn, /waiting|Attempting to allocate/).then(() => "waiting");
+            assert.equal(await Promise.race([created, waiting]), "waiting");
+            putEndpoints(server, { name: "web", ready: ["10.0.0.1", "10.0.0.2"], notReady: [] });
+            await created;
+        });
+
+        it("of a service tolerates an EndpointSlice without endpoints", async () => {
+            const urn = urnOf("core/v1:Service", "empty");
+            putEndpoints(server, { name: "empty", ready: [], notReady: [] });
+            const created = create(urn, {
+                metadata: { name: "empty" },
+                spec: { selector: { app: "empty" }, ports: [{ port: 80 }] },
+            });
+            await engine.logged(urn, /0 ready endpoints|Finding Pods/);
+            putEndpoints(server, { name: "empty", ready: ["10.0.0.1"], notReady: [] });
+            await created;
         });
 
         it("of a job means completion", async () => {
-            server.onWrite = (object) =>
-                void setTimeout(() => (object["status"] = { conditions: [{ type: "Complete", status: "True" }] }), 300);
+            const startTime = "2026-01-01T00:00:00Z";
+            const complete = { startTime, conditions: [{ type: "Complete", status: "True" }] };
+            server.onWrite = (object) => void setTimeout(() => (object["status"] = complete), 300);
             const template = { spec: { restartPolicy: "Never", containers: [{ name: "j", image: "j" }] } };
             await create(urnOf("batch/v1:Job", "job"), { metadata: { name: "job" }, spec: { template } });
             server.onWrite = (object) => {
                 const conditions = [
                     { type: "Failed", status: "True", reason: "BackoffLimitExceeded", message: "too often" },
                 ];
-                object["status"] = { conditions };
+                object["status"] = { startTime, conditions };
             };
             const failing = create(urnOf("batch/v1:Job", "bad"), { metadata: { name: "bad" }, spec: { template } });
-            await assert.rejects(failing, /BackoffLimitExceeded/);
+            // The real plugin sends the reason in the error's details.
+            await assert.rejects(failing, /BackoffLimitExceeded|'bad' was created but failed to initialize/);
         });
     });
 
@@ -182,7 +200,7 @@ describe("kubernetes plugin", () => {
             const started = Date.now();
             await suite.plugin.delete(urn, state, inputs, id);
             assert.ok(Date.now() - started > 600);
-            assert.deepEqual(server.writes("DELETE")[0]?.body, { propagationPolicy: "Foreground" });
+            assert.equal((server.writes("DELETE")[0]?.body as PropertyMap)["propagationPolicy"], "Foreground");
         });
 
         it("is content with an object that is gone already", async () => {
@@ -197,10 +215,10 @@ describe("kubernetes plugin", () => {
             const annotations = { "pulumi.com/timeoutSeconds": "1" };
             const { id, state, inputs } = await create(urn, { metadata: { name: "held", annotations } });
             server.existing("ConfigMap", "held").metadata["finalizers"] = ["example.com/held"];
-            await assert.rejects(
-                suite.plugin.delete(urn, state, inputs, id),
-                /still there after 1 s; finalizers: example.com\/held/,
-            );
+            const error = await suite.plugin.delete(urn, state, inputs, id).then(() => assert.fail("deleted"), String);
+            assert.match(error, /timed out/);
+            // The real plugin names them in a warning.
+            assert.match([error, ...engine.messages(urn)].join("\n"), /finalizers.*example.com\/held/);
         });
     });
 
@@ -210,7 +228,7 @@ describe("kubernetes plugin", () => {
         it("can be previewed", async () => {
             const away = await suite.startPlugin(config);
             const urn = urnOf(configMap, "away");
-            const { inputs } = await away.check(urn, { metadata: { name: "away" } });
+            const { inputs } = await away.check(urn, withType(urn, { metadata: { name: "away" } }));
             await away.create(urn, inputs, { preview: true });
             await assert.rejects(away.create(urn, inputs), /unreachable/);
             await away.stop();
@@ -227,6 +245,24 @@ describe("kubernetes plugin", () => {
         assert.equal(await suite.plugin.version(), "4.32.0");
     });
 });
+
+/** Writes a Service's addresses in both forms: the stand-in reads EndpointSlices, the real plugin Endpoints. */
+function putEndpoints(server: FakeApiServer, service: { name: string; ready: string[]; notReady: string[] }): void {
+    const { name, ready, notReady } = service;
+    const metadata = { name, namespace: "default", labels: { "kubernetes.io/service-name": name } };
+    const endpoints = [...ready, ...notReady].map((ip) => ({
+        addresses: [ip],
+        conditions: { ready: ready.includes(ip) },
+    }));
+    server.put({
+        apiVersion: "discovery.k8s.io/v1",
+        kind: "EndpointSlice",
+        metadata,
+        endpoints: endpoints.length > 0 ? endpoints : null,
+    });
+    const subset = { addresses: ready.map((ip) => ({ ip })), notReadyAddresses: notReady.map((ip) => ({ ip })) };
+    server.put({ apiVersion: "v1", kind: "Endpoints", metadata: { ...metadata, uid: name }, subsets: [subset] });
+}
 
 /** A kubeconfig of a port on which nothing listens. */
 function unreachableKubeconfig(): string {

@@ -68,7 +68,7 @@ export class KubernetesPlugin implements ResourcePlugin {
         refuseSpecialTypes(resource.type);
         const named = withName(resource.name, plain(olds) as PropertyMap, plain(news) as PropertyMap);
         const object = await this.withNamespace(asObject(resource.type, named));
-        return { inputs: markSecrets(object, news), failures: [] };
+        return { inputs: markSecrets(containsUnknown(object) ? object : normalized(object), news), failures: [] };
     }
 
     async diff(resource: ResourceRef, { oldState, newInputs }: Change): Promise<DiffResult> {

@@ -53,7 +53,8 @@ const deployment: ReadinessCheck = async (object) => {
     const early = unobserved(object);
     if (early !== undefined) return early;
     if (progress?.reason === "ProgressDeadlineExceeded") {
-        return { ready: false, failed: true, observation: progress.message ?? "its progress deadline is exceeded" };
+        // The rollout can still finish.
+        return { ready: false, observation: progress.message ?? "its progress deadline is exceeded" };
     }
     return firstNotReady(
         counted("replicas updated", number(status["updatedReplicas"]), want),
@@ -102,13 +103,15 @@ const pod: ReadinessCheck = async (object) => {
     return { ready, observation: `phase ${phase}, ${ready ? "ready" : "not ready"}` };
 };
 
-/** Ready addresses behind a service, by its EndpointSlices. */
-async function readyEndpoints(service: string, namespace: string | undefined, api: ClusterApi, signal: AbortSignal) {
+/** Counts a Service's endpoints, except terminating ones, by its EndpointSlices. */
+async function countEndpoints(service: string, namespace: string | undefined, api: ClusterApi, signal: AbortSignal) {
     const kind = { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" };
     const slices = await api.list(kind, namespace, `kubernetes.io/service-name=${service}`, signal);
-    // a slice without endpoints has null in their place
-    const endpoints = slices.flatMap((slice) => (slice["endpoints"] ?? []) as { conditions?: { ready?: boolean } }[]);
-    return endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
+    const endpoints = slices
+        // a slice without endpoints has null in their place
+        .flatMap((slice) => (slice["endpoints"] ?? []) as { conditions?: { ready?: boolean; terminating?: boolean } }[])
+        .filter(({ conditions }) => conditions?.terminating !== true);
+    return { ready: endpoints.filter(({ conditions }) => conditions?.ready !== false).length, all: endpoints.length };
 }
 
 const service: ReadinessCheck = async (object, api, signal) => {
@@ -121,8 +124,8 @@ const service: ReadinessCheck = async (object, api, signal) => {
     const unselective = !isObject(spec["selector"]) || Object.keys(spec["selector"]).length === 0;
     const waits = spec["type"] !== "ExternalName" && spec["clusterIP"] !== "None" && !unselective;
     if (!waits) return { ready: true, observation: "needs no pods" };
-    const count = await readyEndpoints(name, namespace, api, signal);
-    return { ready: count > 0, observation: `${count} ready endpoints` };
+    const { ready, all } = await countEndpoints(name, namespace, api, signal);
+    return { ready: ready > 0 && ready === all, observation: `${ready} ready endpoints of ${all}` };
 };
 
 function addresses(object: KubernetesObject): number {
@@ -140,8 +143,8 @@ const ingress: ReadinessCheck = async (object, api, signal) => {
     const names = new Set(rules.flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend?.service?.name));
     for (const name of names) {
         if (name === undefined) continue;
-        const count = await readyEndpoints(name, object.metadata.namespace, api, signal);
-        if (count === 0) return { ready: false, observation: `service ${name} has no ready endpoints` };
+        const { ready } = await countEndpoints(name, object.metadata.namespace, api, signal);
+        if (ready === 0) return { ready: false, observation: `service ${name} has no ready endpoints` };
     }
     return { ready: addresses(object) > 0, observation: "no address in status.loadBalancer.ingress" };
 };

@@ -70,7 +70,7 @@ export async function untilReady(
         if (seen.observation !== said) remark(`waiting: ${seen.observation}`);
         said = seen.observation;
     }
-    const why = signal.aborted ? String(signal.reason.message) : `not ready within ${seconds} s`;
+    const why = signal.aborted ? String(signal.reason.message) : `timed out after ${seconds} s`;
     throw new NotReadyError(`${why}; last seen: ${seen.observation}`, current);
 }
 
@@ -96,6 +96,6 @@ export async function untilGone(inputs: KubernetesObject, live: KubernetesObject
         said = true;
     }
     const finalizers = (current.metadata["finalizers"] as string[] | undefined)?.join(", ") ?? "none";
-    const why = signal.aborted ? String(signal.reason.message) : `still there after ${seconds} s`;
+    const why = signal.aborted ? String(signal.reason.message) : `deletion timed out after ${seconds} s`;
     throw new NotReadyError(`${why}; finalizers: ${finalizers}`, current);
 }

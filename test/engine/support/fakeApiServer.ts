@@ -1,7 +1,10 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { parse } from "yaml";
 import { isObject } from "../../../lab/engine/protocol/values";
+import { discovery, resources } from "./fakeDiscovery";
+import { type ObjectList, serveWatch } from "./fakeWatch";
 
 /** An object as the server keeps it. */
 export interface StoredObject {
@@ -19,38 +22,23 @@ export interface SeenRequest {
     readonly body: unknown;
 }
 
-const resources: Readonly<Record<string, readonly [name: string, kind: string, namespaced: boolean][]>> = {
-    v1: [
-        ["namespaces", "Namespace", false],
-        ["configmaps", "ConfigMap", true],
-        ["secrets", "Secret", true],
-        ["services", "Service", true],
-        ["pods", "Pod", true],
-    ],
-    "apps/v1": [
-        ["deployments", "Deployment", true],
-        ["deployments/status", "Deployment", true],
-        ["daemonsets", "DaemonSet", true],
-        ["statefulsets", "StatefulSet", true],
-    ],
-    "batch/v1": [["jobs", "Job", true]],
-    "networking.k8s.io/v1": [["ingresses", "Ingress", true]],
-    "discovery.k8s.io/v1": [["endpointslices", "EndpointSlice", true]],
-    "policy/v1": [["poddisruptionbudgets", "PodDisruptionBudget", true]],
-    "rbac.authorization.k8s.io/v1": [["clusterroles", "ClusterRole", false]],
-};
+/** An entry of `managedFields`. The fake tracks managers by object, not by field. */
+export function managedBy(manager: string | null, operation: "Apply" | "Update", apiVersion = "v1") {
+    return { manager, operation, apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:metadata": {} } };
+}
 
 class Refusal extends Error {
     constructor(
         readonly code: number,
         readonly reason: string,
         message: string,
+        readonly details?: { kind: string; name: string },
     ) {
         super(message);
     }
 }
 
-/** As much of an API server as the plugin's contract needs: objects in memory, create, apply, dry run, delete. */
+/** As much of an API server as the plugin's contract needs: objects in memory, create, apply, dry run, watch, delete. */
 export class FakeApiServer {
     readonly objects = new Map<string, StoredObject>();
     readonly requests: SeenRequest[] = [];
@@ -110,10 +98,12 @@ export class FakeApiServer {
         return found;
     }
 
-    /** Takes an object away, as its controller does when its finalizers are done. */
+    /** Removes an object and its dependents, as happens when its finalizers are done. */
     remove(kind: string, name: string): void {
-        for (const [key, object] of this.objects) {
-            if (object.kind === kind && object.metadata.name === name) this.objects.delete(key);
+        const { uid } = this.existing(kind, name).metadata;
+        for (const [key, { metadata }] of this.objects) {
+            const owners = (metadata["ownerReferences"] ?? []) as { uid: string }[];
+            if (metadata["uid"] === uid || owners.some((owner) => owner.uid === uid)) this.objects.delete(key);
         }
     }
 
@@ -134,56 +124,59 @@ export class FakeApiServer {
         for await (const piece of request) pieces.push(piece as Buffer);
         const url = new URL(request.url ?? "", "http://fake");
         const text = Buffer.concat(pieces).toString();
-        const body: unknown = text === "" ? undefined : JSON.parse(text);
+        // The real plugin sends an apply patch as YAML.
+        const body: unknown = text === "" ? undefined : parse(text);
         const seen = { method: request.method ?? "", path: url.pathname, query: url.searchParams, body };
         this.requests.push(seen);
         const answer = (code: number, value: unknown): void => {
             response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify(value));
         };
         try {
-            answer(200, this.answer(seen));
+            // No bytes are a valid protobuf message: an OpenAPI document without schemas.
+            if (seen.path === "/openapi/v2") response.end();
+            else if (seen.query.has("watch")) serveWatch(response, () => this.answer(seen) as ObjectList);
+            else answer(200, this.answer(seen));
         } catch (error) {
             if (!(error instanceof Refusal)) throw error;
-            answer(error.code, { kind: "Status", status: "Failure", reason: error.reason, message: error.message });
+            const { code, reason, message, details } = error;
+            answer(code, { apiVersion: "v1", kind: "Status", status: "Failure", code, reason, message, details });
         }
     }
 
     private answer(request: SeenRequest): unknown {
-        if (request.path === "/version") return { gitVersion: "v1.36.3" };
+        if (discovery.has(request.path)) return discovery.get(request.path);
         const match =
             /^\/(?:api\/(?<core>v1)|apis\/(?<group>[^/]+\/[^/]+))(?:(?:\/namespaces\/(?<namespace>[^/]+))?\/(?<resource>[^/]+)(?:\/(?<name>[^/]+))?)?$/.exec(
                 request.path,
             );
         const { core, group, namespace = "", resource, name } = match?.groups ?? {};
         const apiVersion = core ?? group ?? "";
-        if (resource === undefined) return this.kinds(apiVersion);
-        this.find(apiVersion, ([plural]) => plural === resource);
+        const [, kind] = this.find(apiVersion, ([plural]) => plural === resource);
         const prefix = `${apiVersion}/${resource}/${namespace}/`;
-        return name === undefined ? this.collection(request, prefix, namespace) : this.single(request, prefix + name);
+        if (name !== undefined) return this.single(request, prefix + name);
+        if (request.method === "POST") return this.create(request, prefix, namespace);
+        const metadata = { resourceVersion: String(this.revision) };
+        return { apiVersion, kind: `${kind}List`, metadata, items: this.list(prefix, request.query) };
     }
 
-    private kinds(apiVersion: string): unknown {
-        const known = resources[apiVersion];
-        if (known === undefined) throw new Refusal(404, "NotFound", "the server could not find the requested resource");
-        return { resources: known.map(([name, kind, namespaced]) => ({ name, kind, namespaced })) };
+    private list(prefix: string, query: URLSearchParams): StoredObject[] {
+        const [key = "", value] = (query.get("labelSelector") ?? "").split("=");
+        const items = [...this.objects].filter(([path]) => path.startsWith(prefix)).map(([, object]) => object);
+        return items.filter(({ metadata }) => (metadata["labels"] as Record<string, string>)?.[key] === value);
     }
 
-    private collection({ method, body, query }: SeenRequest, prefix: string, namespace: string): unknown {
-        if (method === "GET") {
-            const [key = "", value] = (query.get("labelSelector") ?? "").split("=");
-            const items = [...this.objects].filter(([path]) => path.startsWith(prefix)).map(([, object]) => object);
-            return {
-                items: items.filter(({ metadata }) => (metadata["labels"] as Record<string, string>)?.[key] === value),
-            };
-        }
+    private create({ body, query }: SeenRequest, prefix: string, namespace: string): StoredObject {
         const object = body as StoredObject;
         if (namespace !== "" && this.get("Namespace", namespace) === undefined) {
-            throw new Refusal(404, "NotFound", `namespaces "${namespace}" not found`);
+            throw new Refusal(404, "NotFound", `namespaces "${namespace}" not found`, {
+                kind: "namespaces",
+                name: namespace,
+            });
         }
         if (this.objects.has(prefix + object.metadata.name)) {
             throw new Refusal(409, "AlreadyExists", `${object.kind} "${object.metadata.name}" already exists`);
         }
-        const managedFields = [{ manager: query.get("fieldManager"), operation: "Update" }];
+        const managedFields = [managedBy(query.get("fieldManager"), "Update", object.apiVersion)];
         return this.keep(prefix, { ...object, metadata: { ...object.metadata, managedFields } }, query);
     }
 
@@ -191,13 +184,14 @@ export class FakeApiServer {
         const { method, query, body } = request;
         const stored = this.objects.get(key);
         const prefix = key.slice(0, key.lastIndexOf("/") + 1);
-        if (method === "PATCH" && !Array.isArray(body)) return this.apply(prefix, stored, body as StoredObject, query);
+        if (method === "PATCH" && isObject(body)) return this.apply(prefix, stored, body as StoredObject, query);
         if (stored === undefined) throw new Refusal(404, "NotFound", `"${key}" not found`);
         if (method === "GET") return stored;
-        if (method === "PATCH") return this.jsonPatch(stored, body as { op: string; path: string; value: unknown }[]);
-        if (stored.metadata["finalizers"] === undefined) this.objects.delete(key);
+        if (method === "PATCH")
+            return this.jsonPatch(stored, (body ?? []) as { op: string; path: string; value: unknown }[]);
+        if (stored.metadata["finalizers"] === undefined) this.remove(stored.kind, stored.metadata.name);
         else stored.metadata["deletionTimestamp"] = new Date().toISOString();
-        return { kind: "Status", status: "Success" };
+        return { apiVersion: "v1", kind: "Status", status: "Success" };
     }
 
     private apply(prefix: string, stored: StoredObject | undefined, applied: StoredObject, query: URLSearchParams) {
@@ -210,7 +204,7 @@ export class FakeApiServer {
         const generation = Number(stored?.metadata["generation"] ?? 0) + 1;
         const metadata = { ...stored?.metadata, ...applied.metadata, generation };
         const kept = stored === undefined ? {} : { status: stored["status"] };
-        const managedFields = [{ manager: owner, operation: "Apply" }];
+        const managedFields = [managedBy(owner, "Apply", applied.apiVersion)];
         return this.keep(prefix, { ...applied, ...kept, metadata: { ...metadata, managedFields } }, query);
     }
 

@@ -27,12 +27,42 @@ export function deploymentOf(name: string, changes: PropertyMap = {}, annotation
     };
 }
 
-/** What the deployment controller writes when all replicas are there. */
-export function rolledOut(object: StoredObject): void {
-    if (object.kind !== "Deployment") return;
+/** Writes what the Deployment controller does when `ready` replicas are available, by default all. Ignores other kinds. */
+export function rollOut(server: FakeApiServer, object: StoredObject, ready?: number): void {
+    const { apiVersion, kind, metadata } = object;
+    if (kind !== "Deployment") return;
+    const { name, namespace = "default", uid, generation } = metadata;
     const replicas = Number((object["spec"] as PropertyMap)["replicas"]);
-    const counts = { replicas, updatedReplicas: replicas, availableReplicas: replicas };
-    object["status"] = { observedGeneration: object.metadata["generation"], ...counts };
+    const available = ready ?? replicas;
+    const annotations = { "deployment.kubernetes.io/revision": String(generation) };
+    const ownerReferences = [{ apiVersion, kind, name, uid }];
+    server.put({
+        apiVersion,
+        kind: "ReplicaSet",
+        metadata: {
+            name: `${name}-${generation}`,
+            namespace,
+            uid: `${uid}-${generation}`,
+            annotations,
+            ownerReferences,
+        },
+        spec: { replicas },
+        status: { readyReplicas: available },
+    });
+    const done = available === replicas;
+    const conditions = [
+        { type: "Available", status: done ? "True" : "False" },
+        { type: "Progressing", status: "True", reason: done ? "NewReplicaSetAvailable" : "ReplicaSetUpdated" },
+    ];
+    const counts = { replicas, updatedReplicas: replicas, availableReplicas: available };
+    metadata["annotations"] = { ...(metadata["annotations"] as object | undefined), ...annotations };
+    object["status"] = { observedGeneration: generation, conditions, ...counts };
+}
+
+/** Adds `apiVersion` and `kind`, as the SDK's resource classes do. */
+export function withType(urn: string, inputs: PropertyMap): PropertyMap {
+    const [, apiVersion = "", kind] = urn.split("::")[2]?.split(":") ?? [];
+    return { apiVersion: apiVersion.replace(/^core\//, ""), kind, ...inputs };
 }
 
 /** A kubernetes plugin with the engine and the API server it talks to; one for a whole suite. */
@@ -54,7 +84,8 @@ class KubernetesSuite {
         return PluginProcess.start(pluginCommand("QUORATE_KUBERNETES_PLUGIN", "kubernetes"), {
             engine: this.engine.address,
             cwd: this.directory,
-            env: { KUBECONFIG: join(this.directory, "none") },
+            // The real plugin leaves a copy of the kubeconfig in TMPDIR.
+            env: { KUBECONFIG: join(this.directory, "none"), TMPDIR: this.directory },
             config: { kubeconfig: secret(this.server.kubeconfig), ...config },
         });
     }
@@ -67,10 +98,13 @@ class KubernetesSuite {
 
     /** Inputs as the engine has them after check. @throws when check finds a failure. */
     readonly checked = async (urn: string, inputs: PropertyMap, olds: PropertyMap = {}): Promise<PropertyMap> => {
-        const result = await this.plugin.check(urn, inputs, olds);
+        const result = await this.plugin.check(urn, withType(urn, inputs), olds);
         if (result.failures.length > 0) throw new Error(JSON.stringify(result.failures));
         return result.inputs;
     };
+
+    /** For `server.onWrite`: completes a Deployment's rollout. */
+    readonly rolledOut = (object: StoredObject): void => rollOut(this.server, object);
 
     /** Checks and creates a resource. */
     readonly create = async (urn: string, inputs: PropertyMap) => {

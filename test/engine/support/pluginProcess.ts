@@ -7,17 +7,21 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import type { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { fromStruct, toStruct } from "../../../lab/engine/protocol/struct";
-import { PropertyMap } from "../../../lab/engine/protocol/values";
+import { PropertyMap, plain } from "../../../lab/engine/protocol/values";
 import { standInProgram } from "./standIns";
 
+/** A plugin's package name and command line. */
+export interface PluginCommand {
+    readonly name: "command" | "kubernetes";
+    readonly program: string;
+    readonly args: string[];
+}
+
 /** How to start the plugin under test: the one at the path in the variable, else the stand-in as the engine starts it. */
-export function pluginCommand(
-    variable: string,
-    standIn: "command" | "kubernetes",
-): { program: string; args: string[] } {
+export function pluginCommand(variable: string, name: PluginCommand["name"]): PluginCommand {
     const path = process.env[variable];
-    if (path !== undefined && path !== "") return { program: path, args: [] };
-    return { program: process.execPath, args: [standInProgram(standIn)] };
+    if (path !== undefined && path !== "") return { name, program: path, args: [] };
+    return { name, program: process.execPath, args: [standInProgram(name)] };
 }
 
 /** What diff said. */
@@ -45,7 +49,7 @@ export class PluginProcess {
 
     /** Starts a plugin in a folder and waits until it serves. */
     static async start(
-        command: { program: string; args: string[] },
+        command: PluginCommand,
         options: { engine: string; cwd: string; env?: NodeJS.ProcessEnv; config?: PropertyMap },
     ): Promise<PluginProcess> {
         const child = spawn(command.program, [...command.args, options.engine], {
@@ -66,6 +70,10 @@ export class PluginProcess {
         request.setSendsOldInputs(true);
         request.setSendsOldInputsToDelete(true);
         request.setArgs(toStruct(options.config ?? {}));
+        // The engine sends the configuration in both forms, and the real kubernetes plugin reads only this one.
+        for (const [key, value] of Object.entries(options.config ?? {})) {
+            request.getVariablesMap().set(`${command.name}:config:${key}`, String(plain(value)));
+        }
         await answered<messages.ConfigureResponse>((done) => client.configure(request, done));
         return plugin;
     }
