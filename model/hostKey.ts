@@ -31,6 +31,11 @@ export function fingerprint(key: Buffer): string {
     return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
+/** The signature algorithms to accept from a host whose pinned key has this type. Never SHA-1. */
+export function hostKeyAlgorithms(type: string): string[] {
+    return type === "ssh-rsa" ? ["rsa-sha2-512", "rsa-sha2-256"] : [type];
+}
+
 /** The keys in a text; none unless every line is a key or a comment. */
 function keysIn(text: string): readonly { readonly host: string; readonly type: string; readonly line: string }[] {
     const lines = text.split("\n").map((line) => line.trim());
@@ -65,8 +70,8 @@ function problemOf(line: string): string | undefined {
     return isWhole ? undefined : "is truncated or incompletely copied";
 }
 
-/** The texts of which a key consists, each behind its length; none when one is cut or something is left over. */
-function fieldsOf(key: Buffer): readonly Buffer[] {
+/** Splits SSH wire data into its length-prefixed strings. If the data is truncated, returns at most the first. */
+export function fieldsOf(key: Buffer): readonly Buffer[] {
     const fields: Buffer[] = [];
     for (let at = 0; at < key.length;) {
         const start = at + 4;

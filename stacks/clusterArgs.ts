@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
+import { formedCluster } from "../steps/machines";
+import { requireCliLogin } from "./cliLogin";
 import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
 import { identityHolder, joiningHosts, recordedOutputs, refuseUnsafeChanges, stagingNotice } from "./recorded";
@@ -17,6 +19,8 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const { inventory: recorded, kubeconfig } = await recordedOutputs();
     const { config, access } = readClusterSettings(recorded, cluster);
     refuseUnsafeChanges(config, recorded);
+    const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
+    if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun()) await requireCliLogin(config, agent);
     const notice = stagingNotice(config, recorded);
     if (notice !== undefined) await pulumi.log.warn(notice);
     return {

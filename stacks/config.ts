@@ -11,6 +11,7 @@ import { parses } from "../model/storedValues";
 import { releaseProblems } from "../steps/artifacts/catalogue";
 import { digestProblems } from "../steps/artifacts/digests";
 import type { ClusterAccess } from "../components/command/hostCommand";
+import { rsaHostKeyProblems } from "./hostKeyTypes";
 import { readPrivateKey } from "./sshKey";
 
 export interface ClusterSettings {
@@ -30,7 +31,7 @@ export function readClusterSettings(
 ): ClusterSettings {
     const parsed = parseWithRecordedDomain(withRecordedVersions(cluster ?? configuredCluster(), recorded), recorded);
     const config = withPresetOf(recorded, parsed);
-    const problems = [...releaseProblems(config), ...digestProblems(config)];
+    const problems = [...releaseProblems(config), ...digestProblems(config), ...rsaHostKeyProblems(config, recorded)];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
     const privateKey = readPrivateKey(recorded === undefined);
     return { config, access: { cluster: config.name, ssh: config.ssh, ...(privateKey && { privateKey }) } };

@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
 import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import { Duration } from "../../../model/duration";
-import { fingerprint } from "../../../model/hostKey";
+import { fingerprint, hostKeyAlgorithms } from "../../../model/hostKey";
 import { systemClock } from "../../base/clock";
 import { HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "./remote";
 
@@ -112,16 +112,12 @@ interface HostKeyPin {
     readonly expected: string;
 }
 
-const SIGNATURES: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = {
-    "ssh-rsa": ["rsa-sha2-512", "rsa-sha2-256"],
-};
-
 function hostKeyPin(host: RemoteHost): HostKeyPin {
     const [type = "", encoded = ""] = host.ssh.hostKey.trim().split(/\s+/);
     const pinned = Buffer.from(encoded, "base64");
     let refused: string | undefined;
     return {
-        algorithms: SIGNATURES[type] ?? [type as ServerHostKeyAlgorithm],
+        algorithms: hostKeyAlgorithms(type) as ServerHostKeyAlgorithm[],
         check(key) {
             if (key.equals(pinned)) return true;
             refused = fingerprint(key);
@@ -147,7 +143,7 @@ function translate(error: Error & { level?: string }, host: RemoteHost, pin: Hos
         return new RemoteError(
             host.name,
             `login as ${host.ssh.user} at ${where} refused: ${error.message}; pass the right key with ` +
-                "--identity or load it into the SSH agent",
+                "--identity or load it into the SSH agent (SSH certificates and hardware security keys are not supported)",
         );
     }
     return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${error.message}`);

@@ -43,7 +43,8 @@ export class OpenSshServer {
         readonly port: number,
     ) {}
 
-    static async start(): Promise<OpenSshServer> {
+    /** @param settings lines that take precedence over the distribution's configuration */
+    static async start(settings: readonly string[] = []): Promise<OpenSshServer> {
         const installed = await sshdRoot();
         const root = mkdtempSync(path.join(os.tmpdir(), "quorate-sshd-"));
         for (const name of [...HOST_KEY_TYPES, "client", "stranger"]) {
@@ -66,7 +67,7 @@ export class OpenSshServer {
         ];
         const stock = readFileSync(path.join(installed, "usr/share/openssh/sshd_config"), "utf8");
         const config = path.join(root, "sshd_config");
-        writeFileSync(config, [...overrides, stock.replaceAll(/^(Subsystem|Include).*/gm, "")].join("\n"));
+        writeFileSync(config, [...overrides, ...settings, stock.replaceAll(/^(Subsystem|Include).*/gm, "")].join("\n"));
         mkdirSync(path.join(root, "files"));
         execFileSync("chown", ["-R", `${USER_ID}:${USER_ID}`, root]);
         const libraries = path.join(installed, "usr/lib", `${os.machine()}-linux-gnu`);

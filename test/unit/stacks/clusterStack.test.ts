@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { utils } from "ssh2";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { type ClusterInventory, parseInventory } from "../../../model/inventory";
@@ -7,7 +13,7 @@ import { stringify } from "yaml";
 import program from "../../../stacks/index";
 import { RECIPIENTS } from "../../fakes/ageKeys";
 import { framed } from "../../fakes/remoteHost";
-import { testKey } from "../../fakes/sshServer";
+import { startSshServer, testKey, type TestSshServer } from "../../fakes/sshServer";
 import { testAuthority } from "../../fakes/testCertificates";
 import { configWith, inputWith, sampleInput } from "../model/sampleConfig";
 
@@ -52,6 +58,13 @@ const cluster = (input: unknown) => ({ "quorate:cluster": JSON.stringify(input) 
 const changed = (change: (input: ClusterConfigInput) => void) => cluster(inputWith(change));
 const known = <T>(output: pulumi.Output<T>) => (output as unknown as { promise(): Promise<T> }).promise();
 
+/** An SSH string: its length, then its content. */
+function field(...parts: Buffer[]): Buffer {
+    const bytes = Buffer.concat([Buffer.alloc(4), ...parts]);
+    bytes.writeUInt32BE(bytes.length - 4);
+    return bytes;
+}
+
 describe("the cluster stack", () => {
     const agent = process.env["SSH_AUTH_SOCK"];
     beforeEach(() => (process.env["SSH_AUTH_SOCK"] = "/run/agent"));
@@ -75,6 +88,56 @@ describe("the cluster stack", () => {
             assert.match(error.message, /quorate:sshPrivateKey: is a public key; store .* without passphrase, or/);
             return !error.message.includes(publicLine);
         });
+    });
+
+    describe("with an RSA host key", () => {
+        const hostKey = utils.generateKeyPairSync("rsa", { bits: 1024 }).public;
+        const pinned = (input: ClusterConfigInput) => {
+            input.hosts[2]!.hostKey = hostKey;
+            input.ssh = { proxy: { host: "bastion.example.org", hostKey } };
+        };
+        const refusal = /2 problems\n {2}hosts\[2\]\.hostKey: is an RSA key.*ssh-keyscan.*\n {2}ssh\.proxy\.hostKey: /;
+
+        it("refuses a new cluster, and names the keys to pin instead", () =>
+            assert.rejects(up(changed(pinned)), refusal));
+
+        it("refuses the first one in an existing cluster", () =>
+            assert.rejects(up(changed(pinned), clusterInventory(configWith(), "sha256:0a")), refusal));
+
+        it("runs for a cluster that was created with one", async () => {
+            const { inventory } = await up(changed(pinned), clusterInventory(configWith(pinned), "sha256:0a"));
+            assert.equal(parseInventory(await known(inventory!)).hosts[2]?.ssh.hostKey, hostKey);
+        });
+    });
+
+    describe("with only a hardware security key in the SSH agent", () => {
+        let bastion: TestSshServer;
+        let directory: string;
+        let settings: Record<string, string>;
+        const type = "sk-ssh-ed25519@openssh.com";
+        // SSH_AGENT_IDENTITIES_ANSWER with one key.
+        const identities = field(Buffer.from([12, 0, 0, 0, 1]), field(field(Buffer.from(type))), field());
+        const agent = createServer((socket) => socket.on("data", () => socket.write(identities)));
+        before(async () => {
+            directory = mkdtempSync(join(tmpdir(), "quorate-agent-"));
+            await once(agent.listen(join(directory, "socket")), "listening");
+            bastion = await startSshServer({ clientKey: testKey(), trouble: "silent target" });
+            const proxy = { host: "127.0.0.1", port: bastion.port, hostKey: bastion.hostKey };
+            settings = changed((input) => (input.ssh = { proxy }));
+        });
+        beforeEach(() => (process.env["SSH_AUTH_SOCK"] = join(directory, "socket")));
+        after(async () => {
+            agent.close();
+            await bastion.close();
+            rmSync(directory, { recursive: true });
+        });
+
+        it("refuses a new cluster, because quorate could not log in", () =>
+            assert.rejects(up(settings), /SSH_AUTH_SOCK: .*the login to bastion .* failed: .*authorized_keys/));
+
+        it("runs for an existing cluster", () => up(settings, clusterInventory(configWith(), "sha256:0a")));
+
+        it("runs with a stored private key", () => up({ ...settings, "quorate:sshPrivateKey": testKey().privateKey }));
     });
 
     it("exports the inventory in the clear and the kubeconfig as a secret", async () => {
