@@ -26,7 +26,7 @@ export function packageSettings(config: ClusterConfig, host: HostConfig): ShellS
     const packages = [
         ...(isNode(host) ? NODE_PACKAGES : []),
         ...(balances ? BALANCER_PACKAGES : []),
-        ...(balances && endpoint.kind === "pound" ? ["pound"] : []),
+        ...(balances && endpoint.kind === "pound" ? ["pound", "openssl"] : []),
         ...(isNode(host) && endpoint.localBalancer ? ["haproxy"] : []),
         ...(etcdHosts(config).includes(host) ? ETCD_PACKAGES : []),
         ...(host.role !== "load-balancer" && artifacts.source !== "bundle" ? ["ca-certificates"] : []),

@@ -67,6 +67,11 @@ describe("the step that prepares an accepted host", () => {
         assert.deepEqual(prepare("lb1").settings?.["held"], ["haproxy", "keepalived"]);
     });
 
+    it("installs openssl with Pound, whose certificates are requested and checked on the load balancer", () => {
+        const { settings } = prepare("lb1", (input) => (input.endpoint.kind = "pound"));
+        assert.ok((settings?.["packages"] as string[]).includes("openssl"));
+    });
+
     it("brings HAProxy to nodes with a load balancer of their own", () => {
         const local = (input: ClusterConfigInput) => (input.endpoint.localBalancer = true);
         const added = (name: string) => {
