@@ -14,6 +14,16 @@ export interface DebianRequest {
     /** `minbase`: a system that boots. `extract`: only files; nothing of the packages is run. */
     readonly variant: "minbase" | "extract";
     readonly packages: readonly string[];
+    /** Default: {@link debianSuite}. */
+    readonly suite?: string;
+    /** Packages that are only downloaded, with the dependencies that the system lacks, into one of its directories. */
+    readonly downloads?: Downloads;
+}
+
+interface Downloads {
+    readonly packages: readonly string[];
+    /** Absolute path in the new system. */
+    readonly directory: string;
 }
 
 /** Unpacks Debian packages and all they need into an empty folder. @throws LabError with the end of the output */
@@ -21,8 +31,19 @@ export async function unpackDebian(request: DebianRequest, directory: string, de
     const mirror = await machineDebianMirror();
     const options = ["--mode=root", `--variant=${request.variant}`, "--skip=output/dev"];
     const packages = [`--include=${request.packages.join(",")}`, '--aptopt=APT::Install-Recommends "false"'];
-    const target = [debianSuite, directory, ...(mirror ? [mirror] : [])];
-    await run("unshare", [...ownNamespaces, "mmdebstrap", ...options, ...packages, ...target], { onLine: detail });
+    const hooks = request.downloads ? [`--customize-hook=${downloadHook(request.downloads)}`] : [];
+    const target = [request.suite ?? debianSuite, directory, ...(mirror ? [mirror] : [])];
+    const command = ["mmdebstrap", ...options, ...packages, ...hooks, ...target];
+    await run("unshare", [...ownNamespaces, ...command], { onLine: detail });
+}
+
+/** Uses the machine's apt, which has the CA certificates that a mirror may need. */
+function downloadHook({ packages, directory }: Downloads): string {
+    const archives = `"$1${directory}"`;
+    return `set -e
+mkdir -p ${archives}/partial
+APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get --yes -o Dir::Cache::Archives=${archives} install --download-only --reinstall ${packages.join(" ")}
+rm -rf ${archives}/partial ${archives}/lock`;
 }
 
 /** The unpacked files of Debian packages and of what they need, as a folder in the cache. */

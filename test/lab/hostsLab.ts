@@ -50,6 +50,14 @@ export class HostsLab {
         return result.stdout.trim();
     }
 
+    /** Installs packages on a host from its local repository. */
+    async install(host: string, ...packages: readonly string[]): Promise<void> {
+        await this.on(
+            host,
+            `apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes ${packages.join(" ")}`,
+        );
+    }
+
     /** Runs a command over SSH as some user, where needed through another host on which that user has the same name. */
     login(user: string, host: string, command: string, through?: string): Promise<Finished> {
         const place = (name: string) => `${user}@${findHost(name).address}`;

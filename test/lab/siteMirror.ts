@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { sha256OfFile } from "../../lab/artifacts/imageArchive";
+import { ensureDebianFiles } from "../../lab/artifacts/debian";
 import { imageRecipes } from "../../lab/artifacts/imageCatalogue";
 import { architecture } from "../../lab/artifacts/versions";
 import { prepareLab } from "../../lab/prepare";
@@ -53,9 +54,10 @@ export class SiteMirror {
 
     /** @returns the value of `artifacts` */
     async start() {
-        const { bundle, image } = await prepareLab(new Progress());
+        const { bundle } = await prepareLab(new Progress());
+        const runc = path.join(await ensureDebianFiles("runc", ["runc"], new Progress()), "usr/sbin/runc");
         mkdirSync(this.at("files"), { recursive: true });
-        const checksums = await this.publishFiles(bundle.directory, path.join(image.lower.at(-1)!, "usr/sbin/runc"));
+        const checksums = await this.publishFiles(bundle.directory, runc);
         await this.startRegistry();
         this.servers.push(
             this.lab.startProgram("python3", "-m", "http.server", "-b", ADDRESS, "-d", this.at("files"), "8080"),

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Makes a local repository the host's only package source. Its security suite has version 2 of `patched` and `kept`, which are installed in
+# Adds a local repository to the host's package sources. Its security suite has version 2 of `patched` and `kept`, which are installed in
 # version 1, and a newer build of each package that quorate holds. The operator holds `kept`. Installing `patched` asks for a reboot.
 set -euo pipefail
 repository=/srv/updates
@@ -38,5 +38,4 @@ apt-mark hold kept >/dev/null
 cd dists/test-security
 printf 'Suite: test-security\nComponents: main\nDate: %s\nSHA256:\n %s %s %s\n' "$(date -Ru)" \
     "$(sha256sum "$index" | cut -d' ' -f1)" "$(stat -c %s "$index")" "$index" >Release
-rm -f /etc/apt/sources.list.d/*
-echo "deb [trusted=yes] file:$repository test-security main" >/etc/apt/sources.list
+echo "deb [trusted=yes] file:$repository test-security main" >/etc/apt/sources.list.d/updates.list

@@ -53,5 +53,8 @@ ${listening(2379)}`,
 
 /** Makes all of them what they are; the hosts run. */
 export async function makeForeign(lab: ClusterLab): Promise<void> {
-    for (const { name, made } of FOREIGN) await lab.on(name, made);
+    for (const { name, made } of FOREIGN) {
+        await lab.install(name, "openssl", "runc", "socat");
+        await lab.on(name, made);
+    }
 }

@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, readdirSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { imageRecipes } from "../../../lab/artifacts/imageCatalogue";
-import { labCgroup, machineCgroups } from "../../../lab/hosts/cgroups";
 import { timerSlackNs } from "../../../lab/hosts/supervisor";
+import { quoratePackages } from "../../../lab/image/packageRepository";
 import { machineFacts, machineFindings } from "../../../lab/machine";
 import { type PreparedLab, prepareLab } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
 import { until } from "../../../lab/wait";
 import { HostsLab } from "../hostsLab";
+import { assertNothingLeft, labProcesses } from "../leftovers";
 
 const bootId = "cat /proc/sys/kernel/random/boot_id";
 const coldBuild = 80 * 60_000;
@@ -40,11 +41,18 @@ describe("lab hosts", function () {
         assert.equal(await hosts.on("w1", "hostname; hostname -I"), "w1\n10.89.0.31");
     });
 
-    it("start with every unit well and nothing running that is to be configured", async () => {
+    it("start with every unit healthy", async () => {
         assert.equal(await hosts.on("w1", "systemctl is-system-running --wait || systemctl --failed"), "running");
-        const services = "haproxy keepalived pound";
-        assert.equal(await hosts.on("w1", `systemctl is-enabled ${services} || true`), "disabled\ndisabled\ndisabled");
-        assert.equal(await hosts.on("w1", `systemctl is-active ${services} || true`), "inactive\ninactive\ninactive");
+    });
+
+    it("lack the packages that quorate installs, and can install them without a network", async () => {
+        const installed = async () => {
+            const all = await hosts.on("w1", "dpkg --get-selections | cut -f1");
+            return quoratePackages.filter((name) => all.split("\n").includes(name));
+        };
+        assert.deepEqual(await installed(), ["tar"]);
+        await hosts.install("w1", ...quoratePackages);
+        assert.deepEqual(await installed(), quoratePackages);
     });
 
     it("let the timers of their programs be late", async () => {
@@ -199,37 +207,4 @@ function seen(connection: { seen: string }, expected: RegExp): Promise<string> {
         satisfied: (text) => expected.test(text),
         describe: (text) => text || "nothing",
     });
-}
-
-/** Command lines of processes that work on files of that state folder, this test run excepted. */
-function labProcesses(state: string): string[] {
-    return readdirSync("/proc")
-        .filter((entry) => /^\d+$/.test(entry))
-        .map((pid) => read(`/proc/${pid}/cmdline`).replaceAll("\0", " "))
-        .filter((commandLine) => commandLine.includes(`${state}/hosts/`));
-}
-
-async function assertNothingLeft(hosts: HostsLab): Promise<void> {
-    assert.deepEqual(labProcesses(hosts.state), []);
-    assert.ok(!read("/proc/self/mountinfo").includes(hosts.state));
-    for (const hierarchy of machineCgroups().hierarchies) {
-        assert.ok(!readdirSync(hierarchy).includes(labCgroup(hosts.state)), hierarchy);
-    }
-    const links = await hosts.inNamespace(["ip", "-brief", "link"]);
-    assert.deepEqual(
-        links.stdout
-            .trim()
-            .split("\n")
-            .map((line) => line.split(" ")[0]),
-        ["lo"],
-    );
-    assert.ok(!readdirSync(path.dirname(hosts.state)).includes("state"));
-}
-
-function read(file: string): string {
-    try {
-        return readFileSync(file, "utf8");
-    } catch {
-        return "";
-    }
 }
