@@ -4,6 +4,7 @@ import { removeAbandonedEntries } from "./cache";
 import { type BootReport, bootHosts } from "./hosts";
 import { ensureBaseImage } from "./image/baseImage";
 import { type HostImage, type ReleaseBundle, ensureImage } from "./image/hostImage";
+import { ensureVmImage } from "./image/vmImage";
 import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
@@ -32,6 +33,16 @@ export async function prepareLab(progress: Progress, release: ReleaseName = "cur
         ensureImage(base, [{ release, bundle }, ...later], progress),
     );
     return { bundle, image, pulumi };
+}
+
+/** The image for new hosts with these traits. Only a virtual machine needs more than {@link prepareLab} provides. */
+export async function prepareImage(
+    progress: Progress,
+    release: ReleaseName,
+    traits: readonly string[],
+): Promise<HostImage> {
+    const { image } = await prepareLab(progress, release);
+    return traits.includes("vm") ? ensureVmImage(image, progress) : image;
 }
 
 /** Unlike `Promise.all`, a failure waits for the other task, which must finish or remove its cache entry. */

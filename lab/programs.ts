@@ -26,7 +26,13 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     zsh: ["zsh"],
     fish: ["fish"],
     shellcheck: ["shellcheck"],
+    "qemu-system-x86_64": ["qemu-system-x86"],
+    mke2fs: ["e2fsprogs"],
+    mkswap: ["util-linux"],
 };
+
+/** What a virtual machine needs in addition to {@link hostPrograms}. */
+export const vmPrograms: readonly string[] = ["qemu-system-x86_64", "mke2fs", "mkswap"];
 
 /** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
 const onDemand = [
@@ -43,6 +49,7 @@ const onDemand = [
     "zsh",
     "fish",
     "shellcheck",
+    ...vmPrograms,
 ];
 
 /** What hosts need of the machine. */

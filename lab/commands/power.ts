@@ -1,7 +1,7 @@
 import { LabError, exitCode } from "../errors";
 import { bootHosts, parseTraits, powerOff } from "../hosts";
 import { whileLocked } from "../lock";
-import { prepareLab } from "../prepare";
+import { prepareImage } from "../prepare";
 import { Progress } from "../progress";
 import { labReleaseName } from "../releaseChoice";
 import { findHost } from "../topology";
@@ -21,7 +21,7 @@ export async function power(list: string, state: string, traitList = ""): Promis
             return;
         }
         if (state !== "on") throw new LabError(`power ${list} ${state}; expected on or off`, exitCode.usage);
-        const { image } = await prepareLab(progress, await labReleaseName());
+        const image = await prepareImage(progress, await labReleaseName(), traits);
         await progress.during(`${hosts.join(" ")} on`, () => bootHosts(hosts, image, traits));
     });
 }

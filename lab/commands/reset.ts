@@ -1,7 +1,7 @@
 import { forgetApplied } from "../cluster/applied";
 import { parseTraits, resetHosts } from "../hosts";
 import { whileLocked } from "../lock";
-import { prepareLab } from "../prepare";
+import { prepareImage } from "../prepare";
 import { labProfile } from "../profiles";
 import { Progress } from "../progress";
 import { labReleaseName } from "../releaseChoice";
@@ -19,7 +19,7 @@ export async function reset(names: readonly string[], options: ResetOptions = {}
     const hosts = names.length > 0 ? names.map((name) => findHost(name).name) : (await labProfile()).hosts;
     const progress = new Progress();
     await whileLocked(async () => {
-        const { image } = await prepareLab(progress, await labReleaseName());
+        const image = await prepareImage(progress, await labReleaseName(), renewal.traits);
         await forgetApplied();
         await progress.during(`new hosts ${hosts.join(" ")}`, () => resetHosts(hosts, image, renewal));
     });

@@ -1,11 +1,11 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { chmod, open, readFile, writeFile } from "node:fs/promises";
 import os from "node:os";
 import type { HostImage } from "../image/hostImage";
 import { LabError } from "../errors";
 import { copyContainerdStore } from "../image/containerdStore";
-import { ensureNetwork, removeHostPort } from "../network/bridge";
+import { addTapPort, ensureNetwork, removeHostPort } from "../network/bridge";
 import { type LabHost, findHost } from "../topology";
 import { claimState } from "./claim";
 import { createHostCgroups, hostCgroups, hostProcesses, machineCgroups } from "./cgroups";
@@ -13,8 +13,11 @@ import { type HostFolders, createHostFolders, hostFolders } from "./folders";
 import { writeHostFiles } from "./hostFiles";
 import { ensureKeys } from "./keys";
 import { mountHost } from "./mounts";
+import { machineAccelerator } from "./qemu";
 import { awaitSsh } from "./reachable";
 import { type BootSettings, renderSupervisor } from "./supervisor";
+import { hostTraits, isVm } from "./traits";
+import { createVmDisks } from "./vmDisks";
 
 /** What {@link bootHosts} found and did. */
 export interface BootReport {
@@ -28,7 +31,7 @@ export interface BootReport {
  * Starts the named hosts that do not run, all at once, and returns when every one of them answers SSH. New hosts are
  * made from the image; hosts that exist keep what they hold.
  *
- * @param traits those of new hosts
+ * @param traits those of new hosts; with `vm`, the image must come from `ensureVmImage`
  * @throws LabError when a host exists already and traits are asked for that it has not
  */
 export async function bootHosts(
@@ -41,9 +44,9 @@ export async function bootHosts(
     await ensureNetwork();
     await ensureKeys();
     const results = await Promise.all(hosts.map((host) => bootIfDown(host, image, traits)));
-    await Promise.all(hosts.map(awaitSsh));
-    const namesWhere = (key: "started" | "outdated"): string[] => names.filter((_, index) => results[index]?.[key]);
-    return { started: namesWhere("started"), outdated: namesWhere("outdated") };
+    await Promise.all(hosts.map((host, index) => awaitSsh(host, results[index]?.supervisor)));
+    const namesWith = (key: keyof Boot): string[] => names.filter((_, index) => results[index]?.[key]);
+    return { started: namesWith("supervisor"), outdated: namesWith("outdated") };
 }
 
 /** Starts one host; spare hosts as well. */
@@ -56,27 +59,30 @@ export function isRunning(name: string): boolean {
     return hostProcesses(machineCgroups(), name).length > 0;
 }
 
-async function bootIfDown(
-    host: LabHost,
-    image: HostImage,
-    traits: readonly string[],
-): Promise<{ started: boolean; outdated: boolean }> {
-    const folders = hostFolders(host.name);
-    await createHostFolders(folders);
-    await requireTraits(host, folders, traits);
-    const outdated = await mountHost(folders, image.lower);
-    if (isRunning(host.name)) return { started: false, outdated };
-    if (!existsSync(folders.prepared)) await prepare(host, folders, image, traits);
-    await removeHostPort(host.name);
-    await launch(host, folders);
-    return { started: true, outdated };
+interface Boot {
+    /** Set if the host was started now. */
+    readonly supervisor?: ChildProcess;
+    readonly outdated: boolean;
 }
 
-/** A host gets its traits when it is made. */
-async function requireTraits(host: LabHost, folders: HostFolders, traits: readonly string[]): Promise<void> {
-    const has = await readFile(folders.prepared, "utf8").catch(() => undefined);
-    if (has === undefined || traits.length === 0 || has === traits.join(",")) return;
-    const wanted = traits.join(",");
+async function bootIfDown(host: LabHost, image: HostImage, wanted: readonly string[]): Promise<Boot> {
+    const folders = hostFolders(host.name);
+    await createHostFolders(folders);
+    const traits = requireTraits(host, wanted);
+    const vm = traits.includes("vm");
+    const outdated = vm ? false : await mountHost(folders, image.lower);
+    if (isRunning(host.name)) return { outdated };
+    if (!existsSync(folders.prepared)) await prepare(host, folders, image, traits);
+    await removeHostPort(host.name);
+    if (vm) await addTapPort(host.name);
+    return { supervisor: await launch(host, folders), outdated };
+}
+
+/** A host gets its traits when it is made. @returns those that it has, or will have */
+function requireTraits(host: LabHost, traits: readonly string[]): readonly string[] {
+    const existing = hostTraits(host.name) ?? traits;
+    const [has, wanted] = [existing.join(","), traits.join(",")];
+    if (wanted === "" || has === wanted) return existing;
     throw new LabError(
         `${host.name} was created with ${has ? `traits ${has}` : "no traits"}; recreate it: npm run lab -- ` +
             `reset ${host.name} --traits ${wanted}`,
@@ -89,20 +95,25 @@ async function prepare(
     image: HostImage,
     traits: readonly string[],
 ): Promise<void> {
-    const isNode = host.role === "controlPlane" || host.role === "worker";
-    await copyContainerdStore(isNode ? image.containerdStore : undefined, folders.data.containerd);
-    await writeHostFiles(host, folders, traits);
+    const store = host.role === "controlPlane" || host.role === "worker" ? image.containerdStore : undefined;
+    if (traits.includes("vm")) {
+        await createVmDisks(host, folders, image.lower, store, traits);
+    } else {
+        await copyContainerdStore(store, folders.data.containerd);
+        await writeHostFiles(host, folders, traits);
+    }
     await writeFile(folders.prepared, traits.join(","));
 }
 
 /** Hands the host to a supervisor of its own that outlives this program. */
-async function launch(host: LabHost, folders: HostFolders): Promise<void> {
+async function launch(host: LabHost, folders: HostFolders): Promise<ChildProcess> {
     const layout = machineCgroups();
     await createHostCgroups(layout, host);
     const settings: BootSettings = {
         cgroupVersion: layout.version,
         cgroups: hostCgroups(layout, host.name),
         kernelWithConfig: existsSync("/proc/config.gz") ? os.release() : undefined,
+        accelerator: isVm(host.name) ? machineAccelerator() : undefined,
     };
     await writeFile(folders.supervisor, renderSupervisor(host, folders, settings));
     await chmod(folders.supervisor, 0o755);
@@ -114,6 +125,7 @@ async function launch(host: LabHost, folders: HostFolders): Promise<void> {
     });
     child.unref();
     await log.close();
+    return child;
 }
 
 /** The last lines of a host's console, for errors. */

@@ -11,6 +11,8 @@ export interface HostFolders {
     readonly work: string;
     /** Real folders behind the host's /var/lib/containerd, kubelet and etcd: overlays cannot hold overlays. */
     readonly data: Readonly<Record<DataFolder, string>>;
+    /** The files of a virtual machine, which uses neither the overlay nor `data`. */
+    readonly vm: Readonly<Record<"disk" | "swap" | "kernel" | "initrd", string>>;
     readonly consoleLog: string;
     readonly supervisor: string;
     readonly supervisorPid: string;
@@ -24,7 +26,11 @@ type DataFolder = "containerd" | "kubelet" | "etcd";
 
 /** The folders of one host; nothing is created. */
 export function hostFolders(name: string): HostFolders {
-    const directory = statePath("hosts", name);
+    return foldersIn(statePath("hosts", name));
+}
+
+/** The same layout in any directory. */
+export function foldersIn(directory: string): HostFolders {
     const inside = (entry: string): string => path.join(directory, entry);
     return {
         directory,
@@ -32,6 +38,7 @@ export function hostFolders(name: string): HostFolders {
         upper: inside("upper"),
         work: inside("work"),
         data: { containerd: inside("containerd"), kubelet: inside("kubelet"), etcd: inside("etcd") },
+        vm: { disk: inside("disk.img"), swap: inside("swap.img"), kernel: inside("vmlinuz"), initrd: inside("initrd") },
         consoleLog: inside("console.log"),
         supervisor: inside("supervise.sh"),
         supervisorPid: inside("supervisor.pid"),

@@ -25,10 +25,11 @@ function renderHosts(host: LabHost): string {
     return [...own, ...all, ""].join("\n");
 }
 
+/** A virtual machine's interface has a name from udev, such as ens3. */
 function renderNetwork({ address }: LabHost): string {
     const { hostInterface, prefixLength, gateway } = labNetwork;
     return `[Match]
-Name=${hostInterface}
+Name=${hostInterface} en*
 
 [Network]
 Address=${address}/${prefixLength}

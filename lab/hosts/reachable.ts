@@ -1,18 +1,35 @@
+import type { ChildProcess } from "node:child_process";
 import net from "node:net";
 import { LabError } from "../errors";
 import type { LabHost } from "../topology";
 import { until } from "../wait";
+import { isVm } from "./traits";
 
-const bootDeadline = 120_000;
+/** In milliseconds. An emulated machine that is busy takes many seconds to start an SSH session. */
+const timeouts = {
+    container: { boot: 120_000, greeting: 2_000 },
+    vm: { boot: 600_000, greeting: 30_000 },
+} as const;
 
-/** Returns when the host's SSH server greets. @throws LabError after two minutes */
-export async function awaitSsh(host: LabHost): Promise<void> {
+const timeoutsOf = (host: LabHost) => timeouts[isVm(host.name) ? "vm" : "container"];
+
+/**
+ * Returns when the host's SSH server greets.
+ *
+ * @param supervisor the process that has just started the host
+ * @throws LabError when the supervisor exits, or after two minutes (ten for a virtual machine)
+ */
+export async function awaitSsh(host: LabHost, supervisor?: ChildProcess): Promise<void> {
+    const hint = `see: npm run lab -- console ${host.name}`;
     await until({
         what: `${host.name} (${host.address}) to be reachable over SSH`,
-        deadlineMs: bootDeadline,
-        observe: () => sshGreeting(host.address, 1_000),
+        deadlineMs: timeoutsOf(host).boot,
+        observe: () => {
+            if (typeof supervisor?.exitCode === "number") throw new LabError(`${host.name} failed to boot; ${hint}`);
+            return sshGreeting(host);
+        },
         satisfied: ({ greeting }) => greeting !== undefined,
-        describe: ({ problem }) => `${problem}; see: npm run lab -- console ${host.name}`,
+        describe: ({ problem }) => `${problem}; ${hint}`,
     });
 }
 
@@ -23,9 +40,10 @@ export interface Greeting {
 }
 
 /** Dials port 22 and reads the server's version line. Never throws. */
-export function sshGreeting(address: string, timeoutMs: number): Promise<Greeting> {
+export function sshGreeting(host: LabHost): Promise<Greeting> {
+    const timeoutMs = timeoutsOf(host).greeting;
     return new Promise((resolve) => {
-        const socket = net.connect({ host: address, port: 22 });
+        const socket = net.connect({ host: host.address, port: 22 });
         const end = (result: Greeting): void => {
             clearTimeout(timer);
             socket.destroy();
@@ -43,7 +61,7 @@ export function sshGreeting(address: string, timeoutMs: number): Promise<Greetin
 
 /** Checks that an answer was given to a name the lab knows. @throws LabError when the host does not answer */
 export async function requireReachable(host: LabHost): Promise<void> {
-    const { problem } = await sshGreeting(host.address, 2_000);
+    const { problem } = await sshGreeting(host);
     if (problem)
         throw new LabError(
             `${host.name} is unreachable over SSH: ${problem}; start it: npm run lab -- power ${host.name} on`,

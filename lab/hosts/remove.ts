@@ -62,10 +62,11 @@ function strayProcesses(): number[] {
     return ours.map(({ pid }) => pid);
 }
 
-/** Whether a command line is one of a supervisor or a container whose files are below that folder. */
+/** Whether a command line is one of a supervisor, a container or a virtual machine whose files are below that folder. */
 export function belongsToLab(words: readonly string[], hosts: string): boolean {
     const [program = "", ...args] = words;
     const runs = (name: string): boolean => program === name || program.endsWith(`/${name}`);
     if (runs("systemd-nspawn")) return args.some((word) => word.startsWith(`--directory=${hosts}/`));
+    if (runs("qemu-system-x86_64")) return args.some((word) => word.startsWith(`file=${hosts}/`));
     return runs("sh") && (args[0] ?? "").startsWith(`${hosts}/`) && (args[0] ?? "").endsWith("/supervise.sh");
 }

@@ -7,6 +7,7 @@ import { isRunning } from "./boot";
 import { hostCgroups, machineCgroups } from "./cgroups";
 import { hostFolders } from "./folders";
 import { sshGreeting } from "./reachable";
+import { isVm } from "./traits";
 
 /** One host as it is right now. */
 export interface HostStatus extends LabHost {
@@ -29,7 +30,7 @@ async function hostStatus(host: LabHost): Promise<HostStatus> {
     const exists = existsSync(hostFolders(host.name).prepared);
     const running = isRunning(host.name);
     const [answers, memoryBytes, diskBytes] = await Promise.all([
-        running && sshGreeting(host.address, 2_000).then(({ greeting }) => greeting !== undefined),
+        running && sshGreeting(host).then(({ greeting }) => greeting !== undefined),
         running ? memoryOf(host.name) : 0,
         exists ? diskOf(host.name) : 0,
     ]);
@@ -52,8 +53,11 @@ export function anonymousMemory(statistics: string): number | undefined {
 }
 
 async function diskOf(name: string): Promise<number> {
-    const { upper, data } = hostFolders(name);
+    const { upper, data, vm } = hostFolders(name);
     const own = ["-xdev", "-type", "f", "-links", "1", "-printf", "%b\n"];
-    const blocks = await finish("find", [upper, ...Object.values(data), ...own]);
+    const blocks = await finish("find", [
+        ...(isVm(name) ? Object.values(vm) : [upper, ...Object.values(data)]),
+        ...own,
+    ]);
     return blocks.stdout.split("\n").reduce((sum, line) => sum + Number(line) * 512, 0);
 }

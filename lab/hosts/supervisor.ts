@@ -1,5 +1,6 @@
 import { type LabHost, labNetwork } from "../topology";
 import type { HostFolders } from "./folders";
+import { type Accelerator, qemuCommand } from "./qemu";
 
 /** What the machine decides about how a host is started. */
 export interface BootSettings {
@@ -8,6 +9,8 @@ export interface BootSettings {
     readonly cgroups: readonly string[];
     /** `uname -r`, when the machine shows its kernel's configuration; kubeadm reads it. */
     readonly kernelWithConfig?: string | undefined;
+    /** Set if the host is a virtual machine. */
+    readonly accelerator?: Accelerator | undefined;
 }
 
 /** systemd-nspawn's exit status when the host has asked for a reboot. */
@@ -46,7 +49,10 @@ const legacyInitArguments = ["SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1", "systemd.un
 export function renderSupervisor(host: LabHost, folders: HostFolders, settings: BootSettings): string {
     const legacy = settings.cgroupVersion === 1;
     const start = legacy ? ["env", "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0"] : [...enterUnifiedGroup, ...settings.cgroups];
-    const command = [...start, "systemd-nspawn", ...nspawnArguments(host, folders, settings)];
+    const boot = settings.accelerator
+        ? qemuCommand(host, folders, settings.accelerator)
+        : ["systemd-nspawn", ...nspawnArguments(host, folders, settings)];
+    const command = [...start, ...boot];
     return `#!/bin/sh
 # Keeps lab host ${host.name} running. Removed by: npm run lab -- down
 groups="${settings.cgroups.join(" ")}"

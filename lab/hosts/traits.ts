@@ -1,6 +1,8 @@
+import { existsSync, readFileSync } from "node:fs";
 import { LabError, exitCode } from "../errors";
 import { COMMA_LOCALE } from "../image/strangeParts";
 import { labNetwork } from "../topology";
+import { hostFolders } from "./folders";
 
 /** One way in which a site's host is not a plain one. */
 export interface Trait {
@@ -14,6 +16,8 @@ export interface Trait {
     readonly shell?: string;
     /** Traits without which it means nothing. */
     readonly needs?: readonly string[];
+    /** Traits with which it cannot be combined. */
+    readonly excludes?: readonly string[];
 }
 
 /** The user of hosts that root cannot reach. */
@@ -79,7 +83,23 @@ export const TRAITS: Readonly<Record<string, Trait>> = {
         files: { "etc/locale.conf": `LANG=${COMMA_LOCALE}\n` },
         environment: { LANG: COMMA_LOCALE, LC_ALL: COMMA_LOCALE },
     },
+    vm: {
+        is: "a virtual machine with its own kernel: Debian 12, cgroup v2, swap, loadable modules",
+        // Only the containers' image has these shells and this locale.
+        excludes: ["fish", "csh", "comma"],
+    },
 };
+
+/** The traits with which a host was created; undefined if it does not exist. */
+export function hostTraits(name: string): readonly string[] | undefined {
+    const { prepared } = hostFolders(name);
+    return existsSync(prepared) ? readFileSync(prepared, "utf8").split(",").filter(Boolean) : undefined;
+}
+
+/** Whether a host exists and is a virtual machine. */
+export function isVm(name: string): boolean {
+    return hostTraits(name)?.includes("vm") ?? false;
+}
 
 /** Reads a list of traits as it is typed: `deploy,dash`. @throws LabError naming what is wrong and every trait there is */
 export function parseTraits(text: string): readonly string[] {
@@ -96,6 +116,9 @@ export function parseTraits(text: string): readonly string[] {
         const lacking = (TRAITS[name]?.needs ?? []).filter((needed) => !names.includes(needed));
         if (lacking.length > 0)
             throw new LabError(`trait ${name} needs ${lacking.join(", ")}: add it to the list`, exitCode.usage);
+        const excluded = (TRAITS[name]?.excludes ?? []).filter((other) => names.includes(other));
+        if (excluded.length > 0)
+            throw new LabError(`trait ${name} cannot be combined with ${excluded.join(", ")}`, exitCode.usage);
     }
     const shells = names.filter((name) => TRAITS[name]?.shell !== undefined);
     if (shells.length > 1) throw new LabError(`${shells.join(" and ")}: a user has one login shell`, exitCode.usage);

@@ -39,6 +39,13 @@ export function hostPort(host: string): string {
     return `vb-${host}`;
 }
 
+/** Connects a virtual machine's tap device to the bridge. systemd-nspawn does the equivalent for a container. */
+export async function addTapPort(host: string): Promise<void> {
+    await run("ip", ["tuntap", "add", hostPort(host), "mode", "tap"]);
+    // A bridge takes the lowest MAC address of its ports, and a change would invalidate the hosts' ARP caches.
+    await run("ip", ["link", "set", hostPort(host), "address", "fe:ff:ff:ff:ff:ff", "master", labNetwork.bridge, "up"]);
+}
+
 /** Pulls a host's cable: from now on no packet reaches it or leaves it, and nothing tells its peers so. */
 export async function unplug(host: string): Promise<void> {
     await finish("ip", ["link", "set", hostPort(host), "down"]);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { LabError } from "../../../lab/errors";
-import { ensurePrograms } from "../../../lab/programs";
+import { ensurePrograms, hostPrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 
 describe("lab programs", () => {
@@ -12,6 +12,10 @@ describe("lab programs", () => {
 
     it("are left alone when they are there", async () => {
         await ensurePrograms(["unshare"], silent);
+    });
+
+    it("do not include QEMU for a lab of containers", () => {
+        assert.ok(!hostPrograms.some((program) => program.startsWith("qemu")));
     });
 
     it("are named, with the packages that bring them, where they cannot be installed", async () => {

@@ -6,6 +6,8 @@ describe("lab hosts: whose process is it", () => {
     const cases: [string, string[], boolean][] = [
         ["a container of this lab", ["systemd-nspawn", "--quiet", `--directory=${hosts}/w1/root`], true],
         ["a container by full path", ["/usr/bin/systemd-nspawn", `--directory=${hosts}/w1/root`], true],
+        ["a virtual machine", ["qemu-system-x86_64", "-drive", `file=${hosts}/w5/disk.img,format=raw`], true],
+        ["somebody else's virtual machine", ["qemu-system-x86_64", "-drive", "file=/srv/web.img"], false],
         ["a supervisor", ["/bin/sh", `${hosts}/w1/supervise.sh`], true],
         ["another lab's container", ["systemd-nspawn", "--directory=/var/lib/other/hosts/w1/root"], false],
         ["somebody else's container", ["systemd-nspawn", "-b", "-D", "/srv/web"], false],

@@ -85,6 +85,15 @@ status=$(head -1 ${lab.path("statuses")}); sed -i 1d ${lab.path("statuses")}; ex
         assert.match(readFileSync(hostFolders("w1").consoleLog, "utf8"), /w1 ended with status 1/);
     });
 
+    it("runs a virtual machine with QEMU, on KVM or emulated", () => {
+        for (const accelerator of ["kvm", "tcg"] as const) {
+            const script = renderSupervisor(w1, hostFolders("w1"), { cgroupVersion: 2, cgroups: ["/g"], accelerator });
+            assert.match(script, new RegExp(`qemu-system-x86_64 [^]* -accel \\\\\\s+${accelerator}\\b`));
+            assert.match(script, /,mac=52:54:0a:59:00:1f /);
+            assert.doesNotMatch(script, /systemd-nspawn/);
+        }
+    });
+
     it("is a valid script in either cgroup version", async () => {
         for (const cgroupVersion of [1, 2] as const) {
             const script = renderSupervisor(w1, hostFolders("w1"), { cgroupVersion, cgroups: [lab.path("a b")] });

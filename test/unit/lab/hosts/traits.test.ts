@@ -19,6 +19,11 @@ describe("lab hosts: traits", () => {
         assert.throws(() => parseTraits("deploy,dash,fish"), refusal("dash and fish: a user has one login shell"));
     });
 
+    it("are refused for a virtual machine if only the containers' image supports them", () => {
+        assert.deepEqual(parseTraits("vm,deploy,dash"), ["deploy", "dash", "vm"]);
+        assert.throws(() => parseTraits("vm,deploy,fish"), refusal("trait vm cannot be combined with fish"));
+    });
+
     it("share the file of environment variables", () => {
         const environment = traitFiles(["proxied", "comma"], "key")["etc/environment"] ?? "";
         assert.match(environment, /^HTTPS_PROXY=http:\/\/10\.89\.0\.1:3128$/m);
