@@ -9,7 +9,7 @@ import { type SystemSettings, commonSettings, configureSystem } from "./systemSe
 
 const packages = [
     ...["systemd", "systemd-sysv", "dbus", "openssh-server", "jq", "iproute2", "ipset", "iputils-ping"],
-    ...["kmod", "procps", "mount", "util-linux", "xz-utils", "sudo", "tcsh"],
+    ...["kmod", "procps", "mount", "util-linux", "xz-utils", "sudo", "tcsh", "eatmydata"],
 ];
 
 /** Also in the repository, for tests of automatic updates: a library that most services use, and what restarts them. */
@@ -21,6 +21,14 @@ apt-get update
 apt-get install --simulate ${quoratePackages.join(" ")} >/tmp/plan
 DEBIAN_FRONTEND=noninteractive apt-get install --yes $(awk '$1 == "Inst" && $2 ~ /^lib/ { print $2 }' /tmp/plan)
 rm -rf /tmp/plan /var/lib/apt/lists/* /var/cache/apt/*.bin`;
+
+/** Even with unsafe-io, dpkg calls fsync about 200 times for a node's packages, on the disk that all hosts share. */
+const dpkgWithoutFsync = `set -e
+mkdir /usr/libexec/lab
+ln -s /usr/bin/eatmydata /usr/libexec/lab/dpkg
+echo 'Dir::Bin::dpkg "/usr/libexec/lab/dpkg";' >/etc/apt/apt.conf.d/10lab`;
+
+const scripts = [repositoryScript, installLibraries, dpkgWithoutFsync];
 
 /** A container's kernel interfaces are read-only until this unit has run. */
 const writableKernel = `[Unit]
@@ -48,12 +56,11 @@ const system: SystemSettings = {
 export async function ensureBaseImage(progress: Progress): Promise<string> {
     const downloads = { packages: [...quoratePackages, ...testPackages], directory: repositoryOnHost };
     const request = { variant: "minbase", suite: debianSuite, packages, downloads } as const;
-    const hash = recipeHash(process.arch, request, repositoryScript, installLibraries, system, strangeParts);
+    const hash = recipeHash(process.arch, request, scripts, system, strangeParts);
     return ensureCached(`image-${hash}`, async (directory) => {
         await progress.during("host file system", async (detail) => {
             await unpackDebian(request, directory, detail);
-            await run("chroot", [directory, "sh", "-c", repositoryScript]);
-            await run("chroot", [directory, "sh", "-c", installLibraries], { onLine: detail });
+            for (const script of scripts) await run("chroot", [directory, "sh", "-c", script], { onLine: detail });
             await configureSystem(directory, system);
             await addStrangeParts(directory, progress);
         });
