@@ -60,6 +60,8 @@ async function filesOf(folder: string, place: string): Promise<string[]> {
         const [file = "", facts = ""] = line.split("\t");
         const name = `${place}${file.slice(folder.length)}`;
         if (CHANGING.some((changing) => name === changing || name.startsWith(`${changing}/`))) return [];
+        // The preflight checks create and remove a directory there, which changes its time.
+        if (name === "/var/lib") return [];
         return [`${name} ${facts} ${hashes.get(file) ?? ""}`];
     });
 }
