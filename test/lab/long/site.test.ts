@@ -126,6 +126,25 @@ describe("a site with a mirror and a private registry", function () {
         });
     });
 
+    it("fails no request when needrestart restarts services after a library upgrade on all hosts", async () => {
+        await Promise.all(HOSTS.map((host) => lab.install(host, "needrestart")));
+        const before = await onAll(PROCESSES);
+        await whileProbing(lab, "needrestart", async () => {
+            // Replaces the library's files as an upgrade does. apt then runs needrestart, here in automatic mode.
+            const upgrade =
+                "NEEDRESTART_MODE=a DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall libssl3t64";
+            for (const output of await onAll(`${upgrade} 2>&1`)) {
+                const [restarted, deferred = ""] = output.split("Service restarts being deferred:");
+                assert.match(restarted, /^ systemctl restart .*\bssh\.service/m, output);
+                assert.match(deferred, /^ systemctl restart haproxy\.service$/m, output);
+                assert.match(deferred, /^ systemctl restart keepalived\.service$/m, output);
+            }
+            await healthy();
+        });
+        assert.deepEqual(await onAll(PROCESSES), before);
+        await onAll("dpkg --purge needrestart");
+    });
+
     it("restarts nothing for another registry, and removes the files of one that is gone", async () => {
         const before = await onAll(PROCESSES);
         const other = { host: "quay.example", mirrors: [`https://${REGISTRY}/team`] };
