@@ -5,6 +5,7 @@ import { applicationHost, labWorkloadsConfig } from "../../../lab/cluster/worklo
 import { profiles } from "../../../lab/profiles";
 import { until } from "../../../lab/wait";
 import { TYPESCRIPT } from "../../runner/typescript";
+import { succeeds } from "../cluster/hardened";
 import { PROCESSES } from "../cluster/upgraded";
 import { ClusterLab, orSkip, untilPrinted } from "../clusterLab";
 import { applied, preparedCluster } from "../preparedCluster";
@@ -22,11 +23,6 @@ describe("a site with a mirror and a private registry", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
     const mirror = new SiteMirror(lab);
-    const succeeds = async (command) => {
-        const { status, stdout, stderr } = await command;
-        assert.equal(status, 0, stderr + stdout);
-        return stdout;
-    };
     const onAll = (command) => Promise.all(HOSTS.map((host) => lab.on(host, command)));
     const quorate = (...words) => lab.program(...mirror.environment, "node", "dist/maintenance/cli/main.js", ...words);
     /** The binaries report their real versions, not those under which the mirror has them. */

@@ -5,6 +5,7 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { prepareImage } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
 import { assertClean } from "../cluster/changed";
+import { assertNetworkPolicyEnforced, succeeds } from "../cluster/hardened";
 import { addHosts, removeHosts } from "../cluster/inventory";
 import { bootIds } from "../cluster/traces";
 import { ClusterLab, orSkip, untilPrinted } from "../clusterLab";
@@ -48,11 +49,6 @@ describe("a virtual machine with stock Debian 12", function () {
     this.timeout(30 * 60_000);
     this.bail(true);
     const lab = new ClusterLab();
-    const succeeds = async (command) => {
-        const { status, stdout, stderr } = await command;
-        assert.equal(status, 0, stderr + stdout);
-        return stdout;
-    };
     const healthy = () =>
         untilPrinted("a healthy cluster", PATIENCE_MS, () => lab.quorate("status", "--timeout", "60s"), /is healthy/);
     /** The reply crosses only the node's bridge, so it needs br_netfilter. */
@@ -70,6 +66,8 @@ describe("a virtual machine with stock Debian 12", function () {
         lab.configure((cluster) => ({
             ...cluster,
             schedulePodsOnControlPlanes: true,
+            // It would take the emulated CPU.
+            metricsServer: false,
             endpoint: { ...cluster.endpoint, placement: "control-planes", port: 8443, allowSingleLoadBalancer: true },
         }));
         await Promise.all([applied(lab), startHosts(lab, { [VM]: "vm" })]);
@@ -98,6 +96,10 @@ describe("a virtual machine with stock Debian 12", function () {
         await succeeds(lab.kubectl("apply", "--filename", file));
         await reachesService();
     });
+
+    // Here, because the kernel that the containers share may lack nft_queue.
+    it("enforces a deny-all NetworkPolicy, and one that allows a client", () =>
+        assertNetworkPolicyEnforced(lab, VM, PATIENCE_MS));
 
     it("is rebooted by quorate reboot, after which the Service is reachable again", async () => {
         const before = await bootIds(lab, [VM]);
