@@ -25,13 +25,19 @@ ask_all() {
     wait
 }
 
+# The whole seconds that a slow host needs just to start the probes do not count.
+started=${EPOCHREALTIME/./}
+timeout 20 bash -c ': | dd | od' >/dev/null 2>&1
+startup=$(((${EPOCHREALTIME/./} - started) * (${#pods[@]} + 2) / 1000000))
+
 # With little patience first: a first packet that comes before routes and tunnels are there is lost, and TCP sends it again only after
 # a second.
-patience=0.2
+patience=$startup.2
+deadline=$((SECONDS + 10))
 for _ in $(seq "$quick_rounds"); do
-    [ -z "$(ask_all)" ] && break
+    [[ -n $(ask_all) && $SECONDS -lt $deadline ]] || break
 done
-patience=1
+patience=$((startup + 1))
 for _ in $(seq "$rounds"); do
     failed=$(ask_all)
     [ -z "$failed" ] || { echo "$failed"; exit 0; }
