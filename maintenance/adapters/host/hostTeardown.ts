@@ -20,7 +20,6 @@ export interface HostTeardown {
     reset(host: RemoteHost, cluster: ClusterMark | undefined): Promise<void>;
 }
 
-const SHORT = Duration.seconds(15);
 const SERVICE = Duration.seconds(60);
 const RESET_DEADLINE = Duration.seconds(540);
 
@@ -59,7 +58,7 @@ export function openHostTeardown(remote: Remote, report: (line: string) => void 
     return {
         async traces(host) {
             const what = "reading its ownership marker";
-            return parseTraces(await execOk(remote, host, SHOW_TRACES, { timeout: SHORT, what }), host.name);
+            return parseTraces(await execOk(remote, host, SHOW_TRACES, { timeout: SERVICE, what }), host.name);
         },
         stopKubelet: change(STEPS.stopKubelet),
         stopKeepalived: change(STEPS.stopKeepalived),

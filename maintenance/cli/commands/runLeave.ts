@@ -18,8 +18,8 @@ import type { HostProgress } from "../../phases/hostScope";
 
 const SUBJECT = "quorate leave, standard input";
 
-/** How long a host may take to answer before it counts as gone. */
-const DIAL_TIMEOUT = Duration.seconds(10);
+/** How long a login may take before the host counts as gone. `pulumi up` has no flag to raise it for a slow host. */
+const DIAL_TIMEOUT = Duration.seconds(30);
 
 /**
  * Reads a request on standard input and carries it out; returns the exit status.
