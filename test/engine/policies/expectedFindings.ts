@@ -1,6 +1,6 @@
 /** Everything that the pack finds in programs/bad.ts: level, rule, and the resource and what is wrong with it in words. */
 export const EXPECTED_FINDINGS: readonly (readonly [level: string, rule: string, words: RegExp])[] = [
-    ["mandatory", "host-key-pinned", /^CopyToRemote lb1: connection to 192\.0\.2\.11 has no hostKey/],
+    ["mandatory", "host-key-pinned", /^Command lb1: connection to 192\.0\.2\.11 has no hostKey/],
     ["mandatory", "host-key-pinned", /^Command cp1: connection\.proxy to bastion\.example has no hostKey/],
     ["mandatory", "no-secret-in-command-text", /^Command cp1: create, line 6, .* a kubeadm bootstrap token/],
     ["mandatory", "no-secret-in-command-text", /^Command w1: environment\.JOIN_TOKEN appears to contain a secret/],
@@ -8,8 +8,8 @@ export const EXPECTED_FINDINGS: readonly (readonly [level: string, rule: string,
     ["mandatory", "etcd-protected", /^Command cp1: creates the cluster's etcd, but is not protected/],
     ["mandatory", "etcd-protected", /^Command w1: resets a host with kubeadm when it is deleted/],
     ["mandatory", "odd-etcd", /^Command cp1: bootstraps etcd with 2 members \(cp1, cp2\), an even number/],
-    ["mandatory", "two-load-balancers", /^CopyToRemote lb1: puts the API servers behind HAProxy on 1 host/],
-    ["mandatory", "api-readiness-check", /^CopyToRemote lb1: HAProxy backend api checks \/healthz/],
+    ["mandatory", "two-load-balancers", /^Command lb1: puts the API servers behind HAProxy on 1 host/],
+    ["mandatory", "api-readiness-check", /^Command lb1: HAProxy backend api checks \/healthz/],
     ["mandatory", "shutdown-outlasts-checks", /^Command cp1: shutdown-delay-duration is 0s; .* needs 18s to detect/],
     ["advisory", "node-patience", /^Command cp1: node-monitor-grace-period is 20s; .* dead connection for 45s/],
     ["mandatory", "image-tag", /^Deployment shop\/web, container web: image web has no tag/],

@@ -1,6 +1,5 @@
 import * as command from "@pulumi/command";
 import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 
 const HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampleX";
 
@@ -16,10 +15,9 @@ backend api
     server cp1 192.0.2.21:6443
     server cp2 192.0.2.22:6443
 `;
-new command.remote.CopyToRemote("lb1", {
+new command.remote.Command("lb1", {
     connection: { host: "192.0.2.11" },
-    source: new pulumi.asset.StringAsset(backend),
-    remotePath: "/etc/haproxy/haproxy.cfg",
+    create: `cat > /etc/haproxy/haproxy.cfg <<'END'${backend}END`,
 });
 new command.remote.Command("cp1", {
     connection: { ...connection("192.0.2.21"), proxy: { host: "bastion.example" } },
