@@ -19,6 +19,7 @@ import { nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import { hookOfOwnBalancer, oddVoters, placementOfPound, rolesInUse, twoLoadBalancers } from "./topologyRules";
+import { extraFilesExist } from "./cluster/extraSettings";
 import { registryProblems } from "./cluster/registries";
 import { metricsFromVerifiedKubelets } from "./cluster/security";
 import { Version } from "./version";
@@ -72,6 +73,7 @@ const RULES: readonly Rule[] = [
     proxyForSomething,
     registryProblems,
     uniqueIssuers,
+    extraFilesExist,
     metricsFromVerifiedKubelets,
     oneAdmissionConfiguration,
     hostShutdownEndsPods,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { positiveDurationWithDefault } from "./duration";
-import { argumentSchema, domainSchema, httpPathSchema, nameSchema, portSchema, servedNameSchema } from "./fields";
+import { argumentSchema, httpPathSchema, isDomain, nameSchema, portSchema, servedNameSchema } from "./fields";
 import { imageSchema } from "./image";
 import { parseConfig } from "./parseConfig";
 import { cpuSchema, memorySchema } from "./quantity";
@@ -59,9 +59,13 @@ const applicationSchema = z.strictObject({
         description: "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",
     }),
     host: servedNameSchema.meta({ description: "Host name of the Ingress." }),
-    tlsSecret: domainSchema.optional().meta({
-        description: "A Secret of type `kubernetes.io/tls` in the namespace, with the certificate for `host`.",
-    }),
+    tlsSecret: z
+        .string()
+        .refine(isDomain, { error: "is not the name of a Secret; write it without the namespace" })
+        .optional()
+        .meta({
+            description: "A Secret of type `kubernetes.io/tls` in the namespace, with the certificate for `host`.",
+        }),
 });
 
 /** Two of one name are one object, and requests for a host that two have reach either. */

@@ -1,4 +1,7 @@
 import { z } from "zod";
+import type { ClusterConfig } from "../clusterConfig";
+import type { ConfigProblem } from "../configError";
+import { problem } from "../rule";
 
 /** The control plane components that take extra settings, by their section of the configuration. */
 export const EXTENSIBLE = ["apiServer", "controllerManager", "scheduler", "etcd"] as const;
@@ -66,6 +69,7 @@ const LISTENERS: Readonly<Record<string, readonly string[]>> = {
 const OWNED_KUBELET_FIELDS: Owned = {
     "apiVersion|kind|authentication|authorization|cgroupDriver|containerRuntimeEndpoint|staticPodPath": FIXED,
     "address|port|healthz.*|registerNode|rotateCertificates|tlsCertFile|tlsPrivateKeyFile": FIXED,
+    extraConfig: "write its fields here directly",
     clusterDomain: "use network.domain",
     registerWithTaints: "use pools[].taints",
     serverTLSBootstrap: "use security.verifyKubelets",
@@ -74,6 +78,18 @@ const OWNED_KUBELET_FIELDS: Owned = {
     "nodeLeaseDurationSeconds|nodeStatus(Update|Report)Frequency": "use failureDetection",
 };
 
+/** Values that would turn off what the cluster relies on. */
+function valueProblem(name: string, value: string): string | undefined {
+    const items = value.split(",");
+    if (name === "authorization-mode" && !["Node", "RBAC"].every((mode) => items.includes(mode)))
+        return "must include Node and RBAC";
+    if (name === "disable-admission-plugins" && items.some((item) => ["NodeRestriction", "PodSecurity"].includes(item)))
+        return "must not include NodeRestriction or PodSecurity; to allow all pods, set security.podSecurity: privileged";
+    const allowed = Object.hasOwn(LISTENERS, name) ? LISTENERS[name] : undefined;
+    if (allowed === undefined || allowed.includes(value)) return undefined;
+    return `must accept health checks on 127.0.0.1; write ${allowed.join(" or ")}`;
+}
+
 function ownedProblem(owned: Owned, name: string): string | undefined {
     const [, advice] = Object.entries(owned).find(([pattern]) => new RegExp(`^(${pattern})$`).test(name)) ?? [];
     return advice === undefined ? undefined : `is managed by quorate; ${advice}`;
@@ -81,13 +97,8 @@ function ownedProblem(owned: Owned, name: string): string | undefined {
 
 function flagProblem(component: Extensible, name: string, value: unknown): string | undefined {
     if (!/^[a-z][a-z0-9-]*$/.test(name))
-        return "is not a flag name; omit the leading dashes, as in `max-requests-inflight: 800`";
-    const allowed = Object.hasOwn(LISTENERS, name) ? LISTENERS[name] : undefined;
-    const isUnreachable = allowed !== undefined && !allowed.includes(String(value));
-    return (
-        ownedProblem(OWNED_FLAGS[component], name) ??
-        (isUnreachable ? `must accept health checks on 127.0.0.1; write ${allowed.join(" or ")}` : undefined)
-    );
+        return "is not a flag name; write it in lower case and without the leading dashes, as in `max-requests-inflight: 800`";
+    return ownedProblem(OWNED_FLAGS[component], name) ?? valueProblem(name, String(value));
 }
 
 /** A check that reports each entry of a map for which `problemOf` has a message. */
@@ -102,7 +113,7 @@ function eachEntry(problemOf: (name: string, value: unknown) => string | undefin
 
 const flagValueSchema = z.union(
     [z.string().regex(/^\P{Cc}*$/u, { error: "contains a line break or control character" }), z.number(), z.boolean()],
-    { error: "write one line of text, a number or a boolean; separate the items of a list with commas" },
+    { error: "write one line of text, a number or a boolean; write a list as one text in quotes, with commas" },
 );
 
 /** No message repeats the content. */
@@ -154,6 +165,20 @@ export const kubeletFieldsSchema = z
         eachEntry((name) =>
             /^[a-z][A-Za-z0-9]*$/.test(name)
                 ? ownedProblem(OWNED_KUBELET_FIELDS, name)
-                : "is not a field of KubeletConfiguration; write for example `maxPods: 200`",
+                : "is not in camelCase, like the fields of KubeletConfiguration; write for example `maxPods: 200`",
         ),
     );
+
+/** A flag that names one of its component's `files` finds it. */
+export function extraFilesExist(config: ClusterConfig): ConfigProblem[] {
+    return EXTENSIBLE.flatMap((component) => {
+        const { extraArgs = {}, files = {} } = config[component] ?? {};
+        return Object.entries(extraArgs).flatMap(([flag, value]) => {
+            const [, name] = new RegExp(`^${EXTRA_FILES}/([\\w.-]+)$`).exec(String(value)) ?? [];
+            if (name === undefined || Object.hasOwn(files, name)) return [];
+            return [
+                problem(`${component}.extraArgs.${flag}`, `names a missing file; add ${name} to ${component}.files`),
+            ];
+        });
+    });
+}

@@ -6,6 +6,7 @@ const wordSchema = z.string().regex(/^\P{Cc}+$/u, { error: "write one line of te
 const prefixSchema = z
     .string()
     .regex(/^(?!system:)\P{Cc}*$/u, { error: "write one line of text that does not start with `system:`" })
+    .refine((prefix) => prefix !== "-", { error: 'would be taken literally; write "" for no prefix' })
     .default("oidc:");
 
 const issuerSchema = z.strictObject({
@@ -13,7 +14,11 @@ const issuerSchema = z.strictObject({
         /^https:\/\/[A-Za-z0-9.:-]+(\/[\w.~%/-]*)?$/,
         // Without the value: it may hold a password.
         () => "is not an HTTPS URL without user and query; write for example https://login.example.org/realms/main",
-    ).meta({ description: "The issuer's URL, exactly as in the `iss` claim of its tokens.", later: "yes" }),
+    )
+        .refine((url) => !url.includes("/.well-known/"), {
+            error: "is the discovery URL; omit /.well-known/ and the rest",
+        })
+        .meta({ description: "The issuer's URL, exactly as in the `iss` claim of its tokens.", later: "yes" }),
     audiences: z
         .array(wordSchema)
         .min(1, { error: "is empty; list the client ID" })

@@ -23,8 +23,6 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         const quota = (host) => lab.on(host, "pgrep -af '^etcd ' | grep -o 'quota-backend-bytes=[0-9]*'");
         assert.equal(await quota("cp1"), `quota-backend-bytes=${8 * 2 ** 30}`);
         await offerUpdates(lab, ["w1", "lb1"]);
-        for (const host of ["cp1", "cp2", "cp3", "w2", "w3", "lb2"])
-            await lab.on(host, "rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*");
         const before = await bootIds(lab);
         await upgrade(lab, "--packages", "security", ...underLoad(rate));
         const after = await bootIds(lab);

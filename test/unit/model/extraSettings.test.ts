@@ -20,10 +20,40 @@ const NONE = { security: { preset: "none" } };
 describe("extra settings", () => {
     refusals([
         [
+            "authorization without Node",
+            set({ apiServer: { extraArgs: { "authorization-mode": "RBAC" } } }),
+            "apiServer.extraArgs.authorization-mode",
+            /Node and RBAC/,
+        ],
+        [
+            "a disabled PodSecurity",
+            set({ apiServer: { extraArgs: { "disable-admission-plugins": "A,PodSecurity" } } }),
+            "apiServer.extraArgs.disable-admission-plugins",
+            /podSecurity: privileged/,
+        ],
+        [
+            "a missing file",
+            set({ scheduler: { extraArgs: { config: "/etc/kubernetes/extra/a" } } }),
+            "scheduler.extraArgs.config",
+            /add a to scheduler.files/,
+        ],
+        [
+            "a pool's nested fields",
+            set({ pools: [{ name: "a", kubelet: { extraConfig: {} } }] }),
+            "pools[0].kubelet.extraConfig",
+            /directly/,
+        ],
+        [
+            "a discovery URL",
+            set({ apiServer: { oidc: [{ ...OIDC, issuer: "https://a/.well-known/b" }] } }),
+            "apiServer.oidc[0].issuer",
+            /discovery/,
+        ],
+        [
             "a flag with dashes",
             set({ scheduler: { extraArgs: { "--v": 2 } } }),
             "scheduler.extraArgs.--v",
-            /omit the leading dashes/,
+            /without the leading dashes/,
         ],
         [
             "a flag of kubeadm's",
