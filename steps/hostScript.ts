@@ -60,7 +60,6 @@ export function stepLibrary(): string {
 /**
  * The text of a step: settings, files, body. Stable for equal input, so that a preview shows real changes only.
  * @param owner the step does nothing on a host without this mark
- * @throws Error when a file holds the line that ends it
  */
 export function renderHostScript(script: HostScript, owner?: Owner): string {
     const whose = owner === undefined ? "" : ` ${owner.cluster} ${owner.host}`;
@@ -92,9 +91,9 @@ function renderValue(value: string | number | boolean | readonly string[]): stri
 }
 
 function renderFile({ path: target, mode, content, isVersioned }: HostFile): string {
-    if (content.split("\n").includes(FILE_END))
-        throw new Error(`${target}: the line ${FILE_END} cannot stand in a file`);
+    let end = FILE_END;
+    while (content.includes(`${end}\n`) || content.endsWith(end)) end += "_";
     const text = content.endsWith("\n") || content === "" ? content : `${content}\n`;
     const put = isVersioned ? "put_versioned" : "put_file";
-    return `${put} ${mode} ${shellQuote(target)} <<'${FILE_END}'\n${text}${FILE_END}`;
+    return `${put} ${mode} ${shellQuote(target)} <<'${end}'\n${text}${end}`;
 }

@@ -121,7 +121,7 @@ function fileProblem(name: string, value: unknown): string | undefined {
     const content = String(value);
     if (!/^\w[\w.-]{0,99}$/.test(name)) return "is not a file name; write it without a directory, as in `policy.yaml`";
     if (Buffer.byteLength(content) > MAX_FILE_KIB * 1024) return `is larger than ${MAX_FILE_KIB} KiB`;
-    if (/\0|^QUORATE_FILE$/m.test(content)) return "contains a NUL character or the line QUORATE_FILE; remove it";
+    if (content.includes("\0")) return "contains a NUL character; remove it";
     if (!/PRIVATE KEY-|client-key-data/.test(content)) return undefined;
     return "holds a private key, which previews would show; copy the file to /etc/kubernetes/pki/extra on the hosts yourself";
 }

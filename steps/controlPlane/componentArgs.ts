@@ -2,7 +2,7 @@ import type { Extensible } from "../../model/cluster/extraSettings";
 import { leaderTimes, nodeTimes } from "../../model/cluster/failureDetection";
 import { securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
-import { apiServerFiles, SETTINGS_DIRECTORY } from "./componentFiles";
+import { apiServerFiles, extraFiles, hashOf, SETTINGS_DIRECTORY } from "./componentFiles";
 
 /** Where kubeadm finds what it is to change in its own manifests. */
 export const PATCHES_DIRECTORY = "/etc/kubernetes/patches";
@@ -100,4 +100,9 @@ export function etcdArgs(config: ClusterConfig): Argument[] {
         "heartbeat-interval": etcd.heartbeatInterval.milliseconds,
         "election-timeout": etcd.electionTimeout.milliseconds,
     });
+}
+
+/** Changes whenever a member's flags or extra files do. */
+export function etcdSettingsHash(config: ClusterConfig): string {
+    return hashOf(JSON.stringify([...etcdArgs(config), ...(extraFiles(config, "etcd")?.files ?? [])]));
 }

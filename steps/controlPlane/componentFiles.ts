@@ -13,7 +13,8 @@ export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
 /** The hashes of the files of 0.1.0. They keep their plain names, or existing API servers would restart for nothing. */
 const RELEASED = ["106731474a3b", "0b13b16a43e5"];
 
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
+/** A short hash that names one version of some settings. */
+export const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
 
 /**
  * All control planes get their files at once. A file's path therefore changes with its content: it takes effect with the

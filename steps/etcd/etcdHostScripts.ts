@@ -1,10 +1,10 @@
 import path from "node:path";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { etcdSettingsHash } from "../controlPlane/componentArgs";
 import { extraFiles } from "../controlPlane/componentFiles";
 import { identityScript, membershipSettings } from "../controlPlane/controlPlaneScripts";
 import { type HostScript, loadScript } from "../hostScript";
 import { MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "../controlPlane/etcdCertificates";
-import { declaredRelease } from "../release/declaredRelease";
 import { ETCD_BEGINNING, etcdUnitFile } from "./etcdUnit";
 
 const own = (name: string) => loadScript(__dirname, name);
@@ -26,7 +26,7 @@ export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostSc
             beginning: ETCD_BEGINNING,
             unit_file: unit.path,
             unit_text: unit.content,
-            etcd_settings: declaredRelease(config).etcdSettings,
+            etcd_settings: etcdSettingsHash(config),
         },
         files: [...(extraFiles(config, "etcd")?.files ?? []), etcdConfigFile(config, host)],
         body: [shared("founders.sh"), MAKE_ETCD_CERTIFICATES, own("unit.sh"), own("begin.sh"), own("found.sh")].join(

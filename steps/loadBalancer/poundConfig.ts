@@ -68,12 +68,19 @@ const GOODBYE = `        Rewrite response
             SetHeader "Connection: close"
         End`;
 
+/** Pound appends the client's address to the first of these headers before it rewrites; only that address is kept. */
+const RESET_FORWARDED_FOR = `        Rewrite request
+            Header -icase "^X-Forwarded-For:.*[ ,]([^ ,]+)$"
+            DeleteHeader -icase "^X-Forwarded-For:"
+            SetHeader "X-Forwarded-For: $1"
+        End`;
+
 function ingress(frontend: Frontend, streamTimeout: Duration): string {
     const { name, port } = frontend;
     const { servers, responseTimeout, resetsForwardedFor } = frontend.backend;
     const wait = seconds(responseTimeout ?? streamTimeout);
     return listener({ name, port, idle: wait }, [
-        ...(resetsForwardedFor ? ['        DeleteHeader "^X-Forwarded-For:"'] : []),
+        ...(resetsForwardedFor ? [RESET_FORWARDED_FOR] : []),
         GOODBYE,
         ...servers.map((server) => backend(server.address, wait, server.port)),
     ]);

@@ -173,13 +173,16 @@ describe("Pound before the API", function () {
     });
 
     it("replaces a client's own X-Forwarded-For", async () => {
-        const request = { host: BALANCER, port: INGRESS_PORT, headers: { "x-forwarded-for": "192.0.2.1" } };
-        const headers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
-            dial(request, (response) => resolve(response.resume().headers))
-                .on("error", reject)
-                .end();
-        });
-        assert.match(String(headers["forwarded-for"]), /^127\.[\d.]+$/);
+        const forged = [[], [""], ["192.0.2.1"], ["192.0.2.1, 192.0.2.2"], ["192.0.2.1", "192.0.2.2, 192.0.2.3"]];
+        for (const values of forged) {
+            const request = { host: BALANCER, port: INGRESS_PORT, headers: { "x-forwarded-for": values } };
+            const headers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
+                dial(request, (response) => resolve(response.resume().headers))
+                    .on("error", reject)
+                    .end();
+            });
+            assert.match(String(headers["forwarded-for"]), /^127\.[\d.]+$/, JSON.stringify(values));
+        }
     });
 
     it("takes a host out of ingress and back, and finds it by its name", async () => {

@@ -105,7 +105,8 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         controllerManager: EXTRAS,
         scheduler: EXTRAS,
         etcd: EXTRAS,
-        kubelet: { extraConfig: { topologyManagerPolicy: "none" } },
+        // Not where a pool's fields are tried: the same name in both is one field.
+        ...(index === 1 && { kubelet: { extraConfig: { topologyManagerPolicy: "none" } } }),
         security: { preset: "hardened", podSecurity: "restricted" },
         leaderElection: { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s" },
         artifacts,

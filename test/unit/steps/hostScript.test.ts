@@ -78,9 +78,9 @@ describe("the text of a step", () => {
         assert.deepEqual(host().changes({ settings: { list: [] }, body }), []);
     });
 
-    it("refuses a file that holds the line that ends it", () => {
-        const file = { path: "/etc/x", mode: "0644", content: "a\nQUORATE_FILE\nb" };
-        assert.throws(() => renderHostScript({ ...script, files: [file] }), /\/etc\/x: the line QUORATE_FILE cannot/);
+    it("ends a file with a line that the file does not contain", () => {
+        const file = { path: "/etc/x", mode: "0644", content: "a\nQUORATE_FILE\nQUORATE_FILE_" };
+        assert.match(renderHostScript({ ...script, files: [file] }), /<<'QUORATE_FILE__'\na\n.*\n.*\nQUORATE_FILE__\n/);
     });
 
     it("is the same for the same step, so that previews show real changes only", () => {

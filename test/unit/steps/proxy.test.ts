@@ -82,12 +82,14 @@ describe("with_proxy", () => {
                 ),
             );
         assert.deepEqual(used.sort(), [
+            "applySettings.sh: kubeadm init phase control-plane",
             "found.sh: kubeadm init",
+            "found.sh: kubeadm init phase etcd",
             "foundBeside.sh: kubeadm init",
             "install.sh: curl",
             "joining.sh: kubeadm join",
-            "member.sh: kubeadm init phase control-plane",
             "prepare.sh: install",
+            "reverted.sh: kubeadm init phase control-plane",
         ]);
     });
 

@@ -34,16 +34,14 @@ describe("the runtime step", () => {
             assert.ok(Array.isArray(wanted));
             return wanted.map((item) => String(item).split(" ")[0]);
         };
-        assert.deepEqual(names("worker"), ["pause", "kube-proxy", "flannel", "coredns"]);
+        const everywhere = ["pause", "kube-proxy", "flannel", "coredns", "metrics-server", "kube-network-policies"];
+        assert.deepEqual(names("worker"), everywhere);
         assert.deepEqual(names("control-plane"), [
             "kube-apiserver",
             "kube-controller-manager",
             "kube-scheduler",
             "etcd",
-            "pause",
-            "kube-proxy",
-            "flannel",
-            "coredns",
+            ...everywhere,
         ]);
         const beside = names("control-plane", configWith(withExternalEtcd));
         assert.ok(beside.includes("kube-apiserver") && !beside.includes("etcd"), "etcd has hosts of its own");
