@@ -51,6 +51,7 @@ const INNER_ARROWS = {
     bundle: ["base", "init"],
     objects: ["base", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
+    doctor: ["base", "cluster", "adapters", "facts", "checks", "report"],
     actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report"],
 };
 

@@ -91,6 +91,10 @@ const fields = z.strictObject({
         description: "Deletion protection: `pulumi destroy` refuses until you set this to `false` and run `pulumi up`.",
         later: "yes",
     }),
+    allowDrills: z.boolean().optional().meta({
+        description: "Lets `quorate drill` inject faults into this cluster's hosts. Off by default.",
+        later: "yes",
+    }),
     /** Off because an eviction storm must not reach them (TRAPS 24). */
     schedulePodsOnControlPlanes: z.boolean().default(false).meta({
         description: "Lets ordinary pods run on control planes.",

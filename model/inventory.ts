@@ -91,6 +91,8 @@ const schema = z.object({
     addonVersions: z.object({ metricsServer: version, kubeNetworkPolicies: version }).optional(),
     /** Missing means `none`. */
     securityPreset: z.enum(SECURITY_PRESETS).optional(),
+    /** Whether `quorate drill` may inject faults. */
+    allowDrills: z.boolean().optional(),
     endpoint: z.object({
         kind: z.enum(["haproxy", "pound", "external"]),
         address: storedAddress,

@@ -32,6 +32,11 @@ export interface HostScript {
     readonly bringsLibrary?: boolean;
     /** Runs without the functions, the log and the turn, and prints its result itself: for a host that is not ours yet. */
     readonly alone?: boolean;
+    /**
+     * The host records its files and units for `quorate diff`, and its text for `quorate reconcile`. It must have no secret input,
+     * and be listed in drift/driftScripts.ts.
+     */
+    readonly hasBaseline?: true;
     /** The body uses release/release.sh. */
     readonly usesRelease?: true;
     /** `own`: the body prints its result itself, in place of the list of changes. */
@@ -67,7 +72,7 @@ export function renderHostScript(script: HostScript, owner?: Owner): string {
         `# quorate: ${script.step}`,
         "set -euo pipefail",
         ...(script.alone ? [] : [functionsOf(script), `begin ${script.step}${whose}`]),
-        ...renderSettings(script.settings),
+        ...renderSettings({ ...script.settings, ...(script.hasBaseline && { has_baseline: true }) }),
         ...(script.usesRelease || script.files?.some(({ isVersioned }) => isVersioned) ? [RELEASE_LIBRARY] : []),
         ...(script.files ?? []).map(renderFile),
         script.body.trimEnd(),

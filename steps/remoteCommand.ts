@@ -16,7 +16,7 @@ const END = "quorate:end";
 /**
  * For bash: reads the size of a script in bytes, the script, no byte more, and runs it with the rest of the input. A script
  * that did not come whole is not begun. It runs in a shell below this one, so its own traps and exits do not take the
- * closing mark away.
+ * closing mark away. A step finds its own text in `script`.
  */
 const RECEIVE = [
     'IFS= read -r size && IFS= read -r -N "$size" script || { echo "the step did not arrive whole; run again" >&2; exit 1; }',

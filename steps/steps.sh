@@ -6,6 +6,10 @@
 # A step may end at any line, with its host even. So what it changes is written to /var/lib/quorate/pending/<step> first and
 # forgotten last: the next run reads there what an earlier one has put into place and perhaps nobody has loaded yet.
 
+# What `quorate diff` compares a host with: for each step that sets has_baseline, STEP.list of what it declares and STEP.sh, its text,
+# which `quorate reconcile` runs again; and below files/, a copy of each of their files.
+baseline=/var/lib/quorate/baseline
+
 # begin STEP [CLUSTER HOST]: takes its turn on this host and starts the log; from here on only `finish` and `refuse` speak to
 # the caller. The turn matters after an interrupted `up`: the interrupted step may still run, and this one would trip over it.
 # Nothing at all is done on a host that does not carry the mark of that cluster.
@@ -21,6 +25,7 @@ begin() {
     flock -w 600 200 || { echo "$(hostname): another step of quorate has been running for 10 minutes; see /var/log/quorate, and who holds /run/quorate.lock: lslocks" >&2; exit 1; }
     # Whoever had the turn may have been the reset.
     [ $# = 1 ] || require_mark "$2" "$3"
+    rm -f "$baseline/$step.new"
     mkdir -p -m 0700 /var/log/quorate
     log=/var/log/quorate/$step.log
     exec 3>&1 4>&2 >>"$log" 2>&1
@@ -91,9 +96,42 @@ is_changed() {
     return 1
 }
 
+# declares KIND ITEM...: adds to the step's baseline; steps/drift/compare.sh has the kinds.
+declares() {
+    [ -n "${has_baseline-}" ] || return 0
+    [ -d $baseline ] || mkdir -p -m 0700 $baseline
+    printf '%s\n' "$*" >>"$baseline/$step.new"
+}
+
+# keep_copy FILE PATH: FILE is what PATH has to hold from now on. Any step that writes it updates the copy.
+keep_copy() {
+    local copy=$baseline/files$2
+    declares file "$2"
+    [ -n "${has_baseline-}" ] || [ -e "$copy" ] || return 0
+    mkdir -p "${copy%/*}"
+    cp -p "$1" "$copy.new"
+    mv -f "$copy.new" "$copy"
+}
+
+# save_baseline: only of a step that has succeeded. `script` is its text (steps/remoteCommand.ts).
+save_baseline() {
+    local kind item
+    [ -n "${has_baseline-}" ] || return 0
+    declares step "$step"
+    printf '%s\n' "${script-}" >"$baseline/$step.sh.new"
+    while read -r kind item; do
+        [[ $kind == file && ! -e $item ]] || printf '%s %s\n' "$kind" "$item"
+    done <"$baseline/$step.new" >"$baseline/$step.list.new"
+    find $baseline -type f -exec sync -d {} +
+    mv -f "$baseline/$step.sh.new" "$baseline/$step.sh"
+    mv -f "$baseline/$step.list.new" "$baseline/$step.list"
+    rm "$baseline/$step.new"
+}
+
 # finish: says what was changed, and forgets it.
 finish() {
     local items=() list=
+    save_baseline
     [ ! -f "$pending" ] || mapfile -t items <"$pending"
     if [ ${#items[@]} -gt 0 ]; then
         items=("${items[@]//\\/\\\\}")
@@ -114,6 +152,7 @@ put_file() {
     rm -f "$staged"
     (umask 077; cat >"$staged") || refuse "could not write $staged; see whether the disk is full: df ${path%/*}"
     chmod "$mode" "$staged"
+    keep_copy "$staged" "$path"
     if [ -f "$path" ] && cmp -s "$staged" "$path" && [ "$(stat -c %a "$path")" = "$(stat -c %a "$staged")" ]; then
         rm -f "$staged"
         return
@@ -217,6 +256,7 @@ wait_for() {
 # ensure_service UNIT [RESTART]: enabled and running; restarted (or reloaded, as said) when its files changed.
 ensure_service() {
     local unit=$1 action=${2:-}
+    declares unit "$unit"
     limited 60 systemctl is-enabled --quiet "$unit" 2>/dev/null || {
         changed "$unit enabled"
         limited 60 systemctl enable --quiet "$unit"

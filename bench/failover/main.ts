@@ -1,63 +1,71 @@
-import { writeFile } from "node:fs/promises";
-import { Command, InvalidArgumentError, Option } from "commander";
-import { artifactVersions } from "../../lab/artifacts/versions";
-import { labProfile, labProfileName } from "../../lab/profiles";
-import { circumstances } from "../circumstances";
+import { readFile, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { Command } from "commander";
+import { format, resolveConfig } from "prettier";
+import { applicationHost } from "../../lab/cluster/workloadsConfig";
+import { LabError } from "../../lab/errors";
+import { whileLocked } from "../../lab/lock";
+import { labProfileName } from "../../lab/profiles";
+import { Progress } from "../../lab/progress";
+import { labNetwork } from "../../lab/topology";
+import { type DrillReport, drillTable } from "../../maintenance/report/drillReport";
+import { noColours } from "../../maintenance/report/paint";
 import { roundCount, runComparison } from "../command";
+import { summarise } from "../create/statistics";
+import { ensureUp } from "../reboot/benchmark";
+import { quorate } from "../reboot/quorateProgram";
 import { recordRounds } from "../rounds";
-import { measure } from "./benchmark";
-import { FAILURES, type FailureName, failureNames } from "./failures";
-import type { Figures } from "./figures";
-import { RATES } from "./prober";
-import { type Round, renderReport } from "./report";
 
 interface Options {
     readonly rounds: number;
-    readonly failures: readonly FailureName[];
+    readonly record: boolean;
     readonly json?: string;
 }
 
-const DESCRIPTION = `Has one thing after the other fail on the lab, whatever its profile, and measures how long users notice it.
-${failureNames.map((name) => `${name}: ${FAILURES[name].title}`).join("\n")}`;
+const RESULTS = path.join(__dirname, "../../docs/generate/failoverTimes.json");
+const APPLICATION = [
+    ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
+    ...["--probe-ingress-host", applicationHost, "--probe-rate", "20"],
+];
 
-/** What is measured is reported, also when a later failure cannot be measured or the person interrupts. */
-async function bench({ rounds, failures, json }: Options): Promise<void> {
-    const { stop, measured, done } = recordRounds<FailureName, Figures>(rounds);
-    try {
-        await measure({ rounds, failures, stop, measured });
-    } finally {
-        const found = done();
-        const profile = await labProfileName();
-        if (json !== undefined) await writeFile(json, renderJson(found, profile));
-        const { about } = await labProfile();
-        if (found.length > 0) process.stdout.write(`${renderReport(found, `${profile}: ${about}`)}\n`);
+async function bench(names: readonly string[], { rounds, record, json }: Options): Promise<void> {
+    const { stop } = recordRounds(rounds);
+    const progress = new Progress();
+    await ensureUp(progress);
+    const words = [...names, ...APPLICATION, "--repeat", String(rounds), "-o", "json"];
+    const { status, stdout, stderr } = await whileLocked(() =>
+        progress.during("quorate drill", (detail) => quorate("drill", words, { stop, onStderrLine: detail })),
+    );
+    if (stdout === "") throw new LabError(`quorate drill exited with ${status}:\n${stderr}`);
+    const report = JSON.parse(stdout) as DrillReport;
+    process.stdout.write(`${drillTable(report, noColours)}\n`);
+    if (json !== undefined) await writeFile(json, stdout);
+    if (record) await recordMedians(report, await labProfileName());
+    if (status !== 0) throw new LabError(`quorate drill exited with ${status}`);
+}
+
+/** Replaces the profile's outage times for the drills that were measured. */
+async function recordMedians({ drills }: DrillReport, profile: string): Promise<void> {
+    const all = JSON.parse(await readFile(RESULTS, "utf8")) as Record<string, Record<string, number[]>>;
+    const measured = drills.filter(({ verdict }) => verdict === "passed" || verdict === "failed");
+    for (const { name } of measured) {
+        const rounds = measured.flatMap((drill) => (drill.name === name ? (drill.figures ?? []) : []));
+        const median = (client: "api" | "ingress") =>
+            summarise(rounds.map((each) => each[client].outageSeconds)).median;
+        (all[profile] ??= {})[name] = [median("api"), median("ingress")];
     }
+    await writeFile(
+        RESULTS,
+        await format(JSON.stringify(all), { ...(await resolveConfig(RESULTS)), filepath: RESULTS }),
+    );
 }
 
-function renderJson(rounds: readonly Round[], profile: string): string {
-    const record = { ...circumstances(), versions: artifactVersions, profile, unit: "seconds", rates: RATES, rounds };
-    return `${JSON.stringify(record, undefined, 4)}\n`;
-}
+const program = new Command("npm run bench:failover --")
+    .description("Runs `quorate drill` on the lab, in any profile.")
+    .argument("[drill...]", "only these drills")
+    .option("--rounds <number>", "how often each drill runs", roundCount, 1)
+    .option("--json <file>", "also write the results to this file")
+    .option("--record", "update the topology page's times; then run `npm run docs`", false)
+    .action(bench);
 
-function chosenFailures(text: string): FailureName[] {
-    const names = text.split(",").map((name) => name.trim());
-    const unknown = names.filter((name) => !failureNames.some((known) => known === name));
-    if (unknown.length > 0) throw new InvalidArgumentError(`expected some of ${failureNames.join(",")}.`);
-    return failureNames.filter((name) => names.includes(name));
-}
-
-function main(): Promise<number> {
-    const program = new Command("npm run bench:failover --").description(DESCRIPTION);
-    program
-        .option("--rounds <number>", "how often each failure is measured", roundCount, 1)
-        .addOption(
-            new Option("--failures <list>", "which failures")
-                .argParser(chosenFailures)
-                .default(failureNames, "all that the topology can have"),
-        )
-        .option("--json <file>", "also write the results to this file")
-        .action(bench);
-    return runComparison(program);
-}
-
-void main().then((status) => process.exit(status));
+void runComparison(program).then((status) => process.exit(status));

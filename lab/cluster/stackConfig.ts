@@ -49,6 +49,7 @@ export function labClusterConfig(
         artifacts,
         kubelet: { allowCgroupV1: cgroupV1 },
         protect: false,
+        allowDrills: true,
     });
 }
 

@@ -11,6 +11,8 @@ export const EXIT = {
     failed: 1,
     /** Wrong options or configuration. */
     usage: 2,
+    /** `quorate diff` has found differences. */
+    drift: 3,
     /** Not healthy, or refused; nothing is left half done. */
     unhealthy: 4,
     /** Done, and more requests failed than allowed, or for longer, or nobody knows how many. */

@@ -14,6 +14,8 @@ export interface Phase<Scope> {
     readonly purpose: Purpose;
     /** What it does to whom, in words for the person who watches. */
     title(scope: Scope): string;
+    /** Of a lockstep phase: the hosts that its events name instead of the cluster, if there are any. */
+    subjects?(): readonly string[];
     /** Left out: always. */
     shouldRun?(scope: Scope): boolean;
     /** How long it waits at most, for the person who watches; the phase itself keeps to it. */

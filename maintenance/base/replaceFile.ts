@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { dirname, resolve } from "node:path";
+import { ConfigError } from "../../model/configError";
 
 /**
  * Writes a user's file atomically: after a crash it has the old content or the new. Follows symbolic links, and keeps the owner.
@@ -24,6 +25,19 @@ export function replaceFile(path: string, content: string | Buffer, mode?: numbe
     } finally {
         fs.closeSync(descriptor);
         fs.rmSync(temporary, { force: true });
+    }
+}
+
+/** Checks before long work that {@link replaceFile} could write this file. @throws ConfigError naming the option */
+export function refuseUnwritable(path: string, option: string): void {
+    try {
+        const before = fs.statSync(path, { throwIfNoEntry: false });
+        if (path === "" || before?.isFile() === false) throw new Error("it is not a regular file");
+        for (const each of [dirname(linkTarget(path)), ...(before ? [path] : [])])
+            fs.accessSync(each, fs.constants.W_OK);
+    } catch (error) {
+        const message = `cannot be written: ${(error as Error).message}; choose a file in a writable directory`;
+        throw new ConfigError("command line", [{ path: `${option} ${path}`, message }]);
     }
 }
 

@@ -7,6 +7,7 @@ import { backups } from "./backups";
 import { balancerServers, goingServers } from "./balancerServers";
 import { certificates, expiredCertificates } from "./certificateDays";
 import type { Check } from "./check";
+import { clusterDns } from "./clusterDns";
 import { hostLocks, maintenanceLease } from "./clusterLock";
 import { cordons } from "./cordons";
 import { daemonSets } from "./daemonSets";
@@ -53,6 +54,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     leases,
     nodes,
     podStartup,
+    clusterDns,
     cordons,
     undeclared,
     versions,

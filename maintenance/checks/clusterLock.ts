@@ -66,6 +66,6 @@ function afterInterruption(holder: string): string {
     const runId = parseHolder(holder)?.runId;
     if (runId === undefined) return `find out what ${holder} is; quorate did not write this holder`;
     if (isUpRun(runId)) return "rerun `pulumi up`";
-    if (isPlanning(holder)) return "that run changed nothing, so the next run takes the lock";
+    if (isPlanning(holder)) return "that run left nothing to resume, so the next run takes the lock";
     return `run \`quorate resume\` or \`quorate abort\` on that run's machine or, if the machine is permanently lost, \`quorate unlock --run ${runId}\``;
 }

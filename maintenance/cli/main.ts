@@ -7,6 +7,9 @@ import type { Io } from "../base/io";
 import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
 import { completionCommand } from "./commands/completionCommand";
+import { diffCommand, reconcileCommand } from "./commands/diffCommand";
+import { doctorCommand } from "./commands/doctorCommand";
+import { drillCommand } from "./commands/drillCommand";
 import { etcdCommand } from "./commands/etcdCommand";
 import { exportCommand } from "./commands/exportCommand";
 import { importCommand } from "./commands/importCommand";
@@ -38,8 +41,14 @@ export function program(io: Io): Command {
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
-        ["Inspect a cluster:", [statusCommand(io), probeCommand(io)]],
-        ["Maintain hosts:", [rebootCommand(io), upgradeCommand(io), certsCommand(io), etcdCommand(io)]],
+        [
+            "Inspect a cluster:",
+            [statusCommand(io), doctorCommand(io), diffCommand(io), probeCommand(io), drillCommand(io)],
+        ],
+        [
+            "Maintain hosts:",
+            [rebootCommand(io), upgradeCommand(io), reconcileCommand(io), certsCommand(io), etcdCommand(io)],
+        ],
         [
             "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],

@@ -3,8 +3,11 @@ import type { CertsRequest } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { openNodeEvents } from "../adapters/openNodeEvents";
 import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
 import { openClusterPorts } from "../adapters/openClusterPorts";
+import { openDriftControl } from "../adapters/host/driftControl";
+import { openFaultControl } from "../adapters/openFaultControl";
 import { openLaneSources } from "../adapters/openLaneSources";
 import { openRecoveryPorts } from "../adapters/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
@@ -43,6 +46,9 @@ export async function withCluster<T>(
             ports: (route, warn) =>
                 openClusterPorts(remote, access(), { inventory, route, clock: systemClock, timeout, warn }),
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
+            nodeEvents: () => openNodeEvents(access(), inventory),
+            faults: () => openFaultControl(remote, access(), inventory, timeout),
+            drift: () => openDriftControl(remote, inventory),
             ownCertificates: () => ownCertificates(access()),
         });
     } finally {

@@ -86,3 +86,14 @@ export interface NodeChanges {
 
 /** Nodes of the Kubernetes API. */
 export interface NodeControl extends NodeReadings, NodeChanges {}
+
+/** A Kubernetes Event on a Node. */
+export interface NodeEvent {
+    readonly node: string;
+    readonly type: "Normal" | "Warning";
+    readonly reason: string;
+    readonly message: string;
+}
+
+/** Creates an Event. Never throws: a run does not depend on it. */
+export type NodeEvents = (event: NodeEvent) => Promise<void>;

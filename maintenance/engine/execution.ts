@@ -4,11 +4,13 @@ import { LockLostError } from "../base/lockErrors";
 import { type RunReporter, tellAll } from "../base/runReporter";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
+import type { NodeEvents } from "../cluster/nodes";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { Action, Guard } from "./action";
 import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
+import { nodeEventReporter } from "./nodeEvents";
 import { type Notice, notify } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { RESUME } from "./rolling";
@@ -29,6 +31,7 @@ export type Execution<C extends Context = RollingContext> = C & {
     readonly window?: Window | undefined;
     /** Starts to observe the cluster, and returns what stops that. */
     readonly lanes?: ((write: Display["lane"]) => () => void) | undefined;
+    readonly nodeEvents?: NodeEvents | undefined;
 };
 
 /** How a run ended that has left nothing half done. */
@@ -93,7 +96,8 @@ async function execute<C extends Context>(
     const run = action.equip?.(plain, guard) ?? { ...plain, guard };
     const isRolling = action.journal !== undefined;
     const display = openDisplay({ folder, format: session.format, plan, sequences: run.sequences, isRolling }, io);
-    reporters.push(display.reporter);
+    const events = execution.nodeEvents && nodeEventReporter(execution.nodeEvents, execution);
+    reporters.push(display.reporter, ...(events ? [events] : []));
     const tell = async (state: Notice["state"], text: string) => {
         if (session.notify === undefined) return;
         await notify(session.notify, { cluster: inventory.clusterName, runId, state, text }, reporter.warn);
@@ -130,6 +134,7 @@ async function execute<C extends Context>(
         stopObserving?.();
         display.close();
         journal.close();
+        await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);

@@ -239,23 +239,26 @@ export class HostTurn<C extends Context> {
     }
 
     private async tell(
-        { name, purpose, title }: Phase<HostScope<C>>,
+        { name, purpose, title, subjects }: Phase<HostScope<C>>,
         work: () => Promise<void>,
         { undone = false, deadlineMs, because }: Telling,
     ): Promise<void> {
         const phase = undone ? `undo-${name}` : name;
         const { reporter, ports } = this.context;
         const host = this.subject;
+        const named = subjects?.() ?? [];
         const event = (state: "started" | "finished" | "failed", detail: string) =>
-            reporter.event({
-                time: ports.clock.now().toISOString(),
-                host,
-                phase,
-                purpose,
-                state,
-                detail,
-                ...(deadlineMs === undefined ? {} : { deadlineMs }),
-            });
+            (named.length > 0 ? named : [host]).forEach((subject) =>
+                reporter.event({
+                    time: ports.clock.now().toISOString(),
+                    host: subject,
+                    phase,
+                    purpose,
+                    state,
+                    detail,
+                    ...(deadlineMs === undefined ? {} : { deadlineMs }),
+                }),
+            );
         event("started", title(this.scope));
         try {
             await (this.context.guard?.(work) ?? work());

@@ -12,7 +12,7 @@ import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { Report } from "../cluster/report";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { sharedHosts, upAtWork } from "../facts/upAtWork";
-import type { RollingContext } from "../phases/hostScope";
+import type { Context, RollingContext } from "../phases/hostScope";
 import { laneQuestions } from "../probe/observe/laneQuestions";
 import { observeLanes } from "../probe/observe/observer";
 import { type Action, allSteps, type Guard, sequenceFor } from "./action";
@@ -22,7 +22,7 @@ import { withHooks } from "./hooks";
 import { mirroredJournal } from "./journal/mirroredJournal";
 import { leaseRequest } from "./lock/clusterLock";
 import { type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
-import type { Job } from "./run";
+import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
 import { readSettings, type RunSettings, writeSettings } from "./settings";
@@ -84,11 +84,37 @@ export function openRolling(cluster: MaintenanceCluster, subject: string, settin
     const warn = (line: string) => void stderr.write(`quorate: warning: ${line}\n`);
     const ports = cluster.ports(settings.route, warn);
     refuseMissingHook(subject, inventory);
-    const lanes: Execution["lanes"] = (write) =>
-        observeLanes(laneQuestions(inventory, cluster.laneSources()), systemClock, write);
+    const lanes = lanesOf(cluster);
     const context: RollingContext = { inventory, ports, settings };
     const window = settings.window === undefined ? undefined : windowOfRun(settings.window, warn);
-    return { context, lanes, window, lock: leaseRequest("lease", context), warn };
+    return { context, lanes, nodeEvents: cluster.nodeEvents?.(), window, lock: leaseRequest("lease", context), warn };
+}
+
+function lanesOf(cluster: MaintenanceCluster): Execution["lanes"] {
+    return (write) => observeLanes(laneQuestions(cluster.inventory, cluster.laneSources()), systemClock, write);
+}
+
+/** A job under the Lease that has no journal: after an interruption, the operator runs its command again. */
+export function transientJob<C extends Context>(
+    cluster: MaintenanceCluster,
+    command: string,
+    { stderr }: Io,
+    propose: (ports: ClusterPorts, report: Report) => Promise<Proposal<C>>,
+): Job<C> {
+    const { inventory } = cluster;
+    const ports = cluster.ports(undefined, (line) => void stderr.write(`quorate: warning: ${line}\n`));
+    refuseMissingHook(command, inventory);
+    return {
+        clusterName: inventory.clusterName,
+        clock: ports.clock,
+        lock: leaseRequest("transient", { inventory, ports }),
+        checkLocked: () => refuseDuringUp({ inventory, ports }),
+        plan: async () => ({
+            ...(await propose(ports, (line) => stderr.write(`quorate: waiting: ${line}\n`))),
+            lanes: lanesOf(cluster),
+            nodeEvents: cluster.nodeEvents?.(),
+        }),
+    };
 }
 
 /** A new rolling run, before it is planned. */
@@ -169,7 +195,7 @@ export function refuseUnknownHosts(wanted: readonly string[], { hosts, clusterNa
 }
 
 /** `pulumi up` does not keep the lock during its steps, and no step runs for a moment between two of them. */
-async function refuseDuringUp({ inventory, ports: { hosts, clock } }: RollingContext): Promise<void> {
+async function refuseDuringUp({ inventory, ports: { hosts, clock } }: Omit<RollingContext, "settings">): Promise<void> {
     let asked: readonly string[] = sharedHosts(inventory);
     for (let attempt = 1; attempt <= 3; attempt++) {
         if (attempt > 1) await clock.pause(400);

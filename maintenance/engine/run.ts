@@ -50,6 +50,7 @@ export interface Proposal<C extends Context> {
     /** Outside it, no host is started. */
     readonly window?: Window | undefined;
     readonly lanes?: Execution["lanes"];
+    readonly nodeEvents?: Execution["nodeEvents"];
     /** For steps that only make a complete plan possible. Called after them; the job then keeps its host lock, and is planned again. */
     readonly replan?: () => void;
     /** What a finished run prints: on standard output if it has data, else on standard error. May throw instead. */
@@ -74,7 +75,7 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const lock = new ClusterLock(job.lock, { clusterName: job.clusterName, runId, isNew: true }, session);
     const found = await unlessStopped(() => lock.inspect(), session);
     if (session.dryRun) return preview(await unlessStopped(() => job.plan(found, runId), session), session);
-    if (job.lock.kind === "lease") makeRunsFolder(runsFolder(job.clusterName, io.environment));
+    if (["lease", "transient"].includes(job.lock.kind)) makeRunsFolder(runsFolder(job.clusterName, io.environment));
 
     const ask = session.yes || session.format !== undefined ? undefined : io.ask;
     const isOnHosts = job.lock.kind === "hosts";
@@ -112,7 +113,7 @@ async function start<C extends Context>(
     runId: string,
     session: Session,
 ): Promise<number | undefined> {
-    const { action, context, plan, window, lanes, replan } = proposal;
+    const { action, context, plan, window, lanes, nodeEvents, replan } = proposal;
     const { io, format } = session;
     if (proposal.hostLock !== undefined) await clusterLock.lockHosts(proposal.hostLock);
     const lock = {
@@ -120,7 +121,18 @@ async function start<C extends Context>(
         release: async () => (replan ? undefined : clusterLock.release()),
     };
     const record = await openRecord(proposal, runId, io);
-    const code = await carryOut({ ...context, ...record, action, plan, window, lanes, lock, runId, session });
+    const code = await carryOut({
+        ...context,
+        ...record,
+        action,
+        plan,
+        window,
+        lanes,
+        nodeEvents,
+        lock,
+        runId,
+        session,
+    });
     if (code !== EXIT.ok) return code;
     if (replan) return void replan();
     const result = proposal.result?.();

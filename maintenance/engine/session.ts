@@ -3,8 +3,11 @@ import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
 import type { CertificateFacts } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { DriftControl } from "../cluster/drift";
+import type { FaultControl } from "../cluster/faults";
 import type { IngressRoute } from "../cluster/hosts";
 import type { LaneSources } from "../cluster/laneSources";
+import type { NodeEvents } from "../cluster/nodes";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { DataFormat } from "../report/dataText";
 
@@ -52,6 +55,10 @@ export interface MaintenanceCluster extends SshCluster {
     ports(route: IngressRoute | undefined, warn: (line: string) => void): ClusterPorts;
     /** What is observed during a run. */
     laneSources(): LaneSources;
+    /** Records runs as Kubernetes Events. */
+    nodeEvents?(): NodeEvents;
+    faults(): FaultControl;
+    drift(): DriftControl;
     /** Of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
 }

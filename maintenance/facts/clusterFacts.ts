@@ -42,6 +42,8 @@ export interface ClusterFacts {
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
     readonly podBridges: ByHost<readonly string[]>;
+    /** Why the cluster's DNS resolves no name for each control plane; empty if it does. Only with quorate's pod network. */
+    readonly dnsFailures: ByHost<string>;
     /** Of nodes and etcd hosts; undefined where none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;

@@ -48,6 +48,9 @@ export async function gatherFacts(
         etcdData: askEach(members, timeout, (host) => ports.hosts.hasEtcdData(host)),
         snapshots: askEach(takingSnapshots, timeout, (host) => ports.snapshots.last(host)),
         podBridges: askEach(bridged, timeout, (host) => ports.hosts.podBridge(host)),
+        dnsFailures: askEach(bridged.length === 0 ? [] : controlPlanes, timeout, (host) =>
+            ports.hosts.dnsFailure(host),
+        ),
         activeReleases: askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
             ports.hosts.activeRelease(host),
         ),

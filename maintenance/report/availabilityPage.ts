@@ -10,8 +10,14 @@ import { totals } from "./totals";
 /** Nothing may be loaded from anywhere: the page holds all it needs. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
 
-/** The report as one HTML page that opens offline. Everything in the chart is in its tables as well. */
-export function availabilityPage(report: ProbeReport): string {
+/**
+ * The report as one HTML page that opens offline. Everything in the chart is in its tables as well.
+ * @param top replaces the verdict by error budget
+ */
+export function availabilityPage(
+    report: ProbeReport,
+    top?: { readonly title: string; readonly header: Markup },
+): string {
     const { judged, failed } = totals(report);
     const page = markup`<!doctype html>
 <html lang="en">
@@ -19,12 +25,12 @@ export function availabilityPage(report: ProbeReport): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
-<title>${report.cluster}: ${failed} of ${judged} requests failed</title>
+<title>${report.cluster}: ${top?.title ?? `${failed} of ${judged} requests failed`}</title>
 <style>${new Markup(STYLE)}</style>
 </head>
 <body>
 <main>
-${header(report)}
+${top?.header ?? header(report)}
 ${chart(report)}
 ${failureTable(report)}
 ${targetTable(report)}

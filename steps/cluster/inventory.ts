@@ -33,6 +33,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             kubeNetworkPolicies: versions.kubeNetworkPolicies.bare,
         },
         securityPreset: securityPreset(config),
+        ...(config.allowDrills === true && { allowDrills: true }),
         endpoint: {
             kind: endpoint.kind,
             address: endpoint.address,

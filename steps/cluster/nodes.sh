@@ -26,3 +26,5 @@ while IFS='|' read -r name before present; do
 done <"$described"
 rm -f "$described"
 wait_for 60 "the nodes to take their labels" kubectl --request-timeout=30s apply --server-side --force-conflicts --field-manager=quorate -f "$labels_file"
+declares objects "$labels_file"
+declares taints "$taints_file"

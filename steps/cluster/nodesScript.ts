@@ -25,6 +25,7 @@ export function renderNodes(config: ClusterConfig): HostScript {
     }));
     return {
         step: "nodes",
+        hasBaseline: true,
         settings: {
             names: nodes.map((host) => host.name),
             machines: machines(nodes),

@@ -21,6 +21,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
     const own = artifacts.source === "bundle" ? artifacts.images : [];
     return {
         step: "container-runtime",
+        hasBaseline: true,
         settings: {
             bundle: artifacts.source === "bundle" ? artifacts.directory : "",
             images: [...ofNode(role, config), ...own].map(imageLine),

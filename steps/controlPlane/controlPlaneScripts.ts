@@ -74,6 +74,7 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
     const external = isExternal(config);
     return {
         step: "found",
+        hasBaseline: true,
         settings: {
             name: host.name,
             proxy: proxyEnvironment(config),

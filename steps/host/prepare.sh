@@ -30,6 +30,7 @@ ensure_packages() {
 $(printf '%s\n' "$said" | tail -n 8)"
 }
 ensure_packages
+declares packages "${packages[@]}"
 
 if [ -n "$nft_fix" ]; then
     version=$(timeout 10 nft --version | sed -n 's/^nftables v\([0-9.]*\).*/\1/p')
@@ -51,7 +52,7 @@ done
 
 # Settings that a host's kernel or container does not offer are left out, and said so in the log.
 while read -r key _ value; do
-    [ -w "/proc/sys/${key//.//}" ] && { timeout 10 sysctl -qw "$key=$value" || echo "could not set $key"; } || echo "no $key here"
+    [ -w "/proc/sys/${key//.//}" ] && { timeout 10 sysctl -qw "$key=$value" && declares sysctl "$key" "$value" || echo "could not set $key"; } || echo "no $key here"
 done <"$sysctl_file"
 
 if [ -n "$network_policy" ] && ! timeout 20 nft --check 'add table inet quorate-check; add chain inet quorate-check c; add rule inet quorate-check c queue'; then

@@ -42,6 +42,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const modules = node ? NODE_MODULES : [];
     return {
         step: "prepare",
+        hasBaseline: true,
         bringsLibrary: true,
         settings: {
             balances,

@@ -28,6 +28,7 @@ WantedBy=multi-user.target
     const lines = nodeHosts(config).map((node) => `${node.name} ${subjectAltName(node)}\n`);
     return {
         step: "approver",
+        hasBaseline: true,
         files: [
             { path: NODES, mode: "0600", content: lines.join("") },
             { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "approver.sh") },

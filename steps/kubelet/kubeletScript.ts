@@ -21,6 +21,7 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
     const hasSettings = Object.keys(fields).length > 0;
     return {
         step: "kubelet",
+        hasBaseline: true,
         settings: {
             folder: FOLDER,
             drop_in_folder: DROP_IN_FOLDER,

@@ -41,6 +41,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
         : balancerRules(loadBalancers.filter(({ name }) => name !== host.name));
     return {
         step: "load-balancer",
+        hasBaseline: true,
         settings: {
             address: host.address,
             vip: config.endpoint.address,

@@ -6,6 +6,7 @@ nobody_dials() {
     clients=$(timeout 10 ss -Htnp state established "dst ${server#https://}") || { echo "ss could not list the connections"; return 1; }
     [ -z "$clients" ] || { echo "$clients"; return 1; }
 }
+rm -f "$baseline"/local-balancer.{list,sh}
 if [ -e "$unit_file" ]; then
     # kube-proxy is told already, and begins anew on a few nodes at a time.
     wait_for 500 "all clients on this node to disconnect from $server" nobody_dials

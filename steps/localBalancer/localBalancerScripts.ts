@@ -27,6 +27,7 @@ const scripts = (...names: readonly string[]) => names.map((name) => loadScript(
 export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     return {
         step: "local-balancer",
+        hasBaseline: true,
         settings: {
             unit: UNIT,
             rendered: RENDERED,

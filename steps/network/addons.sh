@@ -1,7 +1,10 @@
 # Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs steps.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 # Nodes join meanwhile: a balancer may take this API server for dead for a moment and cut the connection.
-apply() { wait_for 120 "the add-ons to be applied" kubectl apply --request-timeout=30s --server-side --force-conflicts --field-manager=quorate -f "$1"; }
+apply() {
+    wait_for 120 "the add-ons to be applied" kubectl apply --request-timeout=30s --server-side --force-conflicts --field-manager=quorate -f "$1"
+    declares objects "$1"
+}
 apply "$manifest"
 
 # find_foreign FILE: notes the objects of this manifest that exist, but are not quorate's.

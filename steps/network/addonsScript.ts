@@ -26,6 +26,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
         addonImages(config.versions).find((image) => image.name === name)?.reference ?? "";
     return {
         step: "addons",
+        hasBaseline: true,
         settings: {
             manifest,
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.

@@ -4,7 +4,7 @@ import { accessObjects, replicatedObjects } from "./addonObjects";
 const labels = { "k8s-app": "kube-dns" };
 
 /** The address that kubelets give to pods: the tenth of the service network, as kubeadm has it. */
-export function dnsAddress(config: Pick<ClusterConfig, "network">): string {
+export function dnsAddress(config: { readonly network: Pick<ClusterConfig["network"], "services"> }): string {
     return config.network.services.addressAt(10);
 }
 

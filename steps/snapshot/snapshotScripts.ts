@@ -57,6 +57,7 @@ export function renderSnapshots(
 ): HostScript {
     return {
         step: "snapshots",
+        hasBaseline: true,
         settings: { metrics: config.snapshots.metricsDirectory, has_credentials: hasCredentials },
         files: [
             { path: `${STATE_DIRECTORY}/inventory.json`, mode: "0600", content: JSON.stringify(inventory, null, 2) },

@@ -45,6 +45,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             lock: async (host) => given(facts.hostLocks[host.name]),
             hasEtcdData: async (host) => given(facts.etcdData[host.name]),
             activeRelease: async (host) => given(facts.activeReleases[host.name]),
+            dnsFailure: async (host) => given(facts.dnsFailures[host.name]),
             podBridge: async (host) => given(facts.podBridges[host.name]),
         },
         api: { lease: async () => given(facts.lease), sandboxFailures: async () => given(facts.sandboxFailures) },

@@ -139,6 +139,9 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 answered(undefined),
             ]),
         ),
+        dnsFailures: Object.fromEntries(
+            nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),
+        ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`10.244.${index}.1`])])),
         lease: answered(undefined),
         sandboxFailures: answered([]),

@@ -17,8 +17,8 @@ export class ClusterLab extends HostsLab {
     private environment: Record<string, string> = {};
 
     /** Makes the cluster, or finds it there. */
-    async up(): Promise<Finished> {
-        const result = await this.lab("up");
+    async up(...options: readonly string[]): Promise<Finished> {
+        const result = await this.lab("up", ...options);
         await this.readEnvironment();
         return result;
     }
@@ -148,18 +148,18 @@ export async function orSkip(context: Context): Promise<void> {
 }
 
 /** Has `npm run lab` make its cluster. */
-export async function madeCluster(lab: ClusterLab): Promise<void> {
-    const { status, stdout, stderr } = await lab.up();
+export async function madeCluster(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
+    const { status, stdout, stderr } = await lab.up(...options);
     assert.equal(status, 0, stderr + stdout);
 }
 
 /** For a suite: the lab's own cluster, made before its tests and gone after them. */
-export function suiteCluster(): ClusterLab {
+export function suiteCluster(...options: readonly string[]): ClusterLab {
     const lab = new ClusterLab();
     before(async function () {
         await orSkip(this);
         await lab.start();
-        await madeCluster(lab);
+        await madeCluster(lab, ...options);
     });
     after(async () => lab.stop());
     return lab;

@@ -3,8 +3,8 @@ import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import { type ProfileName, profiles } from "../../lab/profiles";
 import { labNetwork } from "../../lab/topology";
 import { healthy } from "./cluster/healthy";
-import { bootIds } from "./cluster/traces";
-import { ClusterLab, orSkip } from "./clusterLab";
+import { bootIds, noDrift } from "./cluster/traces";
+import { type ClusterLab, suiteCluster } from "./clusterLab";
 import { PATIENT_RUN, countedText, ROUTE } from "./probing";
 
 const PROBE = [
@@ -14,15 +14,7 @@ const PROBE = [
 
 /** For a suite: the cluster of a profile, made before its tests and gone after them, with what every topology must do. */
 export function profileCluster(profile: ProfileName): ClusterLab {
-    const lab = new ClusterLab();
-    before(async function () {
-        await orSkip(this);
-        await lab.start();
-        const { status, stdout, stderr } = await lab.lab("up", "--profile", profile);
-        assert.equal(status, 0, stderr + stdout);
-        await lab.readEnvironment();
-    });
-    after(async () => lab.stop());
+    const lab = suiteCluster("--profile", profile);
 
     it("is as declared: the next preview changes nothing, and everything is healthy", async () => {
         const preview = await lab.pulumi("preview", "--expect-no-changes");
@@ -39,6 +31,7 @@ export function profileCluster(profile: ProfileName): ClusterLab {
         const after = await bootIds(lab, [...hosts]);
         for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
         await healthy(lab);
+        await noDrift(lab);
     });
     return lab;
 }

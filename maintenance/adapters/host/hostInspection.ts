@@ -1,6 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { Release } from "../../../model/release";
 import { StoredFormatError } from "../../../model/storedFormat";
+import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { lookForDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
@@ -18,6 +19,8 @@ export interface HostInspection {
     hasEtcdData(host: RemoteHost): Promise<boolean>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: RemoteHost): Promise<readonly string[]>;
+    /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */
+    dnsFailure(host: RemoteHost): Promise<string>;
     /** Undefined on a host that has not recorded one. */
     activeRelease(host: RemoteHost): Promise<Release | undefined>;
 }
@@ -47,6 +50,7 @@ export function openHostInspection(remote: Remote, inventory: ClusterInventory):
             const output = await execOk(remote, host, SHOW_ACTIVE, { what: "reading its active release" });
             return parseReleases(output, host.name).active;
         },
+        dnsFailure: async (host) => (await execOk(remote, host, dnsScript(inventory), { what: "querying DNS" })).trim(),
         async podBridge(host) {
             const { code, stdout } = await remote.exec(host, "ip -j -4 addr show dev cni0");
             return code === 0 ? parseAddresses(stdout).reachable : [];

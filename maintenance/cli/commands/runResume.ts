@@ -64,11 +64,12 @@ export async function workOnRun(
     return lock.hold(() => {
         // Until now, the run may still have been alive and writing to it.
         const journal = openJournalFile(journalPath(runs, runId), systemClock);
-        const { context, window, lanes } = opened;
+        const { context, window, lanes, nodeEvents } = opened;
         return work({
             ...context,
             window,
             lanes,
+            nodeEvents,
             action,
             plan,
             session,

@@ -25,6 +25,9 @@ import { openApiInspection } from "../../adapters/kubernetes/apiInspection";
 import { openSystemd } from "../../adapters/host/systemd";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
+import { statusMetrics } from "../../report/statusMetrics";
+import type { StatusReport } from "../../report/statusShape";
+import type { StatusOptions } from "./statusCommand";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
 import type { Duration } from "../../../model/duration";
@@ -35,7 +38,28 @@ import { systemClock } from "../../base/clock";
 const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
-export async function runStatus(outputs: StackOutputs, options: ClusterOptions, io: Io): Promise<number> {
+export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io): Promise<number> {
+    return withStatus(outputs, options, io, (report) => {
+        const { format, json } = options;
+        if (format === "prometheus") {
+            io.stdout.write(statusMetrics(report));
+            // A collector must keep the metrics of an unhealthy cluster.
+            return EXIT.ok;
+        }
+        const data = dataFormat({ ...(format && { format }), json });
+        const table = () => `${statusTable(report, paintFor(io.stdout, io.environment))}\n`;
+        io.stdout.write(data === undefined ? table() : dataText(report, data));
+        return report.healthy ? EXIT.ok : EXIT.unhealthy;
+    });
+}
+
+/** Observes the cluster, and keeps the connections open for `work`. @throws ConfigError */
+export async function withStatus<T>(
+    outputs: StackOutputs,
+    options: Omit<ClusterOptions, "format">,
+    io: Io,
+    work: (report: StatusReport, remote: Remote, access: ClusterAccess) => T | Promise<T>,
+): Promise<T> {
     const access = accessTo(outputs, options, io.environment);
     const remote = openSsh({
         identity: sshIdentity(options, io.environment),
@@ -48,11 +72,7 @@ export async function runStatus(outputs: StackOutputs, options: ClusterOptions, 
         const ports = openPorts(inventory, remote, access, options.timeout);
         const facts = await gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock });
         const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access)) };
-        const report = statusReport({ inventory, facts: { ...facts, certificates } });
-        const format = dataFormat(options);
-        const table = () => `${statusTable(report, paintFor(io.stdout, io.environment))}\n`;
-        io.stdout.write(format === undefined ? table() : dataText(report, format));
-        return report.healthy ? EXIT.ok : EXIT.unhealthy;
+        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access);
     } finally {
         remote.close();
     }

@@ -3,12 +3,17 @@ import { addClusterOptions, type ClusterOptions } from "../options/commonOptions
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
+/** Options of `quorate status`. */
+export interface StatusOptions extends Omit<ClusterOptions, "format"> {
+    readonly format?: ClusterOptions["format"] | "prometheus";
+}
+
 /** `quorate status`: what the inventory says against what is live. Exit status 0 when healthy, 4 when not. */
 export function statusCommand(io: Io): Command {
     const command = new Command("status")
         .summary("compare the cluster with its inventory")
         .description(
-            "Queries hosts, etcd members, API servers, load balancers and Kubernetes, and compares them with the inventory. Reports root causes first, each with the next step.\nExits with 0 when the cluster is healthy and 4 when it is not.",
+            "Queries hosts, etcd members, API servers, load balancers and Kubernetes, and compares them with the inventory. Reports root causes first, each with the next step.\nExits with 0 when the cluster is healthy and 4 when it is not; with `-o prometheus`, with 0 in both cases.",
         );
     command.addHelpText(
         "after",
@@ -17,8 +22,8 @@ export function statusCommand(io: Io): Command {
             ["--stack prod -o json | jq .findings", "print the findings as JSON"],
         ]),
     );
-    return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }).action(
-        async (options: ClusterOptions) => {
+    return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }, ["prometheus"]).action(
+        async (options: StatusOptions) => {
             const { outputsSource } = require("../clusterSource") as typeof import("../clusterSource");
             const { readStackOutputs } =
                 require("../../adapters/pulumi/stackOutputs") as typeof import("../../adapters/pulumi/stackOutputs");

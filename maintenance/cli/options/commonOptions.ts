@@ -27,6 +27,7 @@ export function dataFormat({ format, json }: Pick<ClusterOptions, "format" | "js
 export function addClusterOptions(
     command: Command,
     timeout: { readonly meaning: string; readonly value: string },
+    moreFormats: readonly string[] = [],
 ): Command {
     addSourceOptions(command);
     inGroup("The cluster:", [
@@ -44,7 +45,7 @@ export function addClusterOptions(
         timeoutOption(timeout),
     ]).forEach((option) => command.addOption(option));
     command.on("option:timeout", () => command.setOptionValue("explicitTimeout", command.getOptionValue("timeout")));
-    return addFormatOptions(command);
+    return addFormatOptions(command, moreFormats);
 }
 
 /** Adds the options that say where the stack's outputs are. */
@@ -68,8 +69,8 @@ export function addSourceOptions(command: Command): void {
 }
 
 /** Adds `-o` and its other spellings. */
-export function addFormatOptions(command: Command): Command {
-    const formats = ["json", "yaml"];
+export function addFormatOptions(command: Command, more: readonly string[] = []): Command {
+    const formats = ["json", "yaml", ...more];
     inGroup("Output:", [
         new Option("-o, --format <format>", "machine-readable output")
             .choices(formats)

@@ -33,7 +33,17 @@ export interface ContinueOptions extends RunOptions {
     readonly key?: string;
 }
 
-const dryRunOption = () => new Option("--dry-run", "print the plan, and change nothing").default(false);
+/** `--dry-run` */
+export function dryRunOption(): Option {
+    return new Option("--dry-run", "print the plan, and change nothing").default(false);
+}
+
+/** `--notify` */
+export function notifyOption(): Option {
+    return new Option("--notify <url>", "webhook to notify of the start and end, with a JSON POST")
+        .argParser(webAddress)
+        .env("QUORATE_NOTIFY");
+}
 
 /** `--yes` */
 export function yesOption(): Option {
@@ -55,28 +65,32 @@ export function addChangeOptions(command: Command, own: readonly Option[]): void
     );
 }
 
+/** The application that a run's prober measures. */
+export function ingressOptions(): Option[] {
+    return [
+        new Option(
+            "--probe-ingress <url>",
+            "application behind the ingress controller to measure, e.g. http://10.89.0.10/",
+        ),
+        new Option("--probe-ingress-host <name>", "Host header for that application"),
+        new Option(
+            "--probe-expect-status <list>",
+            "HTTP statuses that count as success (default: the prober's)",
+        ).argParser((text) => orUsageError(() => servedStatuses(text).text)),
+        rateOption("--probe-rate <number>", "ingress requests a second (default: the prober's)"),
+    ];
+}
+
 /** What the prober is told. Beside `--no-probe` it would be without effect, and is a usage error that names both. */
 const PROBER_OPTIONS: readonly Option[] = [
-    new Option(
-        "--probe-ingress <url>",
-        "application behind the ingress controller to measure, e.g. http://10.89.0.10/",
-    ),
-    new Option("--probe-ingress-host <name>", "Host header for that application"),
-    new Option("--probe-expect-status <list>", "HTTP statuses that count as success (default: the prober's)").argParser(
-        (text) => orUsageError(() => servedStatuses(text).text),
-    ),
+    ...ingressOptions(),
     limitOption("--probe-timeout <duration>", "timeout for each of its requests (default: the prober's)"),
-    rateOption("--probe-rate <number>", "ingress requests a second (default: the prober's)"),
     ...budgetOptions(),
 ].map((option) => option.conflicts("probe"));
 
 /** What resumed and aborted runs take as well. */
 export const RUN_OPTIONS: readonly Option[] = [
-    ...inGroup("The run:", [
-        new Option("--notify <url>", "webhook to notify of the start and end, with a JSON POST")
-            .argParser(webAddress)
-            .env("QUORATE_NOTIFY"),
-    ]),
+    ...inGroup("The run:", [notifyOption()]),
     ...inGroup("Measurement:", [
         new Option("--no-probe", "do not measure availability during the run"),
         ...PROBER_OPTIONS,

@@ -17,10 +17,11 @@ import { RunLock } from "./runLock";
 export type LockRequest =
     /**
      * `lease`: the Lease, which a failed run keeps. `up`: the same for a part of `pulumi up`, which waits for the other parts, borrows the
-     * Lease from a stopped run, and always releases it.
+     * Lease from a stopped run, and always releases it. `transient`: the Lease of a run that leaves nothing to resume, so the next run
+     * takes it from a dead holder.
      */
     | {
-          readonly kind: "lease" | "up";
+          readonly kind: "lease" | "up" | "transient";
           readonly lease: RunLease;
           /** @throws LockHeldError while a host has a host lock */
           refuseHostLock(): Promise<void>;
@@ -32,7 +33,7 @@ export type LockRequest =
 
 /** The Lease of a cluster whose API is reached through these ports. */
 export function leaseRequest(
-    kind: "lease" | "up",
+    kind: "lease" | "up" | "transient",
     { inventory, ports }: Omit<RollingContext, "settings">,
 ): LockRequest {
     const read = (host: string) => ports.hosts.hostLock(host);
@@ -110,7 +111,8 @@ export class ClusterLock {
         const { request, session } = this;
         const { io, stop } = session;
         const { clusterName, runId, isNew } = this.holder;
-        const purpose = { runId, isNew, stop, runs: () => runsFolder(clusterName, io.environment) };
+        const isTransient = request.kind === "transient";
+        const purpose = { runId, isNew, isTransient, stop, runs: () => runsFolder(clusterName, io.environment) };
         if (request.kind === "none") return undefined;
         if (request.kind !== "hosts") return (request.kind === "up" ? takeTurn : takeLock)(request.lease, purpose, io);
         if (overSsh === undefined) return undefined;

@@ -18,6 +18,8 @@ export interface Purpose {
     runs(): string;
     /** Whether the run is new: it has changed nothing yet. */
     readonly isNew: boolean;
+    /** Whether it never leaves anything to resume. */
+    readonly isTransient?: boolean;
     /** Whether it may go on beside what a run has left that stopped half-way. */
     readonly borrows?: boolean;
     /** Ends the wait for another holder. */
@@ -27,7 +29,7 @@ export interface Purpose {
 /** Takes the cluster's lock for this process. @throws LockHeldError, InterruptedError */
 export function takeLock(
     store: RunLease,
-    { runId, runs, isNew, borrows = false, stop }: Purpose,
+    { runId, runs, isNew, isTransient = false, borrows = false, stop }: Purpose,
     { stderr }: Io,
 ): Promise<RunLock> {
     return RunLock.acquire({
@@ -35,6 +37,7 @@ export function takeLock(
         clock: systemClock,
         holder: ownHolder(runId),
         isPlanning: isNew,
+        isTransient,
         borrows,
         isAlive,
         hasEnded: (other) => isUpRun(other) || hasEnded(runs(), other),

@@ -11,6 +11,8 @@ export interface LockOptions {
     readonly holder: LockHolder;
     /** Whether nothing was changed in the run's name yet. The first change says in the Lease that this is over. */
     readonly isPlanning?: boolean;
+    /** The Lease keeps saying so after a change, because nobody would have to resume the run. */
+    readonly isTransient?: boolean;
     /** Whether a run that stopped half-way, and keeps the lock, lends it: it has it again after the release. */
     readonly borrows?: boolean;
     /** Whether a process of this machine is alive. */

@@ -109,7 +109,7 @@ export class RunLock {
     /** @throws LockLostError when nothing may be changed */
     private async look(): Promise<void> {
         this.refuseWhenGone();
-        this.holder = holderText(this.options.holder);
+        if (this.options.isTransient !== true) this.holder = holderText(this.options.holder);
         // The answer to a renewal may be old when it is read: the driver has stood still since it asked.
         while (!this.isTrusted() || this.record.holder !== this.holder) await this.confirmPatiently();
         this.refuseWhenGone();

@@ -13,13 +13,17 @@ const [LIBRARIES, LOADER] =
         ? ["usr/lib/aarch64-linux-gnu", "ld-linux-aarch64.so.1"]
         : ["usr/lib/x86_64-linux-gnu", "ld-linux-x86-64.so.2"];
 
-/** HAProxy and Pound of the Debian release that lab hosts run, with its libraries, which may be newer than this machine's. */
+/** Starts a program among extracted Debian packages with their libraries, which may be newer than this machine's. */
+export function debianProgram(root: string, file: string): readonly [string, ...string[]] {
+    const libraries = [LIBRARIES, "usr/lib"].map((directory) => path.join(root, directory)).join(":");
+    return [path.join(root, LIBRARIES, LOADER), "--library-path", libraries, path.join(root, file)];
+}
+
+/** HAProxy and Pound of the Debian release that lab hosts run. */
 export async function balancerPrograms(): Promise<BalancerPrograms> {
     await ensurePrograms(["mmdebstrap", "unshare"], new Progress());
     const root = await ensureDebianFiles("load-balancers", ["haproxy", "pound", "socat"], new Progress());
-    const libraries = [LIBRARIES, "usr/lib"].map((directory) => path.join(root, directory)).join(":");
-    const program = (file: string) =>
-        [path.join(root, LIBRARIES, LOADER), "--library-path", libraries, path.join(root, file)] as const;
+    const program = (file: string) => debianProgram(root, file);
     return {
         haproxy: program("usr/sbin/haproxy"),
         pound: program("usr/sbin/pound"),

@@ -91,3 +91,9 @@ function serverStates(lab: ClusterLab, balancer: string): Promise<string> {
 
 /** Backend, name, operational and administrative state of servers are the fields 2, 4, 6 and 7. */
 export const SHOW_STATE = "echo 'show servers state' | socat - UNIX-CONNECT:/run/haproxy/admin.sock";
+
+/** `quorate diff` has compared everything, and found nothing. */
+export async function noDrift(lab: ClusterLab): Promise<void> {
+    const { status, stdout, stderr } = await lab.quorate("diff");
+    assert.deepEqual({ status, stdout }, { status: 0, stdout: "No drift found.\n" }, stdout + stderr);
+}

@@ -8,7 +8,7 @@ import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { countedText, underLoad, ROUTE } from "../probing";
 import { journal } from "./runFolders";
-import { bootIds, nothingLeft } from "./traces";
+import { bootIds, noDrift, nothingLeft } from "./traces";
 
 /** The process of every container and of every service that requests pass through. */
 export const PROCESSES = `
@@ -33,6 +33,7 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         for (const host of ["cp1", "cp2", "cp3"]) assert.equal(await quota(host), `quota-backend-bytes=${4 * 2 ** 30}`);
         await assertPatched(lab, ["w1", "lb1"]);
         await nothingLeft(lab);
+        await noDrift(lab);
     });
 }
 
@@ -113,4 +114,5 @@ export async function assertEmptyPreview(lab: ClusterLab): Promise<void> {
 export async function assertNothingToUpgrade(lab: ClusterLab): Promise<void> {
     const { stdout, stderr } = await lab.quorate("upgrade", "--dry-run");
     assert.equal(stdout, "Nothing to upgrade.\n", stderr);
+    await noDrift(lab);
 }

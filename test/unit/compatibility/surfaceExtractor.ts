@@ -13,6 +13,10 @@ type Location = string | readonly [file: string, callee: string, index?: number]
 const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "certs list": ["runCertsList.ts", "dataText"],
     "certs renew --dry-run, expired": "RunPlan",
+    diff: ["runDiff.ts", "dataText"],
+    doctor: ["runDoctor.ts", "dataText"],
+    drill: "DrillReport",
+    "drill --dry-run": "DrillPlan",
     "etcd check": ["runEtcdCheck.ts", "dataText"],
     "etcd compact": "CompactResult",
     "etcd defrag --dry-run": "DefragPlan",

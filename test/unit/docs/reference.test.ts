@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { allKeys, isGroup } from "../../../docs/generate/configuration";
-import { REFERENCE, pages } from "../../../docs/generate/pages";
+import { REFERENCE, pages, pagesWithTables } from "../../../docs/generate/pages";
 import { CONFIGURATION } from "../../../docs/generate/stackSchema";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError } from "../../../model/configError";
@@ -26,6 +26,13 @@ describe("the reference", () => {
             [],
             "run npm run docs",
         );
+    });
+
+    it("is followed by the generated tables of other pages", async () => {
+        for (const [file, text] of await pagesWithTables()) {
+            assert.match(text, /`etcd-leader-killed`/, file);
+            assert.equal(read(file), text, "run npm run docs");
+        }
     });
 
     it("has no page that nobody writes any more", () => {

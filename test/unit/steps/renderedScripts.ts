@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Duration } from "../../../model/duration";
 import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -18,6 +19,9 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
+import { dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
+import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
+import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
 import { SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
 import { defragmentScript } from "../../../steps/members/defragmentScript";
@@ -144,6 +148,13 @@ const change = { runId: "1", from: { ...to, kubernetes: "1.35.4" }, to, restarts
 
 /** Every script that maintenance sends, by name, as it is sent. */
 export const SENT: readonly string[] = [
+    faultScript({ kind: "hang", units: ["haproxy"] }, "10.89.0.11"),
+    injectScript({ kind: "reset" }, "10.89.0.11", Duration.seconds(30)),
+    CLEAR_FAULT,
+    COMPARE,
+    reconcileScript(["prepare"], ["kubelet.service"]),
+    examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
+    dnsScript(sampleInventory()),
     pauseCommand("12 13", 1000),
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),

@@ -278,3 +278,15 @@ describe("the lock of a run", () => {
         assert.equal(parseHolder("somebody-else"), undefined);
     });
 });
+
+describe("the lock of a run that leaves nothing to resume", () => {
+    it("is taken from its dead holder, even after a change", async () => {
+        const { options, clock } = setUp();
+        const next = options({ ...ANN, pid: 4712, runId: "run-2" });
+        const lock = await RunLock.acquire({ ...options(ANN), isPlanning: true, isTransient: true });
+        await lock.guard(async () => undefined);
+        keepAlive(clock, lock);
+        await assert.rejects(RunLock.acquire(next), LockHeldError);
+        await RunLock.acquire({ ...next, isAlive: () => false });
+    });
+});

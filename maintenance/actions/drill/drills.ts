@@ -1,0 +1,288 @@
+import type { Fault } from "../../../steps/drill/faultScripts";
+import type { ResponseName } from "./responses";
+import type { TargetName } from "./targets";
+
+/** A fault, where it is injected, and what the cluster must do about it. Times are seconds. */
+export interface Drill {
+    readonly name: string;
+    /** Its number in docs/development/failures.md. */
+    readonly failure: string;
+    readonly title: string;
+    readonly target: TargetName;
+    /** `etcd` among its servers is the member, in whichever way the topology runs it. */
+    readonly fault: Fault;
+    readonly expected: string;
+    /** The reaction that counts as detection, and its time limit; the node grace period is added for `node-not-ready`. */
+    readonly response?: readonly [name: ResponseName, limit: number];
+    /** How long a client of the API and of an application may be without a successful response. */
+    readonly limits: { readonly api: number; readonly ingress: number };
+    /** The quorum gate does not apply. */
+    readonly losesQuorum?: true;
+}
+
+/** Clients should notice nothing; this leaves room for a slow request. */
+const UNAFFECTED = 3;
+/** A request may hang until the prober's timeout of 5 s, and so may the one after it. */
+const FAILOVER = 12;
+/** The same, while the API servers have yet to notice that their etcd member is silent. */
+const ETCD_FAILOVER = 20;
+
+const API_SERVER = ["kube-apiserver"];
+const ETCD = ["etcd"];
+
+/** Every drill, in the order in which they run. */
+export const DRILLS: readonly Drill[] = [
+    {
+        name: "api-server-killed",
+        failure: "F01",
+        title: "An API server is killed",
+        target: "control-plane",
+        fault: { kind: "kill", servers: API_SERVER },
+        expected: "Load balancers use the others; kubelet restarts it",
+        response: ["out-of-rotation", 3],
+        limits: { api: UNAFFECTED, ingress: UNAFFECTED },
+    },
+    {
+        name: "api-server-hung",
+        failure: "F02",
+        title: "An API server hangs",
+        target: "control-plane",
+        fault: { kind: "hang", servers: API_SERVER },
+        expected: "Load balancers mark it down and close its connections",
+        response: ["out-of-rotation", 5],
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "etcd-follower-killed",
+        failure: "F07",
+        title: "An etcd follower is killed",
+        target: "etcd-follower",
+        fault: { kind: "kill", servers: ETCD },
+        expected: "The other members serve; it restarts",
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "etcd-follower-hung",
+        failure: "F03",
+        title: "An etcd follower hangs",
+        target: "etcd-follower",
+        fault: { kind: "hang", servers: ETCD },
+        expected: "The other members serve; an API server that depends on it is marked down",
+        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "etcd-leader-killed",
+        failure: "F08",
+        title: "The etcd leader is killed",
+        target: "etcd-leader",
+        fault: { kind: "kill", servers: ETCD },
+        expected: "A new leader is elected",
+        response: ["etcd-election", 5],
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "etcd-leader-hung",
+        failure: "F09",
+        title: "The etcd leader hangs",
+        target: "etcd-leader",
+        fault: { kind: "hang", servers: ETCD },
+        expected: "A new leader is elected; the old one serves no stale reads",
+        response: ["etcd-election", 5],
+        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "etcd-member-partitioned",
+        failure: "F20",
+        title: "The etcd leader is partitioned from the other members",
+        target: "etcd-leader",
+        fault: { kind: "partition" },
+        expected: "The majority elects a leader and serves; the minority acknowledges no write",
+        response: ["etcd-election", 5],
+        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "scheduler-leader-killed",
+        failure: "F05",
+        title: "The leading scheduler is killed",
+        target: "kube-scheduler",
+        fault: { kind: "kill", servers: ["kube-scheduler"] },
+        expected: "Another scheduler acquires the Lease",
+        response: ["lease-takeover", 25],
+        limits: { api: UNAFFECTED, ingress: UNAFFECTED },
+    },
+    {
+        name: "controller-manager-leader-killed",
+        failure: "F05",
+        title: "The leading controller manager is killed",
+        target: "kube-controller-manager",
+        fault: { kind: "kill", servers: ["kube-controller-manager"] },
+        expected: "Another controller manager acquires the Lease",
+        response: ["lease-takeover", 25],
+        limits: { api: UNAFFECTED, ingress: UNAFFECTED },
+    },
+    {
+        name: "haproxy-killed",
+        failure: "F27",
+        title: "HAProxy is killed",
+        target: "vip-owner",
+        fault: { kind: "kill", units: ["haproxy"] },
+        expected: "systemd restarts it, or the VIP moves",
+        limits: { api: 5, ingress: 5 },
+    },
+    {
+        name: "haproxy-hung",
+        failure: "F28",
+        title: "HAProxy hangs",
+        target: "vip-owner",
+        fault: { kind: "hang", units: ["haproxy"] },
+        expected: "keepalived's check fails, and the VIP moves",
+        response: ["vip-failover", 8],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "keepalived-killed",
+        failure: "F62",
+        title: "keepalived is killed",
+        target: "vip-owner",
+        fault: { kind: "kill", units: ["keepalived"] },
+        expected: "The VIP moves; systemd restarts keepalived",
+        response: ["vip-failover", 5],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "kubelet-stopped",
+        failure: "F33",
+        title: "kubelet stops",
+        target: "node",
+        fault: { kind: "stop", units: ["kubelet"] },
+        expected: "The node becomes NotReady; its pods keep running",
+        response: ["node-not-ready", 15],
+        limits: { api: UNAFFECTED, ingress: UNAFFECTED },
+    },
+    {
+        name: "containerd-hung",
+        failure: "F34",
+        title: "containerd hangs",
+        target: "node",
+        fault: { kind: "hang", units: ["containerd"] },
+        expected: "The node becomes NotReady; its pods keep running",
+        response: ["node-not-ready", 130],
+        limits: { api: UNAFFECTED, ingress: UNAFFECTED },
+    },
+    {
+        name: "load-balancer-isolated",
+        failure: "F26",
+        title: "The VIP's owner is cut off the network",
+        target: "vip-owner",
+        fault: { kind: "isolate" },
+        expected: "Another load balancer takes the VIP",
+        response: ["vip-failover", 5],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "control-plane-isolated",
+        failure: "F63",
+        title: "A control plane is cut off the network",
+        target: "control-plane",
+        fault: { kind: "isolate" },
+        expected: "Load balancers mark it down",
+        response: ["out-of-rotation", 5],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "etcd-leader-isolated",
+        failure: "F64",
+        title: "The etcd leader's host is cut off the network",
+        target: "etcd-leader",
+        fault: { kind: "isolate" },
+        expected: "A new leader is elected, and the API servers find it",
+        response: ["etcd-election", 5],
+        limits: { api: ETCD_FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "worker-isolated",
+        failure: "F31",
+        title: "A worker is cut off the network",
+        target: "worker",
+        fault: { kind: "isolate" },
+        expected: "Other replicas serve; the node becomes NotReady",
+        response: ["node-not-ready", 15],
+        limits: { api: UNAFFECTED, ingress: FAILOVER },
+    },
+    {
+        name: "load-balancer-reset",
+        failure: "F26",
+        title: "The VIP's owner is hard-reset",
+        target: "vip-owner",
+        fault: { kind: "reset" },
+        expected: "Another load balancer takes the VIP; the host returns",
+        response: ["vip-failover", 5],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "control-plane-reset",
+        failure: "F63",
+        title: "A control plane is hard-reset",
+        target: "control-plane",
+        fault: { kind: "reset" },
+        expected: "Load balancers mark it down; the host returns",
+        response: ["out-of-rotation", 5],
+        limits: { api: FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "etcd-leader-reset",
+        failure: "F64",
+        title: "The etcd leader's host is hard-reset",
+        target: "etcd-leader",
+        fault: { kind: "reset" },
+        expected: "A new leader is elected; the host returns",
+        response: ["etcd-election", 5],
+        limits: { api: ETCD_FAILOVER, ingress: FAILOVER },
+    },
+    {
+        name: "worker-reset",
+        failure: "F31",
+        title: "A worker is hard-reset",
+        target: "worker",
+        fault: { kind: "reset" },
+        expected: "Other replicas serve; the host returns",
+        limits: { api: UNAFFECTED, ingress: FAILOVER },
+    },
+    {
+        name: "disk-full",
+        failure: "F15",
+        title: "An etcd member's disk is full",
+        target: "etcd-member",
+        fault: { kind: "disk" },
+        expected: "The other members serve",
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
+    },
+    {
+        name: "cpu-pressure",
+        failure: "F37",
+        title: "Two busy processes per CPU run on the etcd leader's host",
+        target: "etcd-leader",
+        fault: { kind: "cpu" },
+        expected: "Requests are still served",
+        limits: { api: 5, ingress: 5 },
+    },
+    {
+        name: "memory-pressure",
+        failure: "F36",
+        title: "A process takes 90% of a control plane's available memory",
+        target: "control-plane",
+        fault: { kind: "memory" },
+        expected: "Requests are still served",
+        limits: { api: 5, ingress: 5 },
+    },
+    {
+        name: "control-planes-restarted",
+        failure: "F04",
+        title: "The components of all control planes are killed at once",
+        target: "control-planes",
+        fault: { kind: "kill", servers: [...API_SERVER, ...ETCD, "kube-controller-manager", "kube-scheduler"] },
+        expected: "Applications keep serving; kubelet restarts the components",
+        limits: { api: 120, ingress: 5 },
+        losesQuorum: true,
+    },
+];

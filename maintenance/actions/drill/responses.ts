@@ -1,0 +1,87 @@
+import { PRESETS } from "../../../model/cluster/failureDetection";
+import type { ClusterInventory } from "../../../model/inventory";
+import { GRACE_FACTOR, leaseAge } from "../../checks/leases";
+import { settableBalancers } from "../../cluster/balancers";
+import type { LaneSources } from "../../cluster/laneSources";
+import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
+import type { DrillFacts } from "./targets";
+
+/** A fault that was injected. */
+export interface Incident {
+    readonly host: string;
+    /** The drill's target, which names the Lease of a scheduler or controller manager. */
+    readonly target: string;
+    readonly before: DrillFacts;
+}
+
+/** How the cluster reacts to a fault. */
+export interface Response {
+    /** As in "the VIP moved". */
+    readonly title: string;
+    /** Queries only hosts that have no fault. May throw while the cluster fails over. */
+    hasHappened(incident: Incident, cluster: LaneSources & LeaderReadings): Promise<boolean>;
+    /** The likeliest reason that it took longer than `limit` seconds. */
+    cause(incident: Incident, limit: number): string;
+    /** False where quorate cannot observe it. */
+    isVisible?(inventory: ClusterInventory): boolean;
+    /** Seconds that the cluster is configured to wait first. */
+    delay?(inventory: ClusterInventory): number;
+}
+
+const leaseOf = (leases: readonly LeaseFacts[], name: string) => leases.find((lease) => lease.name === name);
+
+const ALL = {
+    "out-of-rotation": {
+        title: "the load balancers marked the API server down",
+        isVisible: (inventory) => settableBalancers(inventory).length > 0,
+        async hasHappened({ host }, cluster) {
+            const servers = (await cluster.balancers()).flatMap((balancer) => balancer.servers);
+            const own = servers.filter((server) => server.purpose === "api" && server.host === host);
+            return own.length > 0 && own.every(({ up }) => !up);
+        },
+        cause({ before }, limit) {
+            const backends = settableBalancers(before.inventory).flatMap((balancer) => balancer.backends);
+            const seconds = (backends.find(({ purpose }) => purpose === "api")?.noticesWithinMs ?? 0) / 1000;
+            return seconds > limit
+                ? `the health check is too slow: it takes up to ${seconds} s to fail; lower endpoint.apiCheck's interval, timeout or fall`
+                : "the load balancers' health check is slower than configured; compare them with the stack: `quorate diff`";
+        },
+    },
+    "etcd-election": {
+        title: "etcd elected another leader",
+        hasHappened: async ({ host }, cluster) => ![undefined, host].includes(await cluster.etcdLeader()),
+        cause: () => "check etcd.electionTimeout, and the latency of the other members' disks and network",
+    },
+    "lease-takeover": {
+        title: "another process acquired the Lease",
+        async hasHappened({ target, before }, cluster) {
+            const holder = leaseOf(await cluster.leases(), target)?.holder ?? "";
+            return holder !== "" && holder !== leaseOf(before.leases, target)?.holder;
+        },
+        cause({ target, before }) {
+            const lease = leaseOf(before.leases, target);
+            const age = lease && leaseAge(lease, before.observedAt);
+            if (lease !== undefined && age !== undefined && age <= lease.durationSeconds * GRACE_FACTOR)
+                return `its Lease lasts ${lease.durationSeconds} s; check leaderElection.leaseDuration, and that ${target} runs on the other control planes`;
+            return `leader election is off: no ${target} renewed the Lease even before the fault; check its --leader-elect flag: \`quorate diff\``;
+        },
+    },
+    "vip-failover": {
+        title: "another load balancer took the VIP",
+        hasHappened: async (_, cluster) => (await cluster.addressOwner()) !== undefined,
+        cause: ({ before }) =>
+            `endpoint.advertInterval is ${before.inventory.endpoint.advertIntervalMs} ms, and a failover takes up to four intervals; also read \`journalctl -u keepalived\` on the other load balancers`,
+    },
+    "node-not-ready": {
+        title: "the node became NotReady",
+        delay: ({ nodeGracePeriodMs = PRESETS.default.node.nodeGracePeriod.milliseconds }) => nodeGracePeriodMs / 1000,
+        hasHappened: async ({ host }, cluster) =>
+            (await cluster.nodeStates()).some(({ name, condition }) => name === host && condition !== "Ready"),
+        cause: () => "check that kube-controller-manager has a leader: `quorate status`",
+    },
+} as const satisfies Readonly<Record<string, Response>>;
+
+export type ResponseName = keyof typeof ALL;
+
+/** By name. */
+export const RESPONSES: Readonly<Record<ResponseName, Response>> = ALL;

@@ -1,0 +1,23 @@
+import { valueOf } from "../facts/answer";
+import type { Observation } from "../facts/clusterFacts";
+import { problem, type Check } from "./check";
+
+/** The DNS Service resolves names. CoreDNS can be ready while its Service is missing or its Corefile is wrong. */
+export const clusterDns: Check<Observation> = {
+    name: "cluster-dns",
+    title: "the cluster's DNS resolves names",
+
+    findings({ facts }) {
+        const failures = Object.values(facts.dnsFailures).flatMap((answer) => valueOf(answer) ?? []);
+        // Without the API, CoreDNS is not the cause; one control plane that cannot reach it is not the cluster.
+        if (!facts.kubernetes.answered || failures.length === 0 || failures.includes("")) return [];
+        return [
+            problem({
+                subject: "DNS",
+                found: `no control plane can resolve a Service's name: ${failures[0]}`,
+                expected: "a reply from the Service kube-system/kube-dns",
+                next: "find the cause with `quorate doctor`",
+            }),
+        ];
+    },
+};

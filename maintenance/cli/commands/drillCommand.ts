@@ -1,0 +1,55 @@
+import { Command, Option } from "commander";
+import type { Duration } from "../../../model/duration";
+import type { Io } from "../../base/io";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import { addNames, limitOption, numberOption } from "../options/optionValues";
+import { dryRunOption, ingressOptions, notifyOption, type SessionOptions, yesOption } from "../options/runOptions";
+
+/** Options of `quorate drill`. */
+export interface DrillOptions extends SessionOptions {
+    readonly list: boolean;
+    readonly seed?: number;
+    readonly repeat: number;
+    readonly recoverTimeout: Duration;
+    readonly junit?: string;
+}
+
+/** `quorate drill`: injects faults, and measures what clients see. */
+export function drillCommand(io: Io): Command {
+    const command = new Command("drill")
+        .summary("inject faults to test high availability")
+        .description(
+            "Injects one fault at a time over SSH, and measures how the cluster reacts and what its clients see. Each fault expires on its host, even if quorate is killed. The stack must set `allowDrills: true`.\nOn a terminal, it shows its plan and asks for confirmation.\nExits with 0 if every drill has passed, 5 if one has not, and 4 if the cluster is unhealthy.",
+        )
+        .argument("[name...]", "only these drills (default: all that the cluster can have)", addNames);
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    [
+        ...inGroup("The run:", [
+            new Option("--list", "list the drills; needs no cluster").default(false),
+            numberOption("--seed <number>", "selects the hosts, to repeat a run (default: random)", {
+                whole: true,
+                upTo: 2 ** 31 - 1,
+            }),
+            numberOption("--repeat <count>", "how often each drill runs", { above: 0, upTo: 100, whole: true }, 1),
+            limitOption("--recover-timeout <duration>", "timeout for the cluster to be healthy after a fault", "10m"),
+            dryRunOption(),
+            yesOption(),
+            notifyOption(),
+        ]),
+        ...inGroup("Measurement:", ingressOptions()),
+        ...inGroup("Output:", [new Option("--junit <file>", "also write the results as JUnit XML")]),
+    ].forEach((option) => command.addOption(option));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--list", "show every drill with its limits"],
+            ["etcd-leader-killed --stack staging", "one drill"],
+            ["--stack staging --probe-ingress http://shop.example.org/ --yes --junit drills.xml", "all drills, in CI"],
+        ]),
+    );
+    return command.action(async (names: readonly string[] | undefined, options: DrillOptions) => {
+        const { runDrill } = require("./runDrill") as typeof import("./runDrill");
+        io.exit(await runDrill(names ?? [], options, io));
+    });
+}

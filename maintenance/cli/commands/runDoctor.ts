@@ -1,0 +1,56 @@
+import { ConfigError } from "../../../model/configError";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { apiServers } from "../../adapters/openClusterPorts";
+import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { refuseUnwritable } from "../../base/replaceFile";
+import { diagnose, type Focus } from "../../doctor/diagnose";
+import { doctorText } from "../../doctor/doctorText";
+import { examine, openProbes } from "../../doctor/examination";
+import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { outputsSource } from "../clusterSource";
+import { dataFormat } from "../options/commonOptions";
+import type { DoctorOptions } from "./doctorCommand";
+import { withStatus } from "./runStatus";
+
+/** Prints the findings, and returns the exit status. @throws ConfigError */
+export async function runDoctor(
+    kind: string | undefined,
+    name: string | undefined,
+    options: DoctorOptions,
+    io: Io,
+): Promise<number> {
+    const focus = focusOf(kind, name, options.namespace);
+    if (options.bundle !== undefined) refuseUnwritable(options.bundle, "--bundle");
+    const outputs = await readStackOutputs(outputsSource(options));
+    const { inventory } = outputs;
+    return withStatus(outputs, options, io, async (status, remote, access) => {
+        const api = openApiCaller(access, apiServers(access, inventory), options.timeout);
+        const cluster = await examine(inventory, remote, api);
+        const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
+        const format = dataFormat(options);
+        const data = { schemaVersion: 1, cluster: inventory.clusterName, findings };
+        io.stdout.write(
+            format ? dataText(data, format) : `${doctorText(findings, paintFor(io.stdout, io.environment))}\n`,
+        );
+        if (options.bundle !== undefined) {
+            writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));
+            io.stderr.write(`quorate: wrote ${options.bundle}; it names hosts, addresses and workloads\n`);
+        }
+        return findings.length === 0 ? EXIT.ok : EXIT.unhealthy;
+    });
+}
+
+function focusOf(kind: string | undefined, name: string | undefined, namespace: string | undefined): Focus | undefined {
+    const refuse = (path: string, message: string) => new ConfigError("command line", [{ path, message }]);
+    if (namespace !== undefined && kind !== "pod" && kind !== "service")
+        throw refuse("--namespace", "needs `pod NAME` or `service NAME`");
+    if (kind === undefined) return undefined;
+    const [, prefix, own] = /^(?:([^/]+)\/)?([^/]+)$/.exec(name ?? "") ?? [];
+    if (own === undefined) throw refuse(kind, `needs a name, as in \`quorate doctor ${kind} NAME\``);
+    if (prefix !== undefined && (namespace ?? prefix) !== prefix) throw refuse("--namespace", `contradicts ${name}`);
+    return { kind, name: own, namespace: prefix ?? namespace };
+}

@@ -1,0 +1,98 @@
+import { randomInt } from "node:crypto";
+import { createReadStream, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { Duration } from "../../../model/duration";
+import { drillJob, drillsNamed } from "../../actions/drill/drill";
+import type { Drill } from "../../actions/drill/drills";
+import { judgeTrial, type Trial } from "../../actions/drill/verdict";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
+import { run } from "../../engine/run";
+import type { Session } from "../../engine/session";
+import { parseProbeReport } from "../../probe/reportShape";
+import type { Sample } from "../../probe/sample";
+import { availabilityPage } from "../../report/availabilityPage";
+import { dataText } from "../../report/dataText";
+import { drillHeader, drillJunit, type DrillReport, drillSummary, drillTable } from "../../report/drillReport";
+import { paintFor } from "../../report/paint";
+import { plainTable } from "../../report/plainTable";
+import { dataFormat } from "../options/commonOptions";
+import { startProber } from "../proberProcess";
+import { sessionOf, withCluster } from "../session";
+import type { DrillOptions } from "./drillCommand";
+
+/** Requests fail on purpose here: each drill has its own limits. A late request is still sent, and its wait counts from then. */
+const PROBER = { probe: true, budgetFailed: Number.MAX_SAFE_INTEGER, maxStall: Duration.seconds(4) };
+
+/** Runs or lists the drills, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
+export async function runDrill(names: readonly string[], options: DrillOptions, io: Io): Promise<number> {
+    const drills = drillsNamed(names);
+    if (options.list) return list(drills, options, io);
+    if (options.junit !== undefined) refuseUnwritable(options.junit, "--junit");
+    const seed = options.seed ?? randomInt(2 ** 31);
+    return withCluster(options, io, async (cluster) => {
+        const job = drillJob(cluster, { ...options, names, seed }, io);
+        let page: string | undefined;
+        const session: Session = {
+            ...sessionOf(options, io),
+            async startProber(folder, write) {
+                const prober = await startProber(folder, { ...options, ...PROBER }, write);
+                return { stop: async () => ({ code: 0, summary: "", report: (page = (await prober.stop()).report) }) };
+            },
+        };
+        const head = { schemaVersion: 1, cluster: cluster.inventory.clusterName, seed } as const;
+        // A run that ends with an error has results, too.
+        const [outcome] = await Promise.allSettled([run(job, session)]);
+        const report = page === undefined ? undefined : await conclude(head, job.trials, page);
+        if (report !== undefined) print(report, options, io);
+        if (outcome.status === "rejected") throw outcome.reason;
+        const hasFailed = report?.drills.some(({ verdict }) => verdict === "failed");
+        if (outcome.value === EXIT.failed && hasFailed) return EXIT.overBudget;
+        return outcome.value === EXIT.ok && report?.passed === false ? EXIT.overBudget : outcome.value;
+    });
+}
+
+/** Judges the trials, and adds the results to the prober's directory and page. */
+async function conclude(
+    head: Omit<DrillReport, "passed" | "drills">,
+    trials: readonly Trial[],
+    page: string,
+): Promise<DrillReport> {
+    const file = (name: string) => join(dirname(page), name);
+    const measured = existsSync(file("report.json"))
+        ? parseProbeReport(readFileSync(file("report.json"), "utf8"), file("report.json"))
+        : undefined;
+    const counted = new Set(measured?.targets.filter((target) => target.counted).map(({ name }) => name));
+    const samples: Sample[] = [];
+    for await (const line of measured ? createInterface(createReadStream(file("samples.ndjson"))) : []) {
+        const sample = JSON.parse(line) as Sample;
+        if (counted.has(sample.target)) samples.push(sample);
+    }
+    const drills = trials.map((trial) => judgeTrial(trial, samples));
+    const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
+    if (measured === undefined) return report;
+    writeFileSync(file("drills.json"), dataText(report, "json"));
+    writeFileSync(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));
+    return report;
+}
+
+function print(report: DrillReport, options: DrillOptions, io: Io): void {
+    const format = dataFormat(options);
+    io.stdout.write(format ? dataText(report, format) : `${drillTable(report, paintFor(io.stdout, io.environment))}\n`);
+    if (options.junit !== undefined) replaceFile(options.junit, drillJunit(report));
+}
+
+function list(drills: readonly Drill[], options: DrillOptions, io: Io): number {
+    const format = dataFormat(options);
+    const listed = drills.map(({ name, title, expected, limits, losesQuorum = false }) => ({
+        ...{ name, title, expected, losesQuorum },
+        outageLimitSeconds: limits,
+    }));
+    const rows = drills.map(({ name, title, limits }) => [name, title, `${limits.api} s`, `${limits.ingress} s`]);
+    const heads = ["DRILL", "FAULT", "MAX API OUTAGE", "MAX APP OUTAGE"];
+    const table = () => plainTable(heads, rows, paintFor(io.stdout, io.environment), ["DRILL", "FAULT"]);
+    io.stdout.write(format ? dataText(listed, format) : `${table()}\n`);
+    return EXIT.ok;
+}

@@ -1,0 +1,29 @@
+import type { Report } from "./report";
+
+/** One difference between the stack and reality. */
+export interface Drift {
+    /** Where it is repaired; for an API object, the control plane that applies it. */
+    readonly host: string;
+    readonly kind: "file" | "manifest" | "unit" | "sysctl" | "package" | "object" | "taint" | "node";
+    /** A path, a unit, `Deployment kube-system/coredns`. */
+    readonly name: string;
+    readonly summary: string;
+    /** The lines that a repair removes (`-`) and adds (`+`); empty where they could hold a secret. */
+    readonly changes: readonly string[];
+    /** The step of `pulumi up` that repairs it; null if `quorate reconcile` cannot. */
+    readonly step: string | null;
+}
+
+/** What is known of one host, or of all. */
+export interface Comparison {
+    readonly drift: readonly Drift[];
+    /** What could not be compared, and why. */
+    readonly unknown: readonly string[];
+}
+
+/** Hosts against the baseline that `pulumi up` has recorded on them. */
+export interface DriftControl {
+    /** Never throws: an unreachable host is unknown. */
+    compare(host: string): Promise<Comparison>;
+    repair(host: string, drift: readonly Drift[], report: Report): Promise<void>;
+}

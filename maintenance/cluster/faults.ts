@@ -1,0 +1,28 @@
+import type { Duration } from "../../model/duration";
+import type { Fault } from "../../steps/drill/faultScripts";
+import type { LaneSources } from "./laneSources";
+
+/** The Service behind an Ingress. */
+export interface Application {
+    /** `namespace/name`. */
+    readonly service: string;
+    /** The node of each ready endpoint. */
+    readonly nodes: readonly string[];
+}
+
+/** What a drill needs in addition to the cluster's ports. */
+export interface FaultControl {
+    /** Why a host cannot have a fault; empty if it can. */
+    obstacle(host: string, fault: Fault): Promise<string>;
+    /** The host reverts the fault by itself after `lifetime`. */
+    inject(host: string, fault: Fault, lifetime: Duration): Promise<void>;
+    /**
+     * Reverts the fault. Returns `injected`, `rebooted`, or why the fault never took effect.
+     * @throws RemoteError while the host is unreachable
+     */
+    clear(host: string): Promise<string>;
+    /** Observes the cluster without waiting for these hosts. */
+    without(hosts: readonly string[]): LaneSources;
+    /** Undefined if no Ingress routes this host name and path. */
+    application(host: string, path: string): Promise<Application | undefined>;
+}

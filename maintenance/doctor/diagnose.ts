@@ -1,0 +1,178 @@
+import { ConfigError } from "../../model/configError";
+import { groupBy } from "../../model/groupBy";
+import { isNode } from "../../model/hosts";
+import type { ReportedFinding } from "../report/statusShape";
+import { type Diagnosis, subjectOf } from "./diagnosis";
+import type { Examination, Probes } from "./examination";
+import { hostCause } from "./hostRules";
+import { podCause } from "./podRules";
+import { DNS_SERVICE, dnsCause, podsOf, serviceCause } from "./serviceRules";
+
+/** What the operator asks about. */
+export interface Focus {
+    readonly kind: string;
+    readonly name: string;
+    readonly namespace: string | undefined;
+}
+
+/** Checks of `quorate status` that report symptoms, whose causes the rules here look for. */
+const SYMPTOMS = ["nodes", "pod-startup", "cluster-dns", "daemonsets", "deployments"];
+const LOG_LIMIT = 20;
+
+/**
+ * Every cause, from hosts up to Services; a symptom is listed under its cause.
+ * @param status the findings of `quorate status`
+ * @throws ConfigError if the focus names nothing, or several things
+ */
+export async function diagnose(
+    cluster: Examination,
+    status: readonly ReportedFinding[],
+    probes: Probes,
+    focus?: Focus,
+): Promise<Diagnosis[]> {
+    const scope = focus && scopeOf(focus, cluster);
+    const isWanted = (subject: string) => scope?.includes(subject) ?? true;
+    const hosts = hostDiagnoses(cluster);
+    const hostOf = (name: string | undefined) => hosts.find(({ subject }) => subject.split(" ")[1] === name);
+    const problems = status.filter(({ severity, causedBy }) => severity === "problem" && causedBy === null);
+    const unexplained = problems.filter(({ subject, host = subject }) => hostOf(host) === undefined).map(fromStatus);
+    const platform = unexplained.filter(({ rule }) => !SYMPTOMS.includes(rule));
+    const pods = await podDiagnoses(cluster, probes, isWanted, hostOf);
+    const dns = dnsCause(cluster);
+    const services = await Promise.all(
+        cluster.services.map(async (service) => {
+            const subject = subjectOf("service", service);
+            if (!isWanted(subject) || (dns && subject === DNS_SERVICE)) return [];
+            const cause = await serviceCause(service, cluster, probes, scope !== undefined);
+            return cause ? [{ subject, ...cause, affects: [] }] : [];
+        }),
+    );
+    const isSystem = ({ subject }: Diagnosis) => subject.startsWith("pod kube-system/");
+    const found = [
+        ...hosts.filter(({ subject }) => isWanted(subject)),
+        ...platform,
+        ...pods.filter(isSystem),
+        ...(dns ? [{ subject: DNS_SERVICE, ...dns, affects: [] }] : []),
+        ...pods.filter((pod) => !isSystem(pod)),
+        ...uncreatedPods(cluster).filter(
+            ({ subject }) => !focus || (focus.kind === "service" && isBeside(subject, scope)),
+        ),
+        ...services.flat(),
+    ];
+    if (found.length > 0) return found;
+    return [...(focus ? [] : unexplained), ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)])];
+}
+
+function isBeside(subject: string, [service = ""]: readonly string[] = []): boolean {
+    const namespaceOf = (text: string) => text.split(/[ /]/)[1];
+    return namespaceOf(subject) === namespaceOf(service);
+}
+
+/** The subjects whose findings concern the focus: itself first, then its pods and their nodes. */
+function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string[] {
+    const refuse = (message: string) => new ConfigError("command line", [{ path: `${kind} ${name}`, message }]);
+    if (kind === "node") {
+        if (cluster.inventory.hosts.some((host) => host.name === name)) return [`node ${name}`, `host ${name}`];
+        throw refuse(`is no host of ${cluster.inventory.clusterName}; \`quorate status\` lists them`);
+    }
+    // The cause of an API outage may be on any host.
+    if (cluster.apiError !== "") return cluster.inventory.hosts.flatMap((h) => [`node ${h.name}`, `host ${h.name}`]);
+    const isMeant = ({ metadata }: { readonly metadata?: { readonly name?: string; readonly namespace?: string } }) =>
+        metadata?.name === name && (namespace ?? metadata.namespace) === metadata.namespace;
+    const services = kind === "service" ? cluster.services.filter(isMeant) : [];
+    const pods = kind === "pod" ? cluster.pods.filter(isMeant) : services.flatMap((s) => podsOf(s, cluster.pods));
+    const matches = kind === "pod" ? pods : services;
+    if (matches.length > 1)
+        throw refuse(
+            `exists in ${matches.map(({ metadata }) => metadata?.namespace).join(", ")}; choose with --namespace`,
+        );
+    if (matches.length === 0 && `service ${namespace ?? "kube-system"}/${name}` !== DNS_SERVICE)
+        throw refuse(
+            `does not exist${namespace ? ` in ${namespace}` : ""}; run \`quorate doctor\` to examine everything`,
+        );
+    return [
+        ...services.map((service) => subjectOf("service", service)),
+        ...pods.flatMap((pod) => [subjectOf("pod", pod), `node ${pod.spec?.nodeName}`]),
+    ];
+}
+
+type Growing = Diagnosis & { readonly affects: string[] };
+
+/** An unreachable Service is often caused by another node, so that comes last. */
+function hostDiagnoses(cluster: Examination): Growing[] {
+    const found = cluster.inventory.hosts.flatMap((host) => {
+        const cause = hostCause(host, cluster);
+        return cause ? [{ subject: `${isNode(host) ? "node" : "host"} ${host.name}`, ...cause, affects: [] }] : [];
+    });
+    const isLate = ({ rule }: Diagnosis) => Number(rule === "services-unreachable");
+    return found.sort((a, b) => isLate(a) - isLate(b));
+}
+
+/** The replicas of a workload that fail alike are one finding. */
+async function podDiagnoses(
+    { pods, events, now }: Examination,
+    probes: Probes,
+    isWanted: (subject: string) => boolean,
+    hostOf: (name: string | undefined) => Growing | undefined,
+): Promise<Diagnosis[]> {
+    const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
+    const sick = pods.flatMap((pod) => {
+        const subject = subjectOf("pod", pod);
+        const cause =
+            isWanted(subject) && podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], now });
+        if (!cause) return [];
+        const host = hostOf(pod.spec?.nodeName);
+        // No fault of a node accounts for these.
+        if (host === undefined || ["finalizer", "start-error", "out-of-memory"].includes(cause.rule))
+            return [{ pod, subject, cause }];
+        host.affects.push(subject);
+        return [];
+    });
+    const groups = groupBy(
+        sick,
+        ({ pod, subject, cause }) => `${cause.rule} ${pod.metadata?.ownerReferences?.[0]?.uid ?? subject}`,
+    );
+    const diagnoses = [...groups.values()].map(async ([first, ...others], index) => {
+        if (first === undefined) return [];
+        const { container, ...cause } = first.cause;
+        const log = container !== undefined && index < LOG_LIMIT ? await probes.log(first.pod, container) : [];
+        const affects = others.map(({ subject }) => subject);
+        return [{ subject: first.subject, ...cause, ...(log.length > 0 && { log }), affects }];
+    });
+    return (await Promise.all(diagnoses)).flat();
+}
+
+/** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller's event tells. */
+function uncreatedPods({ events, shortOfPods }: Examination): Diagnosis[] {
+    const failures = events.filter(
+        (event) => event.reason === "FailedCreate" && shortOfPods.includes(event.involvedObject.uid ?? ""),
+    );
+    return [...groupBy(failures, ({ involvedObject }) => involvedObject.uid ?? "").values()].flatMap(([event]) => {
+        if (event === undefined) return [];
+        const { kind = "", namespace, name } = event.involvedObject;
+        return {
+            subject: `${kind.toLowerCase()} ${namespace}/${name}`,
+            rule: "pods-refused",
+            cause: "the API refuses its pods",
+            evidence: [event.message ?? ""],
+            next: `run \`kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}\``,
+            affects: [],
+        };
+    });
+}
+
+function fromStatus({ check, subject, found, expected, next }: ReportedFinding): Diagnosis {
+    return { subject, rule: check, cause: found, evidence: [`quorate status expected ${expected}`], next, affects: [] };
+}
+
+function apiDiagnosis({ apiError }: Examination): Diagnosis {
+    const next = "check that the kubeconfig may list nodes, pods, Services, NetworkPolicies and events";
+    return {
+        subject: "Kubernetes",
+        rule: "api",
+        cause: "its objects cannot be read",
+        evidence: [apiError],
+        next,
+        affects: [],
+    };
+}

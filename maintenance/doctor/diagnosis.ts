@@ -1,0 +1,34 @@
+/** A cause that a rule has found. */
+export interface Cause {
+    /** Short and stable, as in `kubelet-stopped`. */
+    readonly rule: string;
+    readonly cause: string;
+    /** Quoted from the cluster or the host. */
+    readonly evidence: readonly string[];
+    /** The end of a container's log. */
+    readonly log?: readonly string[];
+    /** What to run next. */
+    readonly next: string;
+}
+
+/** A finding of `quorate doctor`. */
+export interface Diagnosis extends Cause {
+    /** `node w1`, `pod shop/web-0`, `service shop/web`; or the subject of a finding of `quorate status`. */
+    readonly subject: string;
+    /** Other subjects whose symptoms it accounts for. */
+    readonly affects: readonly string[];
+}
+
+interface Named {
+    readonly metadata?: { readonly namespace?: string; readonly name?: string };
+}
+
+/** The subject that names an object, as in `pod shop/web-0`. */
+export function subjectOf(kind: "pod" | "service", { metadata }: Named): string {
+    return `${kind} ${metadata?.namespace}/${metadata?.name}`;
+}
+
+/** A kubectl command in an object's namespace, quoted as code. */
+export function kubectl({ metadata }: Named, words: string): string {
+    return `\`kubectl -n ${metadata?.namespace} ${words}\``;
+}

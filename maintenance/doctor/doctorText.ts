@@ -1,0 +1,26 @@
+import { cutTo, printable } from "../base/textWidth";
+import { plural } from "../report/availability/words";
+import type { Paint } from "../report/paint";
+import type { Diagnosis } from "./diagnosis";
+
+const MAX_COLUMNS = 400;
+const MAX_AFFECTED = 5;
+
+/** The findings for a terminal, without a final newline. */
+export function doctorText(findings: readonly Diagnosis[], paint: Paint): string {
+    if (findings.length === 0) return "No problem found.";
+    const quoted = (text: string) => cutTo(printable(text.replace(/\s+/g, " ")), MAX_COLUMNS);
+    const field = (name: string, lines: readonly string[]) =>
+        lines.map((line, index) => `   ${paint.faint((index === 0 ? `${name}:` : "").padEnd(9))} ${quoted(line)}`);
+    const blocks = findings.map(({ subject, cause, evidence, log = [], affects, next }, index) => {
+        const more = affects.length > MAX_AFFECTED ? ` and ${affects.length - MAX_AFFECTED} more` : "";
+        return [
+            paint.title(`${index + 1}. ${quoted(subject)}: ${quoted(cause)}`),
+            ...field("Evidence", evidence),
+            ...field("Log", log),
+            ...field("Affects", affects.length === 0 ? [] : [affects.slice(0, MAX_AFFECTED).join(", ") + more]),
+            ...field("Next", [next]),
+        ].join("\n");
+    });
+    return [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n");
+}

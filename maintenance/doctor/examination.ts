@@ -1,0 +1,145 @@
+import type { CoreV1Event, V1NetworkPolicy, V1Node, V1Pod, V1Service } from "@kubernetes/client-node";
+import pLimit from "p-limit";
+import { Duration } from "../../model/duration";
+import { groupBy } from "../../model/groupBy";
+import { isNode } from "../../model/hosts";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { connectScript, examineScript } from "../../steps/doctor/doctorScripts";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { readBody } from "../adapters/kubernetes/apiRead";
+import { listPages } from "../adapters/kubernetes/listPages";
+import { execOk, type Remote } from "../adapters/ssh/remote";
+import { errorLine } from "../base/errorLine";
+import { unitsOf } from "../facts/topology";
+
+/** What a host has printed, by the keys of steps/doctor/examine.sh. */
+export interface HostState {
+    readonly lines: Readonly<Record<string, readonly string[] | undefined>>;
+    /** Its clock minus this machine's, in seconds, and how far that can be off. */
+    readonly clock: { readonly offset: number; readonly error: number };
+}
+
+/** The API's objects. Timestamps are strings, whatever their types say. */
+export interface ApiObjects {
+    readonly nodes: readonly V1Node[];
+    readonly pods: readonly V1Pod[];
+    readonly services: readonly V1Service[];
+    /** The UIDs of the ReplicaSets, StatefulSets and DaemonSets that have fewer pods than they want. */
+    readonly shortOfPods: readonly string[];
+    readonly networkPolicies: readonly V1NetworkPolicy[];
+    /** Warnings, the newest first. */
+    readonly events: readonly CoreV1Event[];
+}
+
+/** Everything that the rules of `quorate doctor` read. Plain data. */
+export interface Examination extends ApiObjects {
+    readonly inventory: ClusterInventory;
+    /** Milliseconds since 1970. */
+    readonly now: number;
+    /** A text says why a host could not be examined. */
+    readonly hosts: Readonly<Record<string, HostState | string>>;
+    /** Why the objects could not be read; empty if they could. */
+    readonly apiError: string;
+}
+
+/** Further queries, for what a rule suspects. Neither throws. */
+export interface Probes {
+    /** The end of a container's log; of its previous instance if that can be read. */
+    log(pod: V1Pod, container: string): Promise<readonly string[]>;
+    /** Whether a pod refuses a TCP connection from its own node. */
+    refuses(node: string, address: string, port: number): Promise<boolean>;
+}
+
+const PARALLEL = 20;
+const HOST_TIMEOUT = Duration.seconds(45);
+const NONE: ApiObjects = { nodes: [], pods: [], services: [], shortOfPods: [], networkPolicies: [], events: [] };
+
+/** Reads the API and every host. Changes nothing; what fails becomes a fact. */
+export async function examine(inventory: ClusterInventory, remote: Remote, api: ApiCaller): Promise<Examination> {
+    const limit = pLimit(PARALLEL);
+    const [objects, ...hosts] = await Promise.all([
+        readObjects(api).catch(errorLine),
+        ...inventory.hosts.map((host) =>
+            limit(async () => [host.name, await examineHost(inventory, remote, host).catch(errorLine)] as const),
+        ),
+    ]);
+    const read = typeof objects === "string" ? { ...NONE, apiError: objects } : { ...objects, apiError: "" };
+    return { inventory, now: Date.now(), hosts: Object.fromEntries(hosts), ...read };
+}
+
+interface Controller {
+    readonly metadata: { readonly uid: string };
+    readonly spec: { readonly replicas?: number };
+    readonly status: Partial<Record<"replicas" | "currentNumberScheduled" | "desiredNumberScheduled", number>>;
+}
+
+async function readObjects(api: ApiCaller): Promise<ApiObjects> {
+    const [nodes, pods, services, networkPolicies, events, ...controllers] = await Promise.all([
+        listPages<V1Node>(api, { path: "/api/v1/nodes" }),
+        listPages<V1Pod>(api, { path: "/api/v1/pods" }),
+        listPages<V1Service>(api, { path: "/api/v1/services" }),
+        listPages<V1NetworkPolicy>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
+        listPages<CoreV1Event>(api, { path: "/api/v1/events", query: { fieldSelector: "type=Warning" } }),
+        ...["replicasets", "statefulsets", "daemonsets"].map((name) =>
+            listPages<Controller>(api, { path: `/apis/apps/v1/${name}` }),
+        ),
+    ]);
+    const newestFirst = events.toSorted((a, b) => timeOf(b) - timeOf(a));
+    const shortOfPods = controllers
+        .flat()
+        .filter(
+            ({ spec, status }) =>
+                (status.replicas ?? status.currentNumberScheduled ?? 0) <
+                (spec.replicas ?? status.desiredNumberScheduled ?? 0),
+        )
+        .map(({ metadata }) => metadata.uid);
+    return { nodes, pods, services, shortOfPods, networkPolicies, events: newestFirst };
+}
+
+/** When an event was last seen, in milliseconds since 1970. */
+function timeOf({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): number {
+    return new Date(
+        series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? 0,
+    ).getTime();
+}
+
+async function examineHost(inventory: ClusterInventory, remote: Remote, host: InventoryHost): Promise<HostState> {
+    const script = examineScript(inventory, { isNode: isNode(host), units: unitsOf(inventory, host) });
+    const output = await execOk(remote, host, script, { timeout: HOST_TIMEOUT, what: "examining it" });
+    const before = Date.now();
+    const time = Number(await execOk(remote, host, "date +%s%3N", { what: "reading its clock" }));
+    const after = Date.now();
+    const clock = { offset: (time - (before + after) / 2) / 1000, error: (after - before) / 2000 };
+    return { lines: parseLines(output), clock };
+}
+
+/** Reads the output of examine.sh. */
+export function parseLines(output: string): HostState["lines"] {
+    const pairs = [...output.matchAll(/^([^\t\n]+)\t(.*)$/gm)].map(([, key = "", value = ""]) => ({ key, value }));
+    const grouped = [...groupBy(pairs, ({ key }) => key)];
+    return Object.fromEntries(grouped.map(([key, own]) => [key, own.map(({ value }) => value)]));
+}
+
+/** Over the API and SSH, a few at a time. */
+export function openProbes({ hosts }: ClusterInventory, remote: Remote, api: ApiCaller): Probes {
+    const limit = pLimit(PARALLEL);
+    return {
+        async log({ metadata }, container) {
+            const path = `/api/v1/namespaces/${metadata?.namespace}/pods/${metadata?.name}/log`;
+            const read = async (previous: string) => {
+                const query = { container, previous, tailLines: "10", limitBytes: "20000" };
+                const text = (await readBody(api, { path, query, accept: "*/*" })).toString();
+                // kubelet reports a log that it has deleted as that log's text.
+                if (text.startsWith("unable to retrieve container logs")) throw new Error(text);
+                return text.split("\n").filter((line) => line.trim() !== "");
+            };
+            return limit(() => read("true").catch(() => read("false"))).catch(() => []);
+        },
+        async refuses(node, address, port) {
+            const host = hosts.find(({ name }) => name === node);
+            if (host === undefined) return false;
+            const result = await limit(() => remote.exec(host, connectScript(address, port))).catch(() => undefined);
+            return result?.stderr.includes("Connection refused") === true;
+        },
+    };
+}

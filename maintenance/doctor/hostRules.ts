@@ -1,0 +1,236 @@
+import type { V1Node } from "@kubernetes/client-node";
+import { isNode } from "../../model/hosts";
+import type { InventoryHost } from "../../model/inventory";
+import type { Cause } from "./diagnosis";
+import type { Examination, HostState } from "./examination";
+
+/** One host that could be examined. */
+interface Patient {
+    readonly host: InventoryHost;
+    readonly node: V1Node | undefined;
+    readonly state: HostState;
+    readonly cluster: Examination;
+    lines(key: string): readonly string[];
+}
+
+type Rule = (patient: Patient) => Cause | undefined;
+
+/** Above it, kubelet evicts pods (`nodefs.available<10%`). */
+const FULL_PERCENT = 90;
+/** etcd warns from 1 s, and a new certificate is not valid yet on a clock that is behind. */
+const MAX_SKEW_SECONDS = 2;
+
+const KERNEL_ERRORS: readonly (readonly [RegExp, string])[] = [
+    [/I\/O error|EXT4-fs error|XFS .*(Corruption|Shutting down)|Remounting filesystem read-only/, "a disk has failed"],
+    [/^Out of memory: Killed process/, "the host ran out of memory"],
+    [/nf_conntrack: .*table full/, "the conntrack table is full, so packets are dropped"],
+    [/blocked for more than \d+ seconds|soft lockup/, "tasks hang in the kernel"],
+];
+
+const onHost = ({ name }: InventoryHost, command: string) => `on ${name}, run \`${command}\``;
+
+const diskFull: Rule = ({ host, lines }) => {
+    const full = lines("disk").filter((line) => line.match(/\d+(?=%)/g)?.some((used) => Number(used) >= FULL_PERCENT));
+    const [path] = full[0]?.split(" ") ?? [];
+    if (path === undefined) return undefined;
+    return {
+        rule: "disk-full",
+        cause: `the file system of ${path} is full`,
+        evidence: full.map((line) =>
+            line.replace(/^(\S+) +(\S+) +(\S+)/, "$1: $2 of its blocks and $3 of its inodes are used"),
+        ),
+        next: onHost(host, `du -xh --max-depth=2 ${path} | sort -h | tail`),
+    };
+};
+
+const hungMount: Rule = ({ host, lines }) => {
+    if (lines("hung-mount").length === 0) return undefined;
+    return {
+        rule: "hung-mount",
+        cause: "a network file system does not respond, which blocks kubelet and the pods that use it",
+        evidence: lines("hung-mount").map((point) => `stat hangs on ${point}`),
+        next: `restore its server, or ${onHost(host, "umount --force --lazy MOUNTPOINT")}`,
+    };
+};
+
+const kernelError: Rule = ({ host, lines }) => {
+    const [pattern, cause] = KERNEL_ERRORS.find(([each]) => lines("kernel").some((line) => each.test(line))) ?? [];
+    if (pattern === undefined || cause === undefined) return undefined;
+    const evidence = lines("kernel").filter((line) => pattern.test(line));
+    return {
+        rule: "kernel-error",
+        cause,
+        evidence: evidence.slice(-3),
+        next: onHost(host, "journalctl -k --since -1h"),
+    };
+};
+
+/** The units are listed in the order in which they depend on each other. */
+const unitDown: Rule = ({ host, lines }) => {
+    const [unit, state] =
+        lines("unit")
+            .map((line) => line.split(" "))
+            .find(([, each]) => each !== "active") ?? [];
+    if (unit === undefined) return undefined;
+    const evidence = [`${unit}.service is ${state}`];
+    if (state === "inactive")
+        return {
+            rule: `${unit}-stopped`,
+            cause: `${unit} is stopped`,
+            evidence,
+            next: onHost(host, `systemctl start ${unit}`),
+        };
+    if (state === "suspended") {
+        const next = onHost(host, `systemctl kill --signal=CONT ${unit}`);
+        return { rule: `${unit}-hung`, cause: `${unit} was suspended by a signal`, evidence, next };
+    }
+    return {
+        rule: `${unit}-failing`,
+        cause: `${unit} does not start`,
+        evidence: [...evidence, ...lastErrors(lines(`journal ${unit}`))],
+        next: `check for edited files with \`quorate diff\`; ${onHost(host, `journalctl -u ${unit} -n 50`)}`,
+    };
+};
+
+function lastErrors(journal: readonly string[]): string[] {
+    const errors = journal.filter((line) => /^[EF]\d{4} |level=(error|fatal)|ALERT|^containerd: /.test(line));
+    return (errors.length > 0 ? errors : journal).slice(-2);
+}
+
+function unresponsive(key: string, unit: string, query: string): Rule {
+    return ({ host, lines }) =>
+        lines(key).length === 0
+            ? undefined
+            : {
+                  rule: `${unit}-hung`,
+                  cause: `${unit} is running, but does not respond`,
+                  evidence: [`${query}: ${lines(key).join(" ")}`, ...lastErrors(lines(`journal ${unit}`))],
+                  next: `${onHost(host, `systemctl restart ${unit}`)}; containers keep running`,
+              };
+}
+
+const apiUnreachable: Rule = ({ host, lines, cluster }) => {
+    if (lines("api").length === 0 || cluster.apiError !== "") return undefined;
+    return {
+        rule: "api-unreachable",
+        cause: "the node cannot reach the API, although other clients can",
+        evidence: lines("api"),
+        next: onHost(host, `ip route get ${cluster.inventory.endpoint.address}; nft list ruleset`),
+    };
+};
+
+const clockSkew: Rule = ({ host, state: { clock }, cluster }) => {
+    const clocks = Object.values(cluster.hosts).flatMap((state) => (typeof state === "string" ? [] : [state.clock]));
+    const median = clocks.sort((a, b) => a.offset - b.offset)[Math.floor(clocks.length / 2)] ?? clock;
+    const skew = clock.offset - median.offset;
+    if (Math.abs(skew) - clock.error - median.error <= MAX_SKEW_SECONDS) return undefined;
+    return {
+        rule: "clock-skew",
+        cause: "its clock is wrong",
+        evidence: [`it is ${Math.abs(skew).toFixed(1)} s ${skew > 0 ? "ahead of" : "behind"} the median of all hosts`],
+        next: onHost(host, "timedatectl set-ntp true"),
+    };
+};
+
+const cniMissing: Rule = ({ host, lines, cluster }) => {
+    if (!isNode(host) || lines("cni").length > 0) return undefined;
+    const isOwn = cluster.inventory.network.mode !== "none";
+    return {
+        rule: "cni-missing",
+        cause: "the node has no CNI configuration, so no pod can start",
+        evidence: ["/etc/cni/net.d has no configuration file"],
+        next: isOwn ? onHost(host, "systemctl restart quorate-cni") : "install a CNI plugin; network.mode is none",
+    };
+};
+
+const sysctlOff: Rule = ({ lines, cluster }) => {
+    const wrong = lines("sysctl").filter((line) => line.endsWith(" = 0"));
+    if (wrong.length === 0 || cluster.inventory.network.mode === "none") return undefined;
+    const cause = "a kernel setting keeps the node's pods from reaching other pods or Services";
+    return { rule: "sysctl-off", cause, evidence: wrong, next: "run `quorate reconcile`" };
+};
+
+const routeMissing: Rule = ({ host, node, lines, cluster }) => {
+    if (node === undefined || cluster.inventory.network.mode === "none") return undefined;
+    const missing = cluster.nodes.filter(
+        (other) =>
+            other !== node && isReady(other) && other.spec?.podCIDR && !lines("route").includes(other.spec.podCIDR),
+    );
+    if (missing.length === 0) return undefined;
+    return {
+        rule: "route-missing",
+        cause: "the node has no route to the pods of other nodes",
+        evidence: missing.slice(0, 5).map(({ metadata, spec }) => `no route to ${spec?.podCIDR} (${metadata?.name})`),
+        next: `restart flannel there: ${deleteOnNode("app.kubernetes.io/name=flannel", host)}`,
+    };
+};
+
+const notReady: Rule = ({ host, node, lines }) => {
+    const bad = node?.status?.conditions?.filter(({ type, status }) =>
+        type === "Ready" ? status !== "True" : /Pressure$|^NetworkUnavailable$/.test(type) && status === "True",
+    );
+    if (bad === undefined || bad.length === 0) return undefined;
+    return {
+        rule: "node-condition",
+        cause: "the node reports a problem",
+        evidence: [
+            ...bad.map((each) => `${each.type}=${each.status}: ${each.message}`),
+            ...lastErrors(lines("journal kubelet")),
+        ],
+        next: onHost(host, "journalctl -u kubelet -n 50"),
+    };
+};
+
+const servicesUnreachable: Rule = ({ host, lines, cluster }) => {
+    if (lines("dns").length === 0 || dnsFailsEverywhere(cluster)) return undefined;
+    return {
+        rule: "services-unreachable",
+        cause: "the node cannot reach the DNS Service, although other nodes can",
+        evidence: lines("dns"),
+        next: `${onHost(host, "nft list ruleset")} to find a rule that drops it, or restart kube-proxy: ${deleteOnNode("k8s-app=kube-proxy", host)}`,
+    };
+};
+
+/** Causes come before what they cause. */
+const RULES: readonly Rule[] = [
+    diskFull,
+    hungMount,
+    unitDown,
+    unresponsive("runtime", "containerd", "ctr version"),
+    unresponsive("kubelet", "kubelet", "/healthz"),
+    apiUnreachable,
+    clockSkew,
+    cniMissing,
+    sysctlOff,
+    routeMissing,
+    kernelError,
+    notReady,
+    servicesUnreachable,
+];
+
+/** The first cause that a rule finds on a host. Pure. */
+export function hostCause(host: InventoryHost, cluster: Examination): Cause | undefined {
+    const state = cluster.hosts[host.name] ?? "it was not examined";
+    if (typeof state === "string") {
+        const next = `check its power, its console and the network to ${host.address}`;
+        return { rule: "host-unreachable", cause: "the host is unreachable over SSH", evidence: [state], next };
+    }
+    const node = cluster.nodes.find(({ metadata }) => metadata?.name === host.name);
+    const patient = { host, node, state, cluster, lines: (key: string) => state.lines[key] ?? [] };
+    return RULES.reduce<Cause | undefined>((found, rule) => found ?? rule(patient), undefined);
+}
+
+/** Whether no node that could be examined resolves a name. */
+export function dnsFailsEverywhere({ inventory, hosts }: Examination): boolean {
+    const states = inventory.hosts.filter(isNode).flatMap(({ name }) => hosts[name] ?? []);
+    const examined = states.filter((state) => typeof state !== "string");
+    return examined.length > 0 && examined.every(({ lines }) => lines["dns"] !== undefined);
+}
+
+function isReady({ status }: V1Node): boolean {
+    return status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
+}
+
+function deleteOnNode(label: string, { name }: InventoryHost): string {
+    return `\`kubectl -n kube-system delete pod -l ${label} --field-selector spec.nodeName=${name}\``;
+}

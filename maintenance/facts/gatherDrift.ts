@@ -1,0 +1,42 @@
+import pLimit from "p-limit";
+import { type ClusterInventory, inventoryNodes } from "../../model/inventory";
+import { errorLine } from "../base/errorLine";
+import type { Comparison, Drift, DriftControl } from "../cluster/drift";
+import type { NodeReadings } from "../cluster/nodes";
+
+const PARALLEL = 20;
+
+/** Compares every host, and the cluster's list of nodes, with the stack. Changes nothing, and never throws. */
+export async function gatherDrift(
+    inventory: ClusterInventory,
+    ports: { readonly drift: DriftControl; readonly nodes: Pick<NodeReadings, "list"> },
+): Promise<Comparison> {
+    const limit = pLimit(PARALLEL);
+    const [nodes, ...hosts] = await Promise.all([
+        ports.nodes.list({ withRequests: false }).then(
+            (live) => ({ drift: nodeDrift(inventory, live), unknown: [] }),
+            (error: unknown) => ({ drift: [], unknown: [`the list of nodes: ${errorLine(error)}`] }),
+        ),
+        ...inventory.hosts.map(({ name }) => limit(() => ports.drift.compare(name))),
+    ]);
+    // Applying the labels of a missing node would create a Node without a kubelet.
+    const missing = nodes.drift.filter(({ summary }) => summary === MISSING);
+    const ofHosts = hosts
+        .flatMap(({ drift }) => drift)
+        .filter(({ name }) => !missing.some((node) => [node.name, `Node ${node.name}`].includes(name)))
+        .map((drift) => (missing.length > 0 && drift.step === "nodes" ? { ...drift, step: null } : drift));
+    return { drift: [...ofHosts, ...nodes.drift], unknown: [...hosts, nodes].flatMap(({ unknown }) => unknown) };
+}
+
+const MISSING = "is not registered; run `systemctl restart kubelet` on the host, then `quorate reconcile`";
+
+function nodeDrift(inventory: ClusterInventory, nodes: readonly { readonly name: string }[]): Drift[] {
+    const [declared, live] = [inventoryNodes(inventory), nodes].map((all) => all.map(({ name }) => name));
+    const only = (names: readonly string[] = [], others: readonly string[] = [], summary: string) =>
+        names
+            .filter((name) => !others.includes(name))
+            .map((name): Drift => ({ host: name, kind: "node", name, summary, changes: [], step: null }));
+    const undeclared =
+        "is not in the stack; add its host to the configuration, or remove it with `kubectl delete node`";
+    return [...only(declared, live, MISSING), ...only(live, declared, undeclared)];
+}

@@ -1,0 +1,37 @@
+import path from "node:path";
+import { Cidr } from "../../model/address";
+import type { ClusterInventory } from "../../model/inventory";
+import { dnsQuestion } from "../cluster/verifyScript";
+import { loadScript } from "../hostScript";
+import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { dnsAddress } from "../network/coredns";
+
+const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];
+
+function dnsSettings({ network }: ClusterInventory) {
+    return {
+        dns_address: dnsAddress({ network: { services: Cidr.parse(network.services) } }),
+        dns_question: dnsQuestion(`kubernetes.default.svc.${network.domain}`),
+    };
+}
+
+/** Prints why the cluster's DNS Service resolves no name for this node, within about 2 s; nothing if it does. */
+export function dnsScript(inventory: ClusterInventory): string {
+    return maintenanceScript("query the cluster's DNS", dnsSettings(inventory), ...DNS, "resolves || true");
+}
+
+/** Prints a host's state; see examine.sh. */
+export function examineScript(
+    inventory: ClusterInventory,
+    { isNode, units }: { readonly isNode: boolean; readonly units: readonly string[] },
+): string {
+    const pod_network = inventory.network.mode !== "none";
+    const settings = { ...dnsSettings(inventory), is_node: isNode, units, pod_network };
+    return maintenanceScript("examine", settings, RETRY, ...DNS, loadScript(__dirname, "examine.sh"));
+}
+
+/** Exits with 0 if a TCP connection opens, with 124 after a timeout, and otherwise with 1. */
+export function connectScript(address: string, port: number): string {
+    const connect = `timeout 3 bash -c ': <>"/dev/tcp/$1/$2"' connect "$address" "$port"`;
+    return maintenanceScript("connect to a pod", { address, port }, connect);
+}

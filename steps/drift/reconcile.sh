@@ -1,0 +1,50 @@
+# Runs the recorded $steps again, as pulumi up would, and starts $units. Needs release.sh, retry.sh, ownServers.sh and manifests.sh.
+set -euo pipefail
+baseline=/var/lib/quorate/baseline
+
+# The step `found` could bootstrap a cluster, so only its files, and the manifests made from them, are restored.
+restore_control_plane() {
+    local kind path rendered component started
+    while read -r kind path; do
+        [ "$kind" = file ] || continue
+        mkdir -p "${path%/*}"
+        (umask 077; with_release "$active_release" <"$baseline/files$path" >"${path%/*}/.restored")
+        # Only some files name a version; the user's own stay as they are.
+        [[ $path =~ ^/etc/kubernetes/quorate/(cluster|etcd)\.yaml$ ]] || cp "$baseline/files$path" "${path%/*}/.restored"
+        chmod --reference="$baseline/files$path" "${path%/*}/.restored"
+        install_restored "$path"
+    done <"$baseline/found.list"
+    grep -qxF "manifests $(cat /etc/kubernetes/quorate/applied)" "$baseline/found.list" || return 0
+    rendered=$(mktemp -d)
+    render_control_plane "$rendered"
+    for component in "${components[@]}"; do
+        ! cmp -s "$rendered/$component.yaml" "$manifests/$component.yaml" || continue
+        cp -p "$rendered/$component.yaml" "$manifests/.restored"
+        started=$SECONDS
+        install_restored "$manifests/$component.yaml"
+        retry 180 1 has_restarted "$component" $started || { echo "$component did not start with its restored manifest" >&2; exit 1; }
+    done
+    rm -rf "$rendered"
+}
+
+# install_restored PATH: kubelet ignores hidden files among the manifests.
+install_restored() {
+    sync "${1%/*}/.restored"
+    mv -f "${1%/*}/.restored" "$1"
+}
+
+# has_restarted COMPONENT SINCE: kubelet restarts nothing for an edited comment; a restart would have come within 90 s.
+has_restarted() {
+    local pid
+    pid=$(own_servers "$1" | tail -n 1) || true
+    [ -n "$pid" ] && { [ "$(ps -o etimes= -p "$pid")" -le $((SECONDS - $2)) ] || ((SECONDS - $2 > 90)); }
+}
+
+for step in "${steps[@]}"; do
+    if [ "$step" = found ]; then
+        (flock -w 600 9; restore_control_plane) 9>>/run/quorate.lock
+    else
+        bash -c 'script=$(<"$1"); eval "$script"' quorate "$baseline/$step.sh"
+    fi
+done
+for unit in "${units[@]}"; do timeout 180 systemctl enable --now --quiet "$unit"; done

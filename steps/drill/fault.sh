@@ -1,0 +1,121 @@
+# One fault: `check` prints why this host cannot have it, `begin` injects it and keeps running, `end` reverts it. Needs ownServers.sh.
+# Nothing outlives a boot: the state is in /run, and the file that fills a disk has no name.
+set -euo pipefail
+table=quorate-drill
+
+# A unit's cgroup may also hold other programs, such as containerd's shims.
+processes() {
+    local unit main
+    [ -z "$servers" ] || own_servers "$servers" || true
+    for unit in "${units[@]}"; do
+        main=$(timeout 10 systemctl show --property=MainPID --value "$unit")
+        [ "$main" != 0 ] || continue
+        echo "$main"
+        pgrep --parent "$main" --exact "$(<"/proc/$main/comm")" || true
+    done
+}
+
+# drop INCOMING OUTGOING: nft rules.
+drop() {
+    timeout 10 nft -f - <<RULES
+table inet $table {
+    chain incoming { type filter hook prerouting priority -450; $1; }
+    chain outgoing { type filter hook postrouting priority 450; $2; }
+}
+RULES
+}
+
+has_nft() { command -v nft >/dev/null; }
+
+# blackhole SELECTOR...: for a host without nft, such as an external etcd host. It still receives packets, but sends none.
+blackhole() {
+    echo "$*" >>"$state/rules"
+    timeout 10 ip -4 rule add priority 1 "$@" blackhole
+}
+
+partition() {
+    local rules="tcp sport $port drop; tcp dport $port drop" side
+    if has_nft; then
+        drop "$rules" "$rules"
+    else
+        for side in sport dport; do blackhole ipproto tcp $side "$port"; done
+    fi
+}
+
+isolate() {
+    local interface hook
+    has_nft || { blackhole from all; return; }
+    interface=$(timeout 10 ip -o -4 addr show to "$address" | awk '{ print $2; exit }')
+    drop "iifname \"$interface\" drop" "oifname \"$interface\" drop"
+    # Only these hooks see ARP, with which keepalived announces the VIP. Egress needs Linux 5.16.
+    for hook in ingress egress; do
+        timeout 10 nft "table netdev $table { chain $hook { type filter hook $hook device \"$interface\" priority 0; policy drop; }; }" || true
+    done
+}
+
+fill_disk() {
+    local file=$directory/.quorate-drill size length=0
+    exec 9>"$file"
+    rm "$file"
+    for ((size = 1 << 44; size >= 4096; size /= 2)); do
+        (($(stat -f -c '%f * %S' "$directory") >= size)) || continue
+        if fallocate --offset $length --length $size /proc/self/fd/9; then length=$((length + size)); fi
+    done
+    ((length > 0))
+}
+
+use_memory() {
+    local percent=90
+    # A container sees the memory of its machine, which others need, too.
+    if systemd-detect-virt --quiet --container; then percent=5; fi
+    echo 1000 >/proc/self/oom_score_adj
+    # tail keeps a line in memory until the line ends.
+    { head -c "$(awk -v percent=$percent '$1 == "MemAvailable:" { printf "%.0fK", $2 * percent / 100 }' /proc/meminfo)" /dev/zero; sleep infinity; } | tail &
+}
+
+check() {
+    case $fault in
+        kill | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
+        disk)
+            ! systemd-detect-virt --quiet --container || [ "$(stat -f -c %T "$directory")" = tmpfs ] ||
+                echo "it is a container, whose disk other hosts may share"
+            ;;
+    esac
+}
+
+begin() {
+    local pids count
+    mapfile -t pids < <(processes)
+    # The reply to the SSH command has to leave first.
+    sleep "$delay"
+    case $fault in
+        kill) kill -KILL "${pids[@]}" ;;
+        hang) printf '%s\n' "${pids[@]}" >"$state/stopped"; kill -STOP "${pids[@]}" ;;
+        stop) timeout 60 systemctl stop "${units[@]}" ;;
+        partition) partition ;;
+        isolate) isolate ;;
+        # Without the packet filter, a container's kernel would close its connections.
+        reset) isolate; exec reboot --force --no-sync ;;
+        disk) fill_disk ;;
+        cpu) for ((count = 2 * $(nproc); count > 0; count--)); do while :; do :; done & done ;;
+        memory) use_memory ;;
+    esac
+    touch "$state/injected"
+    exec sleep infinity
+}
+
+end() {
+    local family pid selector
+    case $fault in
+        hang) [ ! -e "$state/stopped" ] || for pid in $(<"$state/stopped"); do kill -CONT "$pid" || true; done ;;
+        stop) timeout 60 systemctl start --no-block "${units[@]}" ;;
+        partition | isolate | reset)
+            for family in inet netdev; do timeout 10 nft delete table $family $table || true; done
+            [ ! -e "$state/rules" ] || while read -ra selector; do
+                timeout 10 ip -4 rule delete priority 1 "${selector[@]}" blackhole || true
+            done <"$state/rules"
+            ;;
+    esac
+}
+
+case ${1:-check} in check) check ;; begin) begin ;; end) end ;; esac

@@ -1,0 +1,45 @@
+import { Duration } from "../../model/duration";
+import { PORTS } from "../../model/ports";
+import { loadScript } from "../hostScript";
+import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+
+/** What a drill does to one host. */
+export interface Fault {
+    /** `partition` drops etcd's peer traffic, `isolate` all traffic; `disk` fills the file system of etcd's data. */
+    readonly kind: "kill" | "hang" | "stop" | "partition" | "isolate" | "reset" | "disk" | "cpu" | "memory";
+    /** The static pods that are killed or hang. */
+    readonly servers?: readonly string[];
+    /** The systemd units that are killed, hang or are stopped. */
+    readonly units?: readonly string[];
+}
+
+/** A fault takes effect this long after {@link injectScript} has returned. */
+export const FAULT_DELAY = Duration.seconds(1);
+
+const PLACE = { unit: "quorate-drill.service", state: "/run/quorate-drill" };
+const load = (name: string) => loadScript(__dirname, name);
+
+/** Prints why the host cannot have this fault; nothing if it can. Changes nothing. */
+export function faultScript({ kind, servers = [], units = [] }: Fault, address: string): string {
+    const settings = {
+        fault: kind,
+        servers: servers.join("|"),
+        units,
+        address,
+        port: PORTS.etcdPeer,
+        directory: "/var/lib/etcd",
+        state: PLACE.state,
+        delay: FAULT_DELAY.wholeSeconds,
+    };
+    return maintenanceScript("fault", settings, OWN_SERVERS, load("fault.sh"));
+}
+
+/** Injects a fault that the host reverts by itself after `lifetime`. */
+export function injectScript(fault: Fault, address: string, lifetime: Duration): string {
+    const seconds = lifetime.plus(FAULT_DELAY).wholeSeconds;
+    const settings = { ...PLACE, lifetime: seconds, program: faultScript(fault, address) };
+    return maintenanceScript("inject a fault", settings, load("inject.sh"));
+}
+
+/** Reverts the fault, and prints what became of it. Idempotent. */
+export const CLEAR_FAULT = maintenanceScript("clear a fault", PLACE, load("clear.sh"));

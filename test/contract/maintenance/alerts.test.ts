@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { parse, stringify } from "yaml";
+import { answered } from "../../../maintenance/facts/answer";
+import { statusMetrics } from "../../../maintenance/report/statusMetrics";
+import { statusReport } from "../../../maintenance/report/statusReport";
+import { NOW, observation } from "../../fakes/sampleFacts";
+import { missingForLab } from "../../runner/steps";
+import { promtool } from "./promtool";
+
+const RULES = path.join(__dirname, "../../../examples/alerts.yaml");
+const healthy = statusReport(observation());
+const down = { answered: false, why: "no response" };
+
+/** By name: a report that stays the same for 70 minutes, and the alerts that fire then. */
+const CASES: Record<string, [any, string[]]> = {
+    "a healthy cluster": [healthy, []],
+    "no metrics": [undefined, ["QuorateStatusMissing"]],
+    "a collector that has stopped": [{ ...healthy, isStale: true }, ["QuorateStatusStale"]],
+    "one unhealthy etcd member": [withEtcd(1), []],
+    "two unhealthy etcd members": [withEtcd(2), ["QuorateEtcdQuorumLost"]],
+    "an endpoint that is not ready": [
+        { ...healthy, apiServers: healthy.apiServers.map((row) => ({ ...row, ready: row.via !== "endpoint" })) },
+        ["QuorateApiDown"],
+    ],
+    "no DNS": [
+        statusReport(observation(() => ({ dnsFailures: { cp1: answered("no address") } }))),
+        ["QuorateDnsDown", "QuorateProblem"],
+    ],
+    "an unreachable host": [
+        statusReport(observation(({ units }) => ({ units: { ...units, w1: down } }) as any)),
+        ["QuorateHostUnreachable", "QuorateProblem"],
+    ],
+    "a certificate with 13 days left": [
+        { ...healthy, certificates: [{ host: "w1", notAfter: new Date(+NOW + 13 * 86_400_000).toISOString() }] },
+        ["QuorateCertificateExpiring"],
+    ],
+};
+
+function withEtcd(unhealthy) {
+    return { ...healthy, etcd: healthy.etcd.map((row, index) => ({ ...row, healthy: index >= unhealthy })) };
+}
+
+/** promtool's clock starts in 1970, so timestamps are moved there. */
+function seriesOf(report) {
+    return [...(report ? statusMetrics(report) : "").matchAll(/^(quorate_\S+) (\S+)$/gm)].map(([, series, text]) => {
+        const value = Number(text) - (series.includes("_timestamp_") ? +NOW / 1000 : 0);
+        return { series, values: `${value}+${series.startsWith("quorate_status_") && !report.isStale ? 60 : 0}x70` };
+    });
+}
+
+describe("the metrics and alerting rules, with promtool", function () {
+    this.timeout(300_000);
+    let program, folder;
+    before(async function () {
+        if (missingForLab() !== undefined) this.skip();
+        program = await promtool();
+        folder = mkdtempSync(path.join(os.tmpdir(), "quorate-alerts-"));
+    });
+    after(() => folder && rmSync(folder, { recursive: true }));
+
+    function succeeds(words, input = "") {
+        const { status, stdout, stderr } = spawnSync(program[0], [...program.slice(1), ...words], { input });
+        assert.equal(status, 0, `${stdout}${stderr}`);
+    }
+
+    it("are valid", () => {
+        succeeds(["check", "metrics"], statusMetrics({ ...healthy, cluster: 'a"\\\nb' }));
+        succeeds(["check", "rules", RULES]);
+    });
+
+    it("have a case for every alert", () => {
+        const alerts = parse(readFileSync(RULES, "utf8")).groups[0].rules.map(({ alert }) => alert);
+        assert.deepEqual(new Set(Object.values(CASES).flatMap(([, firing]) => firing)), new Set(alerts));
+    });
+
+    for (const [name, [report, firing]] of Object.entries(CASES)) {
+        it(`fire ${firing.join(" and ") || "nothing"} for ${name}`, () => {
+            const query = {
+                expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
+                eval_time: "70m",
+                exp_samples: firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+            };
+            const tests = [{ interval: "1m", input_series: seriesOf(report), promql_expr_test: [query] }];
+            writeFileSync(path.join(folder, "test.yaml"), stringify({ rule_files: [RULES], tests }));
+            succeeds(["test", "rules", path.join(folder, "test.yaml")]);
+        });
+    }
+});

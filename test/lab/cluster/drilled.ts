@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { applicationHost } from "../../../lab/cluster/workloadsConfig";
+import { labNetwork } from "../../../lab/topology";
+import { drillTable } from "../../../maintenance/report/drillReport";
+import { noColours } from "../../../maintenance/report/paint";
+import type { ClusterLab } from "../clusterLab";
+import { RATE } from "../probing";
+import { healthy } from "./healthy";
+import { noDrift } from "./traces";
+
+export const DRILL_LOAD = [
+    ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
+    ...["--probe-ingress-host", applicationHost, "--probe-rate", String(RATE.light)],
+];
+
+/** Runs `quorate drill`, which must exit with this status, and returns its results. */
+export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {
+    const { status, stdout, stderr } = await lab.quorate("drill", ...words, ...DRILL_LOAD, "-o", "json");
+    assert.notEqual(stdout, "", stderr);
+    const report = JSON.parse(stdout);
+    console.log(drillTable(report, noColours));
+    assert.equal(status, expected, stderr.slice(-2000));
+    return report.drills;
+}
+
+/** @param skipped the drills that the topology cannot have */
+export function passesAllDrills(lab: ClusterLab, repeat: number, skipped: readonly string[]): void {
+    it(`passes all drills ${repeat === 1 ? "once" : `${repeat} times in a row`}, and is healthy afterwards`, async () => {
+        const drills = await drilled(lab, 0, "--repeat", String(repeat));
+        const notPassed = drills.filter(({ verdict }) => verdict !== "passed").map(({ name }) => name);
+        // The lab's hosts share one disk, so that drill has a test of its own.
+        assert.deepEqual(new Set(notPassed), new Set([...skipped, "disk-full"]));
+        await healthy(lab);
+        await noDrift(lab);
+    });
+}

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { succeeds } from "../cluster/hardened";
+import { healthy } from "../cluster/healthy";
+import { noDrift } from "../cluster/traces";
+import { suiteCluster, untilPrinted } from "../clusterLab";
+import { applied } from "../preparedCluster";
+import { countedText, RATE, underLoad } from "../probing";
+
+const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
+const MANIFESTS = "/etc/kubernetes/manifests";
+
+/** The host, a change made by hand there, and what `quorate diff` shows. */
+const CHANGES: readonly (readonly [string, string, RegExp])[] = [
+    ["lb1", "echo '# tuned' >>/etc/haproxy/haproxy.cfg", /^lb1 file \/etc\/haproxy\/haproxy.cfg was edited -# tuned/],
+    ["lb1", "apt-mark unhold haproxy", /^lb1 package haproxy is not held/],
+    ["lb2", "systemctl stop keepalived", /^lb2 unit keepalived.service is inactive/],
+    ["lb2", "sysctl net.ipv4.ip_local_port_range='20000 30000'", /^lb2 sysctl \S+port_range is 20000 30000/],
+    ["w1", "echo '# tuned' >>/etc/containerd/config.toml", /^w1 file \/etc\/containerd\/config.toml was edited/],
+    ["w1", "rm /etc/apt/apt.conf.d/*quorate*", /^w1 file \/etc\/apt\/\S+ is missing/],
+    ["w2", "chmod 0666 /etc/sysctl.d/*quorate*", /^w2 file \/etc\/sysctl.d\/\S+ has mode 666/],
+    ["w2", "dpkg --remove ethtool", /^w2 package ethtool is not installed/],
+    ["w3", "systemctl disable kubelet", /^w3 unit kubelet.service is disabled/],
+    [
+        "cp2",
+        `sed -i '/- kube-scheduler$/a\\    - --v=3' ${MANIFESTS}/kube-scheduler.yaml`,
+        /^cp2 manifest \S+scheduler.yaml was edited -.*--v=3/,
+    ],
+    [
+        "cp3",
+        `sed -i '/- kube-apiserver$/a\\    - --v=1' ${MANIFESTS}/kube-apiserver.yaml`,
+        /^cp3 manifest \S+apiserver.yaml was edited -.*--v=1/,
+    ],
+    ["cp1", `${KUBECTL} -n kube-system delete service kube-dns`, / object Service kube-system\/kube-dns is missing/],
+    [
+        "cp1",
+        `${KUBECTL} -n kube-system scale deployment coredns --replicas=3`,
+        / object Deployment kube-system\/coredns was edited -.*replicas: 3/,
+    ],
+    ["cp1", `${KUBECTL} label node w1 disk-`, / object Node w1 was edited .*\+ +disk: fast/],
+    ["cp1", `${KUBECTL} taint node w2 spare-`, / taint w2 lacks the taint spare=yes:PreferNoSchedule/],
+];
+
+describe("configuration drift (F59, G1, G2)", function () {
+    this.timeout(20 * 60_000);
+    const lab = suiteCluster();
+
+    it("is empty on a new cluster, and after a change of its configuration", async () => {
+        await noDrift(lab);
+        const taints = [{ key: "spare", value: "yes", effect: "PreferNoSchedule" }] as any;
+        lab.configure((cluster) => ({ ...cluster, pools: [{ name: "default", labels: { disk: "fast" }, taints }] }));
+        await applied(lab);
+        await noDrift(lab);
+    });
+
+    it(`shows each of ${CHANGES.length} changes made by hand, and nothing else`, async () => {
+        for (const [host, command] of CHANGES) await lab.on(host, command);
+        const { status, stdout, stderr } = await lab.quorate("diff", "-o", "json");
+        assert.equal(status, 3, stderr);
+        const lines = JSON.parse(stdout).drift.map((d) => [d.host, d.kind, d.name, d.summary, ...d.changes].join(" "));
+        for (const [, , shown] of CHANGES)
+            assert.ok(
+                lines.some((line) => shown.test(line)),
+                `${shown}:\n${lines.join("\n")}`,
+            );
+        assert.equal(lines.length, CHANGES.length, lines.join("\n"));
+        assert.match((await lab.quorate("status")).stdout, /PROBLEM DNS: no control plane can resolve/);
+    });
+
+    it("is repaired by quorate reconcile without a failed request", async () => {
+        const edited = () =>
+            lab.login("root", "cp3", "pgrep -f '^kube-apiserver --v=1' && curl -sk https://127.0.0.1:6443/readyz");
+        await untilPrinted("the edited API server to be ready", 120_000, edited, /ok$/);
+        await succeeds(lab.quorate("reconcile", ...underLoad(RATE.light)));
+        console.log(`      ${countedText(lab)}`);
+        await noDrift(lab);
+        await healthy(lab);
+        assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
+    });
+});

@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { drillJob } from "../../../../../maintenance/actions/drill/drill";
+import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
+import { lifetimeOf } from "../../../../../maintenance/actions/drill/phases";
+import { faultOn } from "../../../../../maintenance/actions/drill/targets";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { run } from "../../../../../maintenance/engine/run";
+import { Duration } from "../../../../../model/duration";
+import { fakeIo } from "../../../../fakes/fakeIo";
+import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
+
+describe("quorate drill", () => {
+    let state;
+    beforeEach(() => (state = mkdtempSync(path.join(os.tmpdir(), "quorate-drill-"))));
+    afterEach(() => rmSync(state, { recursive: true }));
+
+    function setUp(inventory: any = { ...sampleInventory(), allowDrills: true }) {
+        const ports = simPorts(quietWorld(inventory), random(1), () => undefined);
+        const calls: string[] = [];
+        const stop = new StopRequest();
+        const never = () => Promise.reject(new Error("not observed"));
+        const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
+        const faults = {
+            obstacle: async () => "",
+            inject: async (host, { kind }) => void calls.push(`${kind} ${host}`),
+            clear: async (host) => (calls.push(`clear ${host}`), "injected"),
+            without: () => sources,
+        };
+        const cluster: any = { inventory, ports: () => ports, faults: () => faults, laneSources: () => sources };
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
+        const drill = async (names, { seed = 1, repeat = 1, ...session }: any = {}) => {
+            const job = drillJob(cluster, { names, seed, repeat, recoverTimeout: Duration.seconds(60) }, io);
+            return run(job, { io, stop, ...session });
+        };
+        return { drill, calls, faults, ports, stop, printed };
+    }
+
+    it("refuses a stack that has not opted in, and an unknown name", async () => {
+        await assert.rejects(setUp(sampleInventory()).drill([]), /allowDrills: true/);
+        await assert.rejects(setUp().drill(["api-server-kiled"]), /api-server-kiled.*--list/);
+    });
+
+    it("injects nothing in a dry run", async () => {
+        const { drill, calls, printed } = setUp();
+        assert.equal(await drill([], { dryRun: true }), 0);
+        assert.deepEqual(calls, []);
+        for (const { name } of DRILLS) assert.match(printed().out, new RegExp(`  ${name}: on `));
+    });
+
+    it("clears each fault before the next, and picks the same hosts with the same seed", async () => {
+        const hosts = async (seed) => {
+            const { drill, calls } = setUp();
+            assert.equal(await drill(["memory-pressure"], { seed, repeat: 6 }), 0);
+            assert.match(calls.join(","), /^(memory (cp\d),clear \2,?){6}$/);
+            return calls.join();
+        };
+        assert.equal(await hosts(1), await hosts(1));
+        assert.notEqual(await hosts(1), await hosts(50));
+    });
+
+    it("refuses to cost quorum, unless that is the drill's purpose", async () => {
+        const { drill, calls } = setUp({ ...sampleInventory({ isAlone: true }), allowDrills: true });
+        await assert.rejects(drill(["etcd-leader-killed"]), /etcd-leader-killed: /);
+        assert.deepEqual(calls, []);
+        assert.equal(await drill(["control-planes-restarted"]), 0);
+        assert.deepEqual(calls, ["kill cp1", "clear cp1"]);
+    });
+
+    it("injects no further fault after a signal, and clears the current one", async () => {
+        const { drill, calls, faults, stop } = setUp();
+        const { inject } = faults;
+        faults.inject = (host, fault) => (stop.ask("a signal"), inject(host, fault));
+        assert.equal(await drill(["memory-pressure", "cpu-pressure"]), 130);
+        assert.match(calls.join(","), /^memory (cp\d),clear \1$/);
+    });
+
+    it("clears a fault whose injection lost its reply, and releases the lock", async () => {
+        const { drill, calls, faults, ports } = setUp();
+        faults.inject = () => Promise.reject(new Error("connection lost"));
+        assert.equal(await drill(["memory-pressure", "cpu-pressure"]), 1);
+        assert.match(calls.join(","), /^clear cp\d$/);
+        assert.equal((await ports.lease.read())?.holder, "");
+    });
+
+    it("lets a lasting fault outlive its limits, so that its end hides no failure", () => {
+        for (const drill of DRILLS.filter(({ fault }) => !["kill", "reset"].includes(fault.kind))) {
+            const { wholeSeconds } = lifetimeOf(drill, sampleInventory());
+            assert.ok(wholeSeconds > Math.max(drill.limits.api, drill.limits.ingress), drill.name);
+        }
+    });
+
+    it("signals an external etcd member's unit", () => {
+        const fault = faultOn("e1", { kind: "hang", servers: ["etcd"] }, inventoryWithExternalEtcd());
+        assert.deepEqual(fault, { kind: "hang", units: ["quorate-etcd"] });
+    });
+});

@@ -1,0 +1,97 @@
+import assert from "node:assert/strict";
+import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
+import { judgeTrial } from "../../../../../maintenance/actions/drill/verdict";
+import { impactOf } from "../../../../../maintenance/probe/impact";
+import { drillHeader, drillJunit, drillTable } from "../../../../../maintenance/report/drillReport";
+import { noColours } from "../../../../../maintenance/report/paint";
+import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+
+/** Ten requests a second for a minute; those sent from `from` until `to` seconds get `change`. */
+function requests(kind, [from, to] = [0, 0], change = (_start): object => ({ ok: false, error: "refused" })): any[] {
+    return Array.from({ length: 600 }, (_, index) => {
+        const start = index * 100;
+        const sample = { kind, planned: start, start, end: start + 10, ok: true, judged: true, error: null };
+        return start >= from * 1000 && start < to * 1000 ? { ...sample, ...change(start) } : sample;
+    });
+}
+
+const SPAN = { start: 10_000, end: 50_000 };
+
+describe("the impact of a fault on clients", () => {
+    it("is no outage while every request succeeds", () => {
+        assert.deepEqual(impactOf(requests("ingress"), SPAN).ingress, { sent: 400, failed: 0, outageSeconds: 0 });
+    });
+
+    it("lasts until the first success after refusals", () => {
+        const { api } = impactOf(requests("api-read", [10, 13]), SPAN);
+        assert.deepEqual([api.failed, api.outageSeconds], [30, 3]);
+    });
+
+    it("includes the wait of a client whose request hangs, although others are served", () => {
+        const hung = requests("ingress", [20, 20.1], (start) => ({ ok: false, end: start + 5000 }));
+        assert.equal(impactOf(hung, SPAN).ingress.outageSeconds, 5);
+    });
+
+    it("counts an outage that outlasts the span, and none before it", () => {
+        assert.equal(impactOf(requests("ingress", [45, 55]), SPAN).ingress.outageSeconds, 10);
+        assert.equal(impactOf(requests("ingress", [1, 9]), SPAN).ingress.outageSeconds, 0);
+    });
+});
+
+function judged(name, samples, change = {}, facts = {}) {
+    const before = { ...sampleTakeOutFacts(), observedAt: new Date(0), leases: [], application: undefined, ...facts };
+    const drill = DRILLS.find((each) => each.name === name)!;
+    const times = { injectedAt: 10_000, detectedAt: 12_000, clearedAt: 45_000, healthyAt: 50_000 };
+    return judgeTrial({ drill, round: 1, hosts: ["w1"], before, ...times, ...change }, samples);
+}
+
+describe("a drill's verdict", () => {
+    const quiet = [...requests("ingress"), ...requests("api-write")];
+
+    it("is passed within the limits, with the times to detect and recover", () => {
+        const { verdict, figures } = judged("api-server-hung", requests("api-read", [10, 12.5]));
+        assert.equal(verdict, "passed");
+        assert.deepEqual([figures?.detectSeconds, figures?.recoverSeconds, figures?.healthySeconds], [2, 2.5, 5]);
+    });
+
+    it("names a single replica", () => {
+        const application = { service: "shop/web", nodes: ["w1"] };
+        const { verdict, reasons } = judged("worker-reset", requests("ingress", [10, 40]), {}, { application });
+        assert.equal(verdict, "failed");
+        assert.match(reasons[0], /application was unavailable for 30 s.*shop\/web has one replica, on w1/);
+    });
+
+    it("names leader election that is off", () => {
+        const { reasons } = judged("scheduler-leader-killed", quiet, { detectedAt: undefined });
+        assert.match(reasons[0], /leader election is off/);
+    });
+
+    it("is failed after a lost write, even if the prober was too busy", () => {
+        const lost = requests("api-write", [20, 20.2], () => ({ ok: false, error: "lost", detail: "write 7" }));
+        const busy = requests("ingress", [10, 40], () => ({ judged: false }));
+        assert.equal(judged("etcd-leader-killed", busy).verdict, "inconclusive");
+        assert.deepEqual(judged("etcd-leader-killed", [...lost, ...busy]).reasons, ["1 acknowledged write was lost"]);
+    });
+
+    it("is never passed without measurements, an end of the fault, or a recovery", () => {
+        assert.equal(judged("cpu-pressure", []).verdict, "inconclusive");
+        assert.equal(judged("cpu-pressure", quiet, { clearedAt: undefined }).verdict, "inconclusive");
+        assert.equal(judged("cpu-pressure", quiet, { healthyAt: undefined, error: "timed out" }).verdict, "failed");
+    });
+});
+
+describe("the reports of drills", () => {
+    const failed = judged("cpu-pressure", requests("ingress"), { error: '<b>"&\u001b[2J' });
+    const skipped = judged("disk-full", [], { injectedAt: undefined, skipped: "no disk" });
+    const report = { schemaVersion: 1, cluster: "sample", seed: 7, passed: false, drills: [failed, skipped] } as const;
+
+    it("count failures and skipped drills", () => {
+        assert.match(drillJunit(report), /tests="2" failures="1" errors="0" skipped="1"/);
+        assert.match(drillTable(report, noColours), /0 of 1 drill passed, 1 skipped \(seed 7\)$/);
+    });
+
+    it("keep a host's error as text", () => {
+        for (const text of [drillJunit(report), drillHeader(report).text]) assert.ok(!text.includes('<b>"'));
+        for (const text of [drillJunit(report), drillTable(report, noColours)]) assert.ok(!text.includes("\u001b"));
+    });
+});

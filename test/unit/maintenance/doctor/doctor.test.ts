@@ -1,0 +1,127 @@
+import assert from "node:assert/strict";
+import { diagnose } from "../../../../maintenance/doctor/diagnose";
+import { doctorText } from "../../../../maintenance/doctor/doctorText";
+import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
+import { noColours } from "../../../../maintenance/report/paint";
+import { sampleInventory } from "../../../fakes/sampleCluster";
+
+const NOW = Date.parse("2026-11-21T12:00:00Z");
+const ago = (seconds) => new Date(NOW - seconds * 1000).toISOString();
+const READY = [{ type: "Ready", status: "True" }];
+const probes = { log: async () => ["the last line"], refuses: async () => false };
+
+function pod(namespace, name, labels, status = {}, metadata = {}) {
+    return {
+        metadata: { namespace, name, uid: name, labels, ...metadata },
+        spec: { nodeName: "w1", containers: [{ name: "app", ports: [{ name: "http", containerPort: 80 }] }] },
+        status: { phase: "Running", conditions: READY, ...status },
+    };
+}
+
+const service = (namespace, name, selector, targetPort = "http") => ({
+    metadata: { namespace, name },
+    spec: { selector, ports: [{ port: 80, targetPort }] },
+});
+
+/** A healthy cluster; `lines` are added to w1's state. */
+function cluster({
+    lines = {},
+    pods = [] as any[],
+    services = [] as any[],
+    events = [] as any[],
+    offset = 0,
+} = {}): any {
+    const inventory = sampleInventory();
+    const state = (name) => ({
+        lines: { cni: ["10-flannel.conflist"], unit: ["kubelet active"], ...(name === "w1" && lines) },
+        clock: { offset: name === "w1" ? offset : 0, error: 0.1 },
+    });
+    return {
+        ...{ inventory, now: NOW, apiError: "", events, shortOfPods: [], networkPolicies: [] },
+        hosts: Object.fromEntries(inventory.hosts.map(({ name }) => [name, state(name)])),
+        nodes: [{ metadata: { name: "w1" }, status: { conditions: READY } }],
+        pods: [pod("kube-system", "coredns", { dns: "yes" }), ...pods],
+        services: [service("kube-system", "kube-dns", { dns: "yes" }), ...services],
+    };
+}
+
+const rules = async (examined, focus?) => (await diagnose(examined, [], probes, focus)).map(({ rule }) => rule);
+const crashed = (terminated, name = "web-0", metadata = {}) => {
+    const containerStatuses = [{ name: "app", ready: false, restartCount: 3, lastState: { terminated } }];
+    return pod("shop", name, {}, { containerStatuses }, metadata);
+};
+
+describe("quorate doctor", () => {
+    it("finds nothing in a healthy cluster, or in a pod that its host's reboot has stopped", async () => {
+        assert.deepEqual(await rules(cluster({ pods: [crashed({ reason: "Unknown", exitCode: 255 })] })), []);
+    });
+
+    for (const [rule, lines] of Object.entries({
+        "disk-full": { disk: ["/var/lib/kubelet  12%  97%"], unit: ["kubelet failed"] },
+        "hung-mount": { "hung-mount": ["/mnt/nfs"], kubelet: ["timed out"] },
+        "kernel-error": { kernel: ["nf_conntrack: nf_conntrack: table full, dropping packet"] },
+        "containerd-stopped": { unit: ["containerd inactive", "kubelet activating"] },
+        "kubelet-failing": { unit: ["kubelet activating"], "journal kubelet": ["E1121 unknown flag"] },
+        "services-unreachable": { dns: ["no address from 10.96.0.10"] },
+    })) {
+        it(`names ${rule} on a host, and not its symptoms`, async () => {
+            const found = await diagnose(cluster({ lines, pods: [crashed({ exitCode: 1 })] }), [], probes);
+            assert.deepEqual(
+                found.map(({ subject, rule, affects }) => [subject, rule, affects]),
+                [["node w1", rule, ["pod shop/web-0"]]],
+            );
+        });
+    }
+
+    it("names the host whose clock differs from the others", async () => {
+        const [{ subject, evidence }] = await diagnose(cluster({ offset: -90 }), [], probes);
+        assert.deepEqual([subject, evidence], ["node w1", ["it is 90.0 s behind the median of all hosts"]]);
+    });
+
+    it("reports replicas that fail alike once, with the previous log", async () => {
+        const owned = { ownerReferences: [{ uid: "web" }] };
+        const pods = ["web-0", "web-1"].map((name) => crashed({ reason: "OOMKilled", exitCode: 137 }, name, owned));
+        const [{ rule, log, affects }, ...others] = await diagnose(cluster({ pods }), [], probes);
+        assert.deepEqual([rule, log, affects, others], ["out-of-memory", ["the last line"], ["pod shop/web-1"], []]);
+    });
+
+    it("limits its findings to a named object, and refuses an unknown or ambiguous name", async () => {
+        const examined = cluster({
+            pods: [crashed({ exitCode: 1 })],
+            services: ["a", "b"].map((namespace) => service(namespace, "web", { app: "none" })),
+        });
+        assert.deepEqual(await rules(examined, { kind: "service", name: "web", namespace: "a" }), ["selector"]);
+        await assert.rejects(rules(examined, { kind: "service", name: "web" }), /exists in a, b/);
+        await assert.rejects(rules(examined, { kind: "pod", name: "web-9" }), /does not exist/);
+    });
+
+    it("keeps a pod's log from controlling the terminal", async () => {
+        const log = async () => ["\u001b]0;title\u0007\u001b[2J"];
+        const found = await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), [], { ...probes, log });
+        assert.ok(!doctorText(found, noColours).includes("\u001b"));
+    });
+});
+
+describe("a support bundle", () => {
+    it("has no environment, arguments, annotations, logs or termination messages", async () => {
+        const leaky: any = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
+        Object.assign(leaky.spec.containers[0], { env: [{ name: "A", value: "hunter2" }], args: ["hunter2"] });
+        const examined = cluster({ pods: [leaky] });
+        const findings = await diagnose(examined, [], { ...probes, log: async () => ["hunter2"] });
+        const files = supportFiles(examined, {} as any, findings);
+        assert.match(files["findings.json"], /exits with code 1/);
+        assert.doesNotMatch(Object.values(files).join(), /hunter2/);
+    });
+
+    for (const line of [
+        "pulling https://ann:hunter2@registry.example.org/app",
+        "Authorization: Bearer hunter2hunter2",
+        'level=error password="a hunter2" user=ann',
+        "GET /a?X-Amz-Signature=hunter2&b=1",
+        "joined with abcdef.hunter2hunter2ab",
+        "eyJhbGciOiJSUzI1NiJ9.hunter2hunter2.abc",
+        "-----BEGIN EC PRIVATE KEY-----\nhunter2",
+    ]) {
+        it(`redacts ${JSON.stringify(line)}`, () => assert.doesNotMatch(redact(line), /hunter2/));
+    }
+});

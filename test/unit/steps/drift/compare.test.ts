@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
+import { gatherDrift } from "../../../../maintenance/facts/gatherDrift";
+import { COMPARE } from "../../../../steps/drift/driftScripts";
+import { sampleInventory } from "../../../fakes/sampleCluster";
+import { bashHost } from "../bashHost";
+
+const files = [
+    { path: "/etc/open.conf", mode: "0644", content: "a = 1\n" },
+    { path: "/etc/secret.conf", mode: "0600", content: "password = one\n" },
+] as const;
+
+describe("a host's comparison with its baseline", () => {
+    const host = bashHost();
+    const apply = (change = {}) => host().step({ step: "prepare", hasBaseline: true, files, ...change });
+    const compared = () => parseComparison("w1", host().run(COMPARE).stdout);
+    const drift = () => compared().drift.map(({ name, summary, changes }) => [name, summary, ...changes]);
+
+    it("is unknown, and not empty, before pulumi up has recorded one", () => {
+        assert.match(compared().unknown.join(), /no baseline yet; run pulumi up/);
+        apply();
+        assert.deepEqual(compared(), { drift: [], unknown: [] });
+    });
+
+    it("shows edited lines, except those of a file that could hold a secret", () => {
+        apply();
+        host().write("/etc/open.conf", "a = 2\n");
+        host().write("/etc/secret.conf", "password = two\n", 0o644);
+        assert.deepEqual(drift(), [
+            ["/etc/open.conf", "was edited", "-a = 2", "+a = 1"],
+            ["/etc/secret.conf", "was edited"],
+        ]);
+    });
+
+    it("shows a missing file and another mode until the step runs again", () => {
+        apply();
+        rmSync(host().at("/etc/open.conf"));
+        host().write("/etc/secret.conf", files[1].content, 0o666);
+        assert.deepEqual(drift(), [
+            ["/etc/open.conf", "is missing"],
+            ["/etc/secret.conf", "has mode 666, expected 600"],
+        ]);
+        apply();
+        assert.deepEqual(drift(), []);
+    });
+
+    it("forgets a file that the step no longer writes, but not after a failed step", () => {
+        apply();
+        rmSync(host().at("/etc/secret.conf"));
+        assert.equal(apply({ files: [files[0]], body: "false" }).code, 1);
+        assert.equal(drift().length, 1);
+        apply({ files: [files[0]] });
+        assert.deepEqual(drift(), []);
+    });
+
+    it("does not take kubectl's failure for a difference", () => {
+        apply({ body: "declares objects /etc/open.conf" });
+        host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
+        assert.deepEqual(compared(), { drift: [], unknown: ["w1: /etc/open.conf: connection refused"] });
+    });
+});
+
+describe("the drift of a cluster", () => {
+    it("has missing and undeclared nodes, and never lets a repair recreate a Node", async () => {
+        const labels = (name) => ({ host: "cp1", kind: "object", name, summary: "", changes: [], step: "nodes" });
+        const compare = async (host) => ({
+            drift: host === "cp1" ? ["Node w1", "Node w3"].map(labels) : [],
+            unknown: [],
+        });
+        const list = async () => ["cp1", "cp2", "cp3", "w1", "w2", "w9"].map((name) => ({ name }));
+        const { drift } = await gatherDrift(sampleInventory(), { drift: { compare }, nodes: { list } } as any);
+        assert.deepEqual(
+            drift.map(({ name, step }) => `${name} ${step}`),
+            ["Node w1 null", "w3 null", "w9 null"],
+        );
+    });
+});
