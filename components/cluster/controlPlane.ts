@@ -108,7 +108,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         this.members = hosts.map((host) =>
             hostCommand(
                 `${host.name}-finalize`,
-                { host, access, script: renderFinalize(config) },
+                { host, access, script: renderFinalize(config, host.name === first.name) },
                 { parent: this, dependsOn: [this.formed, ...of(turns, host)] },
             ),
         );

@@ -1,7 +1,7 @@
 import type { V1EndpointSlice, V1Ingress } from "@kubernetes/client-node";
 import type { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
-import { CLEAR_FAULT, faultScript, injectScript } from "../../steps/drill/faultScripts";
+import { ACTIVE_FAULT, CLEAR_FAULT, faultScript, injectScript } from "../../steps/drill/faultScripts";
 import type { Application, FaultControl } from "../cluster/faults";
 import { openHostScripts } from "./host/hostScripts";
 import { type ApiCaller, openApiCaller } from "./kubernetes/apiCaller";
@@ -25,6 +25,7 @@ export function openFaultControl(
     return {
         obstacle: async (host, fault) =>
             (await run(host, faultScript(fault, addressOf(host)), "checking a fault's requirements")).trim(),
+        isActive: async (host) => (await run(host, ACTIVE_FAULT, "checking for an active fault")).trim() !== "",
         inject: async (host, fault, lifetime) =>
             void (await run(host, injectScript(fault, addressOf(host), lifetime), "injecting a fault")),
         clear: async (host) => (await run(host, CLEAR_FAULT, "clearing a fault")).trim(),

@@ -14,6 +14,8 @@ export interface Application {
 export interface FaultControl {
     /** Why a host cannot have a fault; empty if it can. */
     obstacle(host: string, fault: Fault): Promise<string>;
+    /** Whether the host still has the fault of an earlier drill. */
+    isActive(host: string): Promise<boolean>;
     /** The host reverts the fault by itself after `lifetime`. */
     inject(host: string, fault: Fault, lifetime: Duration): Promise<void>;
     /**

@@ -2,7 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Diagnosis, subjectOf } from "./diagnosis";
+import { type Diagnosis, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause } from "./hostRules";
 import { podCause } from "./podRules";
@@ -143,19 +143,19 @@ async function podDiagnoses(
 }
 
 /** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller's event tells. */
-function uncreatedPods({ events, shortOfPods }: Examination): Diagnosis[] {
-    const failures = events.filter(
-        (event) => event.reason === "FailedCreate" && shortOfPods.includes(event.involvedObject.uid ?? ""),
-    );
-    return [...groupBy(failures, ({ involvedObject }) => involvedObject.uid ?? "").values()].flatMap(([event]) => {
+function uncreatedPods({ events, workloads }: Examination): Diagnosis[] {
+    return workloads.flatMap((workload) => {
+        const { kind, metadata, wanted, created } = workload;
+        if (created >= wanted) return [];
+        // An event can name any object, so a command takes the name from the workload.
+        const event = events.find((each) => each.reason === "FailedCreate" && each.involvedObject.uid === metadata.uid);
         if (event === undefined) return [];
-        const { kind = "", namespace, name } = event.involvedObject;
         return {
-            subject: `${kind.toLowerCase()} ${namespace}/${name}`,
+            subject: `${kind} ${metadata.namespace}/${metadata.name}`,
             rule: "pods-refused",
             cause: "the API refuses its pods",
             evidence: [event.message ?? ""],
-            next: `run \`kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}\``,
+            next: `run ${kubectl(workload, `describe ${kind} ${metadata.name}`)}`,
             affects: [],
         };
     });

@@ -1,4 +1,11 @@
-import type { CoreV1Event, V1NetworkPolicy, V1Node, V1Pod, V1Service } from "@kubernetes/client-node";
+import type {
+    CoreV1Event,
+    V1NetworkPolicy,
+    V1Node,
+    V1Pod,
+    V1PodTemplateSpec,
+    V1Service,
+} from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
@@ -19,13 +26,22 @@ export interface HostState {
     readonly clock: { readonly offset: number; readonly error: number };
 }
 
+/** A ReplicaSet, StatefulSet or DaemonSet. */
+export interface Workload {
+    readonly kind: string;
+    readonly metadata: { readonly namespace: string; readonly name: string; readonly uid: string };
+    readonly podLabels: Readonly<Record<string, string>>;
+    /** Numbers of pods. */
+    readonly wanted: number;
+    readonly created: number;
+}
+
 /** The API's objects. Timestamps are strings, whatever their types say. */
 export interface ApiObjects {
     readonly nodes: readonly V1Node[];
     readonly pods: readonly V1Pod[];
     readonly services: readonly V1Service[];
-    /** The UIDs of the ReplicaSets, StatefulSets and DaemonSets that have fewer pods than they want. */
-    readonly shortOfPods: readonly string[];
+    readonly workloads: readonly Workload[];
     readonly networkPolicies: readonly V1NetworkPolicy[];
     /** Warnings, the newest first. */
     readonly events: readonly CoreV1Event[];
@@ -52,7 +68,7 @@ export interface Probes {
 
 const PARALLEL = 20;
 const HOST_TIMEOUT = Duration.seconds(45);
-const NONE: ApiObjects = { nodes: [], pods: [], services: [], shortOfPods: [], networkPolicies: [], events: [] };
+const NONE: ApiObjects = { nodes: [], pods: [], services: [], workloads: [], networkPolicies: [], events: [] };
 
 /** Reads the API and every host. Changes nothing; what fails becomes a fact. */
 export async function examine(inventory: ClusterInventory, remote: Remote, api: ApiCaller): Promise<Examination> {
@@ -68,8 +84,8 @@ export async function examine(inventory: ClusterInventory, remote: Remote, api: 
 }
 
 interface Controller {
-    readonly metadata: { readonly uid: string };
-    readonly spec: { readonly replicas?: number };
+    readonly metadata: Workload["metadata"];
+    readonly spec: { readonly replicas?: number; readonly template?: V1PodTemplateSpec };
     readonly status: Partial<Record<"replicas" | "currentNumberScheduled" | "desiredNumberScheduled", number>>;
 }
 
@@ -80,20 +96,21 @@ async function readObjects(api: ApiCaller): Promise<ApiObjects> {
         listPages<V1Service>(api, { path: "/api/v1/services" }),
         listPages<V1NetworkPolicy>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
         listPages<CoreV1Event>(api, { path: "/api/v1/events", query: { fieldSelector: "type=Warning" } }),
-        ...["replicasets", "statefulsets", "daemonsets"].map((name) =>
-            listPages<Controller>(api, { path: `/apis/apps/v1/${name}` }),
-        ),
+        ...["replicaset", "statefulset", "daemonset"].map((kind) => readWorkloads(api, kind)),
     ]);
     const newestFirst = events.toSorted((a, b) => timeOf(b) - timeOf(a));
-    const shortOfPods = controllers
-        .flat()
-        .filter(
-            ({ spec, status }) =>
-                (status.replicas ?? status.currentNumberScheduled ?? 0) <
-                (spec.replicas ?? status.desiredNumberScheduled ?? 0),
-        )
-        .map(({ metadata }) => metadata.uid);
-    return { nodes, pods, services, shortOfPods, networkPolicies, events: newestFirst };
+    return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events: newestFirst };
+}
+
+async function readWorkloads(api: ApiCaller, kind: string): Promise<Workload[]> {
+    const all = await listPages<Controller>(api, { path: `/apis/apps/v1/${kind}s` });
+    return all.map(({ metadata: { namespace, name, uid }, spec, status }) => ({
+        kind,
+        metadata: { namespace, name, uid },
+        podLabels: spec.template?.metadata?.labels ?? {},
+        wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
+        created: status.replicas ?? status.currentNumberScheduled ?? 0,
+    }));
 }
 
 /** When an event was last seen, in milliseconds since 1970. */

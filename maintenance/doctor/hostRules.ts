@@ -21,7 +21,10 @@ const FULL_PERCENT = 90;
 const MAX_SKEW_SECONDS = 2;
 
 const KERNEL_ERRORS: readonly (readonly [RegExp, string])[] = [
-    [/I\/O error|EXT4-fs error|XFS .*(Corruption|Shutting down)|Remounting filesystem read-only/, "a disk has failed"],
+    [
+        /I\/O error(?!.*dev (fd|sr)\d)|EXT4-fs error|XFS .*(Corruption|Shutting down)|Remounting filesystem read-only/,
+        "a disk has failed",
+    ],
     [/^Out of memory: Killed process/, "the host ran out of memory"],
     [/nf_conntrack: .*table full/, "the conntrack table is full, so packets are dropped"],
     [/blocked for more than \d+ seconds|soft lockup/, "tasks hang in the kernel"],

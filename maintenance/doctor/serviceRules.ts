@@ -18,7 +18,7 @@ export function podsOf({ metadata, spec }: V1Service, pods: readonly V1Pod[]): V
 
 /**
  * Why a Service refuses connections although its pods are healthy.
- * @param isNamed the operator suspects it: every port is tried, and a NetworkPolicy, which is usually intended, is reported
+ * @param isNamed the operator suspects it: every port is tried, and what is usually intended, such as a NetworkPolicy, is reported
  */
 export async function serviceCause(
     service: V1Service,
@@ -30,6 +30,7 @@ export async function serviceCause(
     if (selector.length === 0 || service.spec?.type === "ExternalName") return undefined;
     const pods = podsOf(service, cluster.pods);
     if (pods.length === 0) {
+        if (!isNamed && isScaledToZero(service, cluster)) return undefined;
         return {
             rule: "selector",
             cause: "its selector matches no pod",
@@ -42,6 +43,12 @@ export async function serviceCause(
         if (cause !== undefined) return cause;
     }
     return isNamed ? policyCause(service, pods, cluster) : undefined;
+}
+
+function isScaledToZero({ metadata, spec }: V1Service, { workloads }: Examination): boolean {
+    const selects = labelTest({ matchLabels: spec?.selector ?? {} });
+    const own = workloads.filter((each) => each.metadata.namespace === metadata?.namespace && selects(each.podLabels));
+    return own.length > 0 && own.every(({ wanted }) => wanted === 0);
 }
 
 async function portCause(

@@ -24,10 +24,15 @@ const OMITTED = new Set([
 const SECRETS: readonly (readonly [RegExp, string])[] = [
     [/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(-----END [A-Z ]*-----|$)/g, "[redacted]"],
     [/\beyJ[\w-]{8,}\.[\w-]{8,}\.?[\w-]*|AGE-SECRET-KEY-\w+|\b[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.-]\w)/g, "[redacted]"],
-    [/\b(Bearer|Basic) +[\w+/=.~-]{8,}/gi, "$1 [redacted]"],
-    [/(:\/\/)[^/\s@]+@/g, "$1[redacted]@"],
+    [/\b(Bearer|Basic|Authorization: *(?!Bearer|Basic)\w+) +[\w+/=.~-]{8,}/gi, "$1 [redacted]"],
+    [/(:\/\/)(?:[^/\s:@]*:(?!\d+\/)\S*|[^/\s]+)@/g, "$1[redacted]@"],
+    // A line of a PEM block, or an embedded key.
+    [/^[A-Za-z0-9+/]{40,}=*$|\bLS0t[A-Za-z0-9+/]+=*/gm, "[redacted]"],
+    // A probe's output is the container's own.
+    [/(probe failed:|probeResult="failure" output=)[^]*/gi, "$1 [redacted]"],
+    [/(--[\w-]*(?:pass|secret|token|key)[\w-]* +)[^-\s]\S*/gi, "$1[redacted]"],
     [
-        /((?:passw(?:or)?d|secret|token|credentials?|signature|(?:api|access|private)[-_]?key)\w*\\?["']?\s*[=:]\s*)(\\?"[^"]*"|'[^']*'|[^\s&,]+)/gi,
+        /((?:pass(?:w(?:or)?d|phrase|\b)|secret|token|credentials?|signature|(?:api|access|account|private)[-_]?key)\w*\\?["']?\s*[=:]\s*)(\\?"[^"]*"|'[^']*'|[^\s&,]+)/gi,
         "$1[redacted]",
     ],
     // kubelet logs the whole spec of a container that it cannot start.

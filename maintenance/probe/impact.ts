@@ -1,3 +1,4 @@
+import { groupBy } from "../../model/groupBy";
 import type { Sample } from "./sample";
 
 /** What one kind of client saw. */
@@ -15,9 +16,7 @@ export interface Impact {
     readonly ingress: ClientImpact;
     /** Events that a watch should have delivered. */
     readonly watch: ClientImpact;
-    /** Acknowledged writes that a later read did not show. */
-    readonly lostWrites: number;
-    /** The share of requests whose outcome says something about the cluster, and not about the prober. */
+    /** The lowest share, of any kind of request, whose outcome says something about the cluster and not about the prober. */
     readonly judgedShare: number;
 }
 
@@ -40,14 +39,20 @@ export function impactOf(samples: readonly Sample[], span: Span): Impact {
             outageSeconds: Math.round(longestWait(own, isIn, span.start) / 100) / 10,
         };
     };
-    const all = samples.filter(isIn);
+    const kinds = [...groupBy(samples.filter(isIn), ({ kind }) => kind).values()];
+    const shares = kinds.map((own) => own.filter(({ judged }) => judged).length / own.length);
     return {
         api: of("api-read", "api-write"),
         ingress: of("ingress"),
         watch: of("api-watch"),
-        lostWrites: new Set(all.filter(({ error }) => error === "lost").map(({ detail }) => detail)).size,
-        judgedShare: all.length === 0 ? 0 : all.filter(({ judged }) => judged).length / all.length,
+        judgedShare: shares.length === 0 ? 0 : Math.min(...shares),
     };
+}
+
+/** The number of acknowledged writes that a read in this span did not show. */
+export function lostWritesIn(samples: readonly Sample[], { start, end }: Span): number {
+    const lost = samples.filter((sample) => sample.error === "lost" && sample.end >= start && sample.end < end);
+    return new Set(lost.map(({ detail }) => detail)).size;
 }
 
 /** A failed request is followed by the next one that was sent after its failure, so a hang counts as much as refusals. */

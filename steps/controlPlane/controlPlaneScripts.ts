@@ -160,8 +160,11 @@ export function renderInitialise(config: ClusterConfig, first: HostConfig, editi
     };
 }
 
-/** The last touch on a control plane, once the cluster is formed. */
-export function renderFinalize(config: ClusterConfig): HostScript {
-    const settings = { snapshots: takesSnapshots(config), has_approver: securityOf(config).verifyKubelets };
+/** The last touch on a control plane, once the cluster is formed. @param isFirst it applies the add-ons and the nodes' labels */
+export function renderFinalize(config: ClusterConfig, isFirst = true): HostScript {
+    const [snapshots, has_approver] = [takesSnapshots(config), securityOf(config).verifyKubelets];
+    const runs = { snapshots, approver: has_approver, addons: isFirst, nodes: isFirst };
+    const retired = Object.entries(runs).flatMap(([step, isRun]) => (isRun ? [] : [step]));
+    const settings = { snapshots, has_approver, retired };
     return { step: "finalize", settings, body: script("finalize.sh") };
 }

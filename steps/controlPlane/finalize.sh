@@ -23,6 +23,9 @@ for file in token etcd-token; do
     rm -f "quorate/$file"
 done
 
+# quorate reconcile must not repeat a step that no longer runs on this host.
+for other in "${retired[@]}"; do rm -f "$baseline/$other".{list,sh}; done
+
 if [ "$snapshots" = false ] && [ -e /usr/local/lib/quorate/snapshot ]; then
     changed "snapshots ended"
     limited 60 systemctl disable --now quorate-snapshot.timer

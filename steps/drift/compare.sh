@@ -62,10 +62,9 @@ compare_taints() {
     done <"$1"
 }
 
-# compare_manifests CONFIGURATION
 compare_manifests() {
     local rendered component said
-    if [ "$(cat /etc/kubernetes/quorate/applied 2>/dev/null)" != "$1" ]; then
+    if ! are_applied; then
         report unknown "the control plane's settings" "the last pulumi up has not applied them; run it again"
         return
     fi
@@ -96,7 +95,7 @@ for list in "$baseline"/*.list; do
             holds) compare_holds "${words[@]}" ;;
             objects) compare_objects "$item" ;;
             taints) compare_taints "$item" ;;
-            manifests) compare_manifests "$item" ;;
+            manifests) compare_manifests ;;
         esac
     done 3<"$list"
 done

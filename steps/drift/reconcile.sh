@@ -14,7 +14,7 @@ restore_control_plane() {
         chmod --reference="$baseline/files$path" "${path%/*}/.restored"
         install_restored "$path"
     done <"$baseline/found.list"
-    grep -qxF "manifests $(cat /etc/kubernetes/quorate/applied)" "$baseline/found.list" || return 0
+    are_applied || return 0
     rendered=$(mktemp -d)
     render_control_plane "$rendered"
     for component in "${components[@]}"; do

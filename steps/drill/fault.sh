@@ -15,6 +15,14 @@ processes() {
     done
 }
 
+suspend_all() {
+    local pid
+    while read -r pid; do
+        echo "$pid" >>"$state/stopped"
+        kill -STOP "$pid" || [ "$fault" = crash ]
+    done
+}
+
 # drop INCOMING OUTGOING: nft rules.
 drop() {
     timeout 10 nft -f - <<RULES
@@ -75,7 +83,7 @@ use_memory() {
 
 check() {
     case $fault in
-        kill | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
+        kill | crash | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
         disk)
             ! systemd-detect-virt --quiet --container || [ "$(stat -f -c %T "$directory")" = tmpfs ] ||
                 echo "it is a container, whose disk other hosts may share"
@@ -90,7 +98,8 @@ begin() {
     sleep "$delay"
     case $fault in
         kill) kill -KILL "${pids[@]}" ;;
-        hang) printf '%s\n' "${pids[@]}" >"$state/stopped"; kill -STOP "${pids[@]}" ;;
+        crash) kill -KILL "${pids[@]}"; while sleep 0.5; do processes | suspend_all; done & ;;
+        hang) printf '%s\n' "${pids[@]}" | suspend_all ;;
         stop) timeout 60 systemctl stop "${units[@]}" ;;
         partition) partition ;;
         isolate) isolate ;;
@@ -107,7 +116,7 @@ begin() {
 end() {
     local family pid selector
     case $fault in
-        hang) [ ! -e "$state/stopped" ] || for pid in $(<"$state/stopped"); do kill -CONT "$pid" || true; done ;;
+        crash | hang) [ ! -e "$state/stopped" ] || for pid in $(sort -u "$state/stopped"); do kill -CONT "$pid" || true; done ;;
         stop) timeout 60 systemctl start --no-block "${units[@]}" ;;
         partition | isolate | reset)
             for family in inet netdev; do timeout 10 nft delete table $family $table || true; done

@@ -1,12 +1,15 @@
 import { Duration } from "../../model/duration";
 import { PORTS } from "../../model/ports";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
 /** What a drill does to one host. */
 export interface Fault {
-    /** `partition` drops etcd's peer traffic, `isolate` all traffic; `disk` fills the file system of etcd's data. */
-    readonly kind: "kill" | "hang" | "stop" | "partition" | "isolate" | "reset" | "disk" | "cpu" | "memory";
+    /**
+     * `crash` kills, and suspends what restarts. `partition` drops etcd's peer traffic, `isolate` all traffic. `disk` fills the
+     * file system of etcd's data.
+     */
+    readonly kind: "kill" | "crash" | "hang" | "stop" | "partition" | "isolate" | "reset" | "disk" | "cpu" | "memory";
     /** The static pods that are killed or hang. */
     readonly servers?: readonly string[];
     /** The systemd units that are killed, hang or are stopped. */
@@ -42,4 +45,7 @@ export function injectScript(fault: Fault, address: string, lifetime: Duration):
 }
 
 /** Reverts the fault, and prints what became of it. Idempotent. */
-export const CLEAR_FAULT = maintenanceScript("clear a fault", PLACE, load("clear.sh"));
+export const CLEAR_FAULT = maintenanceScript("clear a fault", PLACE, RETRY, load("clear.sh"));
+
+/** Prints the host's state if a fault is still active there. */
+export const ACTIVE_FAULT = `timeout 10 systemctl is-active ${PLACE.unit} | grep -xE '(de)?activ(e|ating)' || true`;

@@ -8,6 +8,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { sharedHosts } from "../../facts/upAtWork";
 import { type Drill, DRILLS } from "./drills";
 import { chooseHosts, type DrillContext, gatherDrillFacts, lifetimeOf, trialSequence } from "./phases";
 import { objections, targetTitle } from "./targets";
@@ -108,6 +109,7 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
     const facts = await gatherDrillFacts(context);
     const unhealthy = objections(facts, []);
     if (unhealthy.length > 0) throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again`);
+    await refuseActiveFaults(context);
     const chosen = await Promise.all(
         drills.map(
             async (drill) => [drill, await chooseHosts(drill, facts, context.ports, context.settings.seed)] as const,
@@ -119,6 +121,15 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
     return found;
 }
 
+/** A killed run leaves its fault until that expires, and a full disk, for one, looks healthy for a while. */
+async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<void> {
+    const isActive = async (host: string) => ((await ports.faults.isActive(host)) ? [host] : []);
+    const hosts = (await Promise.all(sharedHosts(inventory).map(isActive))).flat();
+    const reasons = hosts.map((host) => `${host} still has the fault of an earlier drill`);
+    const next = "wait until it expires, or run `systemctl stop quorate-drill` there";
+    if (reasons.length > 0) throw new RefusedError("drill", reasons, next);
+}
+
 function actionOf(trials: readonly Trial[]): Action<DrillContext> {
     return {
         name: "drill",
@@ -128,7 +139,7 @@ function actionOf(trials: readonly Trial[]): Action<DrillContext> {
         sequences: Object.fromEntries(
             trials.map((trial) => [`${trial.drill.name}/${trial.round}`, trialSequence(trial)]),
         ),
-        summary: (outcome) => (outcome.kind === "finished" ? "" : `${outcome.why}; no fault is active`),
+        summary: (outcome) => (outcome.kind === "finished" ? "" : `${outcome.why}; the remaining drills were not run`),
     };
 }
 

@@ -24,8 +24,6 @@ export interface Drill {
 const UNAFFECTED = 3;
 /** A request may hang until the prober's timeout of 5 s, and so may the one after it. */
 const FAILOVER = 12;
-/** The same, while the API servers have yet to notice that their etcd member is silent. */
-const ETCD_FAILOVER = 20;
 
 const API_SERVER = ["kube-apiserver"];
 const ETCD = ["etcd"];
@@ -68,7 +66,7 @@ export const DRILLS: readonly Drill[] = [
         target: "etcd-follower",
         fault: { kind: "hang", servers: ETCD },
         expected: "The other members serve; an API server that depends on it is marked down",
-        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
     },
     {
         name: "etcd-leader-killed",
@@ -88,7 +86,7 @@ export const DRILLS: readonly Drill[] = [
         fault: { kind: "hang", servers: ETCD },
         expected: "A new leader is elected; the old one serves no stale reads",
         response: ["etcd-election", 5],
-        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
     },
     {
         name: "etcd-member-partitioned",
@@ -98,14 +96,14 @@ export const DRILLS: readonly Drill[] = [
         fault: { kind: "partition" },
         expected: "The majority elects a leader and serves; the minority acknowledges no write",
         response: ["etcd-election", 5],
-        limits: { api: ETCD_FAILOVER, ingress: UNAFFECTED },
+        limits: { api: FAILOVER, ingress: UNAFFECTED },
     },
     {
         name: "scheduler-leader-killed",
         failure: "F05",
-        title: "The leading scheduler is killed",
+        title: "The leading scheduler is killed, and stays down",
         target: "kube-scheduler",
-        fault: { kind: "kill", servers: ["kube-scheduler"] },
+        fault: { kind: "crash", servers: ["kube-scheduler"] },
         expected: "Another scheduler acquires the Lease",
         response: ["lease-takeover", 25],
         limits: { api: UNAFFECTED, ingress: UNAFFECTED },
@@ -113,9 +111,9 @@ export const DRILLS: readonly Drill[] = [
     {
         name: "controller-manager-leader-killed",
         failure: "F05",
-        title: "The leading controller manager is killed",
+        title: "The leading controller manager is killed, and stays down",
         target: "kube-controller-manager",
-        fault: { kind: "kill", servers: ["kube-controller-manager"] },
+        fault: { kind: "crash", servers: ["kube-controller-manager"] },
         expected: "Another controller manager acquires the Lease",
         response: ["lease-takeover", 25],
         limits: { api: UNAFFECTED, ingress: UNAFFECTED },
@@ -166,7 +164,7 @@ export const DRILLS: readonly Drill[] = [
         target: "node",
         fault: { kind: "hang", units: ["containerd"] },
         expected: "The node becomes NotReady; its pods keep running",
-        response: ["node-not-ready", 130],
+        response: ["node-not-ready", 150],
         limits: { api: UNAFFECTED, ingress: UNAFFECTED },
     },
     {
@@ -197,7 +195,7 @@ export const DRILLS: readonly Drill[] = [
         fault: { kind: "isolate" },
         expected: "A new leader is elected, and the API servers find it",
         response: ["etcd-election", 5],
-        limits: { api: ETCD_FAILOVER, ingress: FAILOVER },
+        limits: { api: FAILOVER, ingress: FAILOVER },
     },
     {
         name: "worker-isolated",
@@ -237,7 +235,7 @@ export const DRILLS: readonly Drill[] = [
         fault: { kind: "reset" },
         expected: "A new leader is elected; the host returns",
         response: ["etcd-election", 5],
-        limits: { api: ETCD_FAILOVER, ingress: FAILOVER },
+        limits: { api: FAILOVER, ingress: FAILOVER },
     },
     {
         name: "worker-reset",

@@ -32,6 +32,7 @@ type DrillPhase = Phase<Scope<DrillContext>>;
 
 /** A fault outlasts its drill's outage limits, and its detection, by this much. Otherwise its end would hide a failure. */
 const MARGIN = Duration.seconds(3);
+const MIN_HOLD_SECONDS = 12;
 /** The time that quorate has to revert a fault before its host does. */
 const EXPIRY = Duration.seconds(15);
 /** A returning load balancer may take the VIP for a moment. */
@@ -44,7 +45,7 @@ export async function gatherDrillFacts({ inventory, ports, settings: { route } }
     const observedAt = ports.clock.now();
     const [facts, leases, application] = await Promise.all([
         gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }),
-        ports.leaders.leases().catch(() => []),
+        ports.leaders.leases(),
         route && ports.faults.application(route.host, route.path),
     ]);
     return { ...facts, observedAt, leases, application };
@@ -74,7 +75,7 @@ export async function chooseHosts(
 /** How long a fault lasts at least. A killed process or a reset host returns by itself. */
 function holdOf({ fault, limits }: Drill): Duration {
     const isInstant = fault.kind === "kill" || fault.kind === "reset";
-    return MARGIN.plus(Duration.seconds(isInstant ? 0 : Math.max(limits.api, limits.ingress)));
+    return MARGIN.plus(Duration.seconds(isInstant ? 0 : Math.max(limits.api, limits.ingress, MIN_HOLD_SECONDS)));
 }
 
 /** When the host reverts a fault by itself. An isolated host cannot be told to do so earlier. */
@@ -127,7 +128,9 @@ function gate(trial: Trial): DrillPhase {
                 if (!(error instanceof DeadlineError)) throw error;
                 throw new RefusedError(drill.name, [error.lastObservation], "its fault was not injected");
             });
-            if (typeof hosts !== "string") trial.hosts = hosts;
+            if (typeof hosts === "string") return;
+            trial.hosts = hosts;
+            trial.unreadyBefore = await unreadyPods(hosts, scope);
         },
     };
 }
@@ -231,15 +234,16 @@ function recover(trial: Trial): DrillPhase {
     };
 }
 
-async function unrecovered({ hosts, before }: Trial, scope: Scope<DrillContext>): Promise<string[]> {
-    const nodes = inventoryNodes(scope.inventory).filter(({ name }) => hosts.includes(name));
-    const [facts, ...pods] = await Promise.all([
-        gatherDrillFacts(scope),
-        ...nodes.map(({ name }) => scope.ports.nodes.unreadyWork(name)),
-    ]);
+async function unreadyPods(hosts: readonly string[], { inventory, ports }: DrillContext): Promise<string[]> {
+    const nodes = inventoryNodes(inventory).filter(({ name }) => hosts.includes(name));
+    return (await Promise.all(nodes.map(({ name }) => ports.nodes.unreadyWork(name)))).flat();
+}
+
+async function unrecovered({ hosts, before, unreadyBefore }: Trial, scope: Scope<DrillContext>): Promise<string[]> {
+    const [facts, pods] = await Promise.all([gatherDrillFacts(scope), unreadyPods(hosts, scope)]);
     // An autoscaler may have removed replicas for good, so two are enough.
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];
-    return [...objections(facts, []), ...pods.flat(), ...replicas];
+    return [...objections(facts, []), ...pods.filter((pod) => !unreadyBefore?.includes(pod)), ...replicas];
 }

@@ -1,6 +1,6 @@
 import { PRESETS } from "../../../model/cluster/failureDetection";
 import type { ClusterInventory } from "../../../model/inventory";
-import { GRACE_FACTOR, leaseAge } from "../../checks/leases";
+import { GRACE_FACTOR, holderHost, leaseAge } from "../../checks/leases";
 import { settableBalancers } from "../../cluster/balancers";
 import type { LaneSources } from "../../cluster/laneSources";
 import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
@@ -49,14 +49,18 @@ const ALL = {
     },
     "etcd-election": {
         title: "etcd elected another leader",
-        hasHappened: async ({ host }, cluster) => ![undefined, host].includes(await cluster.etcdLeader()),
+        async hasHappened({ host, before }, cluster) {
+            const leader = await cluster.etcdLeader();
+            return leader !== host && before.inventory.etcd.members.some((member) => member.host === leader);
+        },
         cause: () => "check etcd.electionTimeout, and the latency of the other members' disks and network",
     },
     "lease-takeover": {
-        title: "another process acquired the Lease",
-        async hasHappened({ target, before }, cluster) {
-            const holder = leaseOf(await cluster.leases(), target)?.holder ?? "";
-            return holder !== "" && holder !== leaseOf(before.leases, target)?.holder;
+        title: "another control plane acquired the Lease",
+        async hasHappened({ host, target, before }, cluster) {
+            const lease = leaseOf(await cluster.leases(), target);
+            if (!lease?.holder || lease.holder === leaseOf(before.leases, target)?.holder) return false;
+            return holderHost(lease) !== host;
         },
         cause({ target, before }) {
             const lease = leaseOf(before.leases, target);

@@ -12,7 +12,6 @@ import { seeded } from "../../probe/seeded";
 /** The cluster just before a drill. */
 export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;
-    /** Empty if they cannot be read. */
     readonly leases: readonly LeaseFacts[];
     /** The one that the prober measures. */
     readonly application: Application | undefined;

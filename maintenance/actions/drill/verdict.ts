@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { type Impact, impactOf } from "../../probe/impact";
+import { type Impact, impactOf, lostWritesIn } from "../../probe/impact";
 import type { Sample } from "../../probe/sample";
 import type { DrillResult } from "../../report/drillReport";
 import type { Drill } from "./drills";
@@ -15,6 +15,8 @@ export interface Trial {
     readonly skipped?: string;
     hosts: readonly string[];
     before?: DrillFacts;
+    /** Pods on its hosts that the fault is not to blame for. */
+    unreadyBefore?: readonly string[];
     injectedAt?: number;
     detectedAt?: number;
     clearedAt?: number;
@@ -37,8 +39,11 @@ export function expectedResponse(
     return { ...found, limit: response[1] + (found.delay?.(inventory) ?? 0) };
 }
 
-/** Judges a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure. */
-export function judgeTrial(trial: Trial, samples: readonly Sample[]): DrillResult {
+/**
+ * Judges a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure.
+ * @param nextFault until then, a lost write counts against this trial
+ */
+export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault = Infinity): DrillResult {
     const { drill, round, hosts, before, injectedAt, detectedAt, clearedAt, healthyAt, skipped, error } = trial;
     const head = { name: drill.name, title: drill.title, round, hosts };
     if (before === undefined || injectedAt === undefined) {
@@ -46,6 +51,7 @@ export function judgeTrial(trial: Trial, samples: readonly Sample[]): DrillResul
         return { ...head, verdict: skipped === undefined ? "not run" : "skipped", reasons, figures: null };
     }
     const impact = impactOf(samples, { start: injectedAt, end: healthyAt ?? Infinity });
+    const lostWrites = lostWritesIn(samples, { start: injectedAt, end: nextFault });
     const seconds = (from: number | undefined, to: number | undefined) =>
         from === undefined || to === undefined ? null : Math.max(0, Math.round((to - from) / 100) / 10);
     const figures = {
@@ -56,12 +62,12 @@ export function judgeTrial(trial: Trial, samples: readonly Sample[]): DrillResul
         api: impact.api,
         ingress: impact.ingress,
         watch: impact.watch,
-        lostWrites: impact.lostWrites,
+        lostWrites,
     };
     const doubt = doubtOf(trial, impact);
     const failures = [
-        ...(impact.lostWrites > 0
-            ? [`${impact.lostWrites} acknowledged ${impact.lostWrites === 1 ? "write was" : "writes were"} lost`]
+        ...(lostWrites > 0
+            ? [`${lostWrites} acknowledged ${lostWrites === 1 ? "write was" : "writes were"} lost`]
             : []),
         ...(doubt === undefined ? [...late(trial, before, figures.detectSeconds), ...outages(trial, impact)] : []),
         ...(clearedAt !== undefined && error !== undefined ? [error] : []),
@@ -73,7 +79,7 @@ export function judgeTrial(trial: Trial, samples: readonly Sample[]): DrillResul
 function doubtOf({ clearedAt, error }: Trial, { judgedShare }: Impact): string | undefined {
     if (clearedAt === undefined) return error ?? "the drill was interrupted";
     if (judgedShare >= MIN_JUDGED) return undefined;
-    return `the prober measured only ${Math.floor(judgedShare * 100)}% of its requests; lower --probe-rate, or use a machine with idle CPUs`;
+    return `the prober measured only ${Math.floor(judgedShare * 100)}% of the requests to a target; see the report, and if it lacked CPU time, lower --probe-rate`;
 }
 
 function late({ drill, hosts: [host = ""] }: Trial, before: DrillFacts, seconds: number | null): string[] {

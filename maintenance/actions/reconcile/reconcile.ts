@@ -1,11 +1,14 @@
+import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
+import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
 import { judge, sentence } from "../../checks/judge";
+import { virtualAddress } from "../../checks/virtualAddress";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Drift, DriftControl } from "../../cluster/drift";
 import type { Action } from "../../engine/action";
@@ -23,49 +26,62 @@ import { noColours } from "../../report/paint";
 export interface ReconcileContext {
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts & { readonly drift: DriftControl };
-    /** What the plan repairs. */
-    readonly settings: { readonly drift: readonly Drift[] };
+    /** What the plan repairs, its hosts in order, and those that were out of service. */
+    readonly settings: { readonly drift: readonly Drift[] } & Readonly<Record<"hosts" | "down", readonly string[]>>;
 }
 
 type Scope = HostScope<ReconcileContext>;
 
 const COMMAND = "quorate reconcile";
 
-/** What is wrong with the cluster, apart from these hosts: their drift may be the cause. */
-async function problems({ inventory, ports }: ReconcileContext, apartFrom: readonly string[]): Promise<string[]> {
+/** A problem of the cluster, and the hosts whose drift could be its cause. */
+interface Problem {
+    readonly check: string;
+    readonly text: string;
+    readonly suspects: readonly string[];
+}
+
+async function problemsOf({ inventory, ports }: Omit<ReconcileContext, "settings">): Promise<Problem[]> {
     try {
         const facts = await gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
-        const isExcused = (host: string) => apartFrom.includes(host) && !(host in facts.unreachable);
-        const findings = judge(HEALTH, { ...facts, runId: "", going: [] });
-        return findings.filter(({ subject, host = subject }) => !isExcused(host) && !isExcused(subject)).map(sentence);
+        const balancers = inventory.loadBalancers.map(({ host }) => host);
+        return judge(HEALTH, { ...facts, runId: "", going: [] }).map((finding) => {
+            const { check, subject, host = subject } = finding;
+            const named = check === virtualAddress.name ? balancers : [host, subject];
+            return { check, text: sentence(finding), suspects: named.filter((name) => !(name in facts.unreachable)) };
+        });
     } catch (error) {
-        return [`the cluster cannot be queried (${errorLine(error)})`];
+        return [{ check: "", text: `the cluster cannot be queried (${errorLine(error)})`, suspects: [] }];
     }
 }
 
-function awaitHealth(scope: Scope, apartFrom: readonly string[]): Promise<unknown> {
+/** Whether a repair can take nothing more out of service. One of the step `found` may restart a serving API server. */
+function isDown(host: string, problems: readonly Problem[], drift: readonly Drift[]): boolean {
+    const mayRestart = drift.some((each) => each.host === host && each.step === "found");
+    return problems.some(
+        ({ check, suspects }) => suspects.includes(host) && (!mayRestart || check === apiServers.name),
+    );
+}
+
+/** @param excused the hosts whose problems do not count */
+function awaitHealth(scope: Scope, deadline: Duration, excused: (problems: Problem[]) => readonly string[]) {
     return until({
         what: "the cluster to be healthy",
-        deadline: SETTLE.times(apartFrom.includes(scope.host.name) ? 1 : 3),
+        deadline,
         clock: scope.ports.clock,
-        observe: () => problems(scope, apartFrom),
+        async observe() {
+            const problems = await problemsOf(scope);
+            const hosts = excused(problems);
+            return problems.filter(({ suspects }) => !suspects.some((host) => hosts.includes(host)));
+        },
         satisfied: (found) => found.length === 0,
-        describe: (found) => found.join("; "),
+        describe: (found) => found.map(({ text }) => text).join("; "),
         report: (line) => scope.progress.report(line),
     });
 }
 
-/** Hosts that drift has taken out of service. They are repaired first, and no repair can make them worse. */
-function stoppedHosts(drift: readonly Drift[]): string[] {
-    const isStopped = ({ kind, summary }: Drift) =>
-        kind === "unit" ? /inactive|failed|activating/.test(summary) : kind === "manifest" && summary === "is missing";
-    return [...new Set(drift.filter(isStopped).map(({ host }) => host))];
-}
-
-/** Those that come after this host in the plan. */
-function stoppedAfter({ settings, host }: Scope): string[] {
-    const stopped = stoppedHosts(settings.drift);
-    return stopped.includes(host.name) ? stopped.slice(stopped.indexOf(host.name) + 1) : [];
+function laterHosts({ settings: { hosts }, host }: Scope): string[] {
+    return hosts.slice(hosts.indexOf(host.name) + 1);
 }
 
 const gate: Phase<Scope> = {
@@ -73,10 +89,15 @@ const gate: Phase<Scope> = {
     purpose: "check",
     title: ({ host }) => `check that the cluster is healthy apart from ${host.name}`,
     async run(scope) {
-        await awaitHealth(scope, [scope.host.name, ...stoppedAfter(scope)]).catch((error: unknown) => {
+        const { name } = scope.host;
+        const excused = (problems: Problem[]) => [
+            name,
+            ...(isDown(name, problems, scope.settings.drift) ? laterHosts(scope) : []),
+        ];
+        await awaitHealth(scope, SETTLE, excused).catch((error: unknown) => {
             if (!(error instanceof DeadlineError)) throw error;
             const next = `nothing was changed on it; fix this, then run \`${COMMAND}\` again`;
-            throw new RefusedError(`repair of ${scope.host.name}`, [error.lastObservation], next);
+            throw new RefusedError(`repair of ${name}`, [error.lastObservation], next);
         });
     },
 };
@@ -99,7 +120,9 @@ const verify: Phase<Scope> = {
     title: ({ host }) => `check that ${host.name} is healthy, and has no drift left`,
     async run(scope) {
         const { host, ports, settings } = scope;
-        await awaitHealth(scope, stoppedAfter(scope));
+        await awaitHealth(scope, SETTLE.times(3), () =>
+            laterHosts(scope).filter((later) => settings.down.includes(later)),
+        );
         const { drift, unknown } = await ports.drift.compare(host.name);
         const planned = settings.drift.filter((each) => each.host === host.name).map(({ name }) => name);
         const left = drift
@@ -123,24 +146,27 @@ export const RECONCILE: Action<ReconcileContext> = {
             : `${outcome.why}; not repaired: ${outcome.left.join(", ")}`,
 };
 
-/** One host at a time: stopped hosts, then the other hosts, then control planes. */
+/** One host at a time: those that are out of service first, and control planes last. */
 export function reconcileJob(cluster: MaintenanceCluster, io: Io): Job<ReconcileContext> {
     const { inventory } = cluster;
     return transientJob(cluster, COMMAND, io, async (clusterPorts) => {
         const ports = { ...clusterPorts, drift: cluster.drift() };
         const found = await gatherDrift(inventory, ports);
+        const problems = await problemsOf({ inventory, ports });
         const drift = found.drift.filter(({ step }) => step !== null);
         const manual = found.drift.filter(({ step }) => step === null).map(({ name, summary }) => `${name} ${summary}`);
         const left = [...found.unknown, ...manual];
         if (drift.length === 0 && left.length > 0) throw new RefusedError("reconcile", left, "nothing was changed");
         left.forEach((why) => io.stderr.write(`quorate: warning: not repaired: ${why}\n`));
-        const isLate = (host: string) => Number(hasApiServer(inventory, host));
-        const drifted = drift.map(({ host }) => host).toSorted((a, b) => isLate(a) - isLate(b));
-        const hosts = [...new Set([...stoppedHosts(drift), ...drifted])];
+        const drifted = [...new Set(drift.map(({ host }) => host))];
+        const down = drifted.filter((host) => isDown(host, problems, drift));
+        // A load balancer also reports the servers that are down, so those go first.
+        const rank = (host: string) => (down.includes(host) ? -1 : 1) * (hasApiServer(inventory, host) ? 2 : 1);
+        const hosts = drifted.toSorted((a, b) => rank(a) - rank(b));
         const text = `${driftText(drift, noColours)}\nWould repair this, one host at a time: ${hosts.join(", ")}`;
         return {
             action: RECONCILE,
-            context: { inventory, ports, settings: { drift } },
+            context: { inventory, ports, settings: { drift, hosts, down } },
             plan: { steps: hosts.map((host) => ({ sequence: "host", hosts: [host] })) },
             text: hosts.length === 0 ? "No drift; nothing to repair." : text,
             data: { hosts, drift },

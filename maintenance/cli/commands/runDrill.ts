@@ -70,7 +70,8 @@ async function conclude(
         const sample = JSON.parse(line) as Sample;
         if (counted.has(sample.target)) samples.push(sample);
     }
-    const drills = trials.map((trial) => judgeTrial(trial, samples));
+    const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
+    const drills = trials.map((trial, index) => judgeTrial(trial, samples, nextFault(index)));
     const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
     if (measured === undefined) return report;
     writeFileSync(file("drills.json"), dataText(report, "json"));

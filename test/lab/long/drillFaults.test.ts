@@ -54,6 +54,7 @@ describe("quorate drill", function () {
     for (const name of [
         "etcd-follower-killed",
         "api-server-hung",
+        "scheduler-leader-killed",
         "kubelet-stopped",
         "etcd-member-partitioned",
         "load-balancer-isolated",

@@ -37,7 +37,7 @@ function cluster({
         clock: { offset: name === "w1" ? offset : 0, error: 0.1 },
     });
     return {
-        ...{ inventory, now: NOW, apiError: "", events, shortOfPods: [], networkPolicies: [] },
+        ...{ inventory, now: NOW, apiError: "", events, workloads: [], networkPolicies: [] },
         hosts: Object.fromEntries(inventory.hosts.map(({ name }) => [name, state(name)])),
         nodes: [{ metadata: { name: "w1" }, status: { conditions: READY } }],
         pods: [pod("kube-system", "coredns", { dns: "yes" }), ...pods],
@@ -95,6 +95,25 @@ describe("quorate doctor", () => {
         await assert.rejects(rules(examined, { kind: "pod", name: "web-9" }), /does not exist/);
     });
 
+    it("reports a workload that is scaled to zero only on request", async () => {
+        const workloads = [{ metadata: { namespace: "a" }, podLabels: { app: "web" }, wanted: 0, created: 0 }];
+        const examined = { ...cluster({ services: [service("a", "web", { app: "web" })] }), workloads };
+        assert.deepEqual(await rules(examined), []);
+        assert.deepEqual(await rules(examined, { kind: "service", name: "web" }), ["selector"]);
+    });
+
+    it("ignores an empty floppy drive", async () => {
+        assert.deepEqual(await rules(cluster({ lines: { kernel: ["I/O error, dev fd0, sector 0"] } })), []);
+    });
+
+    it("takes no word of an advised command from an event", async () => {
+        const events = [{ reason: "FailedCreate", message: "quota", involvedObject: { uid: "u", name: "x; reboot" } }];
+        const metadata = { namespace: "a", name: "web", uid: "u" };
+        const workloads = [{ kind: "replicaset", metadata, podLabels: {}, wanted: 1, created: 0 }];
+        const [{ next }] = await diagnose({ ...cluster({ events }), workloads }, [], probes);
+        assert.equal(next, "run `kubectl -n a describe replicaset web`");
+    });
+
     it("keeps a pod's log from controlling the terminal", async () => {
         const log = async () => ["\u001b]0;title\u0007\u001b[2J"];
         const found = await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), [], { ...probes, log });
@@ -120,6 +139,11 @@ describe("a support bundle", () => {
         "GET /a?X-Amz-Signature=hunter2&b=1",
         "joined with abcdef.hunter2hunter2ab",
         "eyJhbGciOiJSUzI1NiJ9.hunter2hunter2.abc",
+        "mount -o user=a,pass=hunter2 --password hunter2",
+        "redis://u:p@hunter2@db postgres://u:a/hunter2@db",
+        "client-key-data: LS0thunter2; AccountKey=hunter2; Authorization: token ghp_hunter2",
+        "MHcCAQEEIhunter2hunter2hunter2hunter2hunter2hunter2hunter2oAoGCC",
+        "Readiness probe failed: cannot log in with hunter2",
         "-----BEGIN EC PRIVATE KEY-----\nhunter2",
     ]) {
         it(`redacts ${JSON.stringify(line)}`, () => assert.doesNotMatch(redact(line), /hunter2/));

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
 import { gatherDrift } from "../../../../maintenance/facts/gatherDrift";
+import { renderFinalize } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { COMPARE } from "../../../../steps/drift/driftScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
+import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
 const files = [
@@ -74,5 +76,21 @@ describe("the drift of a cluster", () => {
             drift.map(({ name, step }) => `${name} ${step}`),
             ["Node w1 null", "w3 null", "w9 null"],
         );
+    });
+});
+
+describe("a control plane's baseline", () => {
+    const host = bashHost();
+
+    it("loses the steps that pulumi up no longer runs there", () => {
+        const steps = ["addons", "nodes", "snapshots", "prepare"];
+        for (const step of steps) host().step({ step, hasBaseline: true });
+        host().write("/etc/kubernetes/quorate/formed", "");
+        host().write("/etc/kubernetes/kubelet.conf", "");
+        const left = () => steps.filter((step) => host().exists(`/var/lib/quorate/baseline/${step}.list`));
+        host().changes(renderFinalize(configWith(), true));
+        assert.deepEqual(left(), ["addons", "nodes", "prepare"]);
+        host().changes(renderFinalize(configWith(), false));
+        assert.deepEqual(left(), ["prepare"]);
     });
 });

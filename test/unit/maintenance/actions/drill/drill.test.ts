@@ -28,6 +28,7 @@ describe("quorate drill", () => {
         const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
         const faults = {
             obstacle: async () => "",
+            isActive: async (_host) => false,
             inject: async (host, { kind }) => void calls.push(`${kind} ${host}`),
             clear: async (host) => (calls.push(`clear ${host}`), "injected"),
             without: () => sources,
@@ -44,6 +45,12 @@ describe("quorate drill", () => {
     it("refuses a stack that has not opted in, and an unknown name", async () => {
         await assert.rejects(setUp(sampleInventory()).drill([]), /allowDrills: true/);
         await assert.rejects(setUp().drill(["api-server-kiled"]), /api-server-kiled.*--list/);
+    });
+
+    it("refuses while a killed run's fault is still active", async () => {
+        const { drill, faults } = setUp();
+        faults.isActive = async (host) => host === "cp2";
+        await assert.rejects(drill([]), /cp2 still has the fault/);
     });
 
     it("injects nothing in a dry run", async () => {

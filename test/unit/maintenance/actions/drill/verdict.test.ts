@@ -73,6 +73,16 @@ describe("a drill's verdict", () => {
         assert.deepEqual(judged("etcd-leader-killed", [...lost, ...busy]).reasons, ["1 acknowledged write was lost"]);
     });
 
+    it("counts a lost write that shows after the recovery", () => {
+        const lost = requests("api-read", [55, 55.1], () => ({ ok: false, error: "lost" }));
+        assert.equal(judged("etcd-leader-killed", lost).figures?.lostWrites, 1);
+    });
+
+    it("is inconclusive if the application was not measured, however few its requests are", () => {
+        const unjudged = requests("ingress", [0, 60], () => ({ judged: false })).slice(200, 205);
+        assert.equal(judged("cpu-pressure", [...requests("api-read"), ...unjudged]).verdict, "inconclusive");
+    });
+
     it("is never passed without measurements, an end of the fault, or a recovery", () => {
         assert.equal(judged("cpu-pressure", []).verdict, "inconclusive");
         assert.equal(judged("cpu-pressure", quiet, { clearedAt: undefined }).verdict, "inconclusive");
