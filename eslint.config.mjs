@@ -52,7 +52,7 @@ const INNER_ARROWS = {
     objects: ["base", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
     doctor: ["base", "cluster", "adapters", "facts", "checks", "report"],
-    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report"],
+    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report", "probe"],
 };
 
 /** It is slow to load. */

@@ -16,7 +16,7 @@ const healthy = statusReport(observation());
 const down = { answered: false, why: "no response" };
 
 /** By name: a report that stays the same for 70 minutes, and the alerts that fire then. */
-const CASES: Record<string, [any, string[]]> = {
+const CASES = {
     "a healthy cluster": [healthy, []],
     "no metrics": [undefined, ["QuorateStatusMissing"]],
     "a collector that has stopped": [{ ...healthy, isStale: true }, ["QuorateStatusStale"]],
@@ -31,7 +31,7 @@ const CASES: Record<string, [any, string[]]> = {
         ["QuorateDnsDown", "QuorateProblem"],
     ],
     "an unreachable host": [
-        statusReport(observation(({ units }) => ({ units: { ...units, w1: down } }) as any)),
+        statusReport(observation(({ units }) => ({ units: { ...units, w1: down } }))),
         ["QuorateHostUnreachable", "QuorateProblem"],
     ],
     "a certificate with 13 days left": [

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
+import { rebooted } from "../cluster/rebooted";
 import { noDrift } from "../cluster/traces";
 import { suiteCluster, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
@@ -46,7 +47,7 @@ describe("configuration drift (F59, G1, G2)", function () {
 
     it("is empty on a new cluster, and after a change of its configuration", async () => {
         await noDrift(lab);
-        const taints = [{ key: "spare", value: "yes", effect: "PreferNoSchedule" }] as any;
+        const taints = [{ key: "spare", value: "yes", effect: "PreferNoSchedule" }];
         lab.configure((cluster) => ({ ...cluster, pools: [{ name: "default", labels: { disk: "fast" }, taints }] }));
         await applied(lab);
         await noDrift(lab);
@@ -75,5 +76,13 @@ describe("configuration drift (F59, G1, G2)", function () {
         await noDrift(lab);
         await healthy(lab);
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
+    });
+
+    rebooted(lab, RATE.light);
+
+    it("is empty after a reboot, which has recorded Events on the nodes", async () => {
+        await noDrift(lab);
+        const events = ["get", "events", "--field-selector", "source=quorate,involvedObject.name=w1"];
+        assert.match(await succeeds(lab.kubectl(...events)), /MaintenanceFinished .*quorate reboot/);
     });
 });

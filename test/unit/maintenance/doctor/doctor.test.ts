@@ -6,7 +6,6 @@ import { noColours } from "../../../../maintenance/report/paint";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
 const NOW = Date.parse("2026-11-21T12:00:00Z");
-const ago = (seconds) => new Date(NOW - seconds * 1000).toISOString();
 const READY = [{ type: "Ready", status: "True" }];
 const probes = { log: async () => ["the last line"], refuses: async () => false };
 
@@ -24,13 +23,7 @@ const service = (namespace, name, selector, targetPort = "http") => ({
 });
 
 /** A healthy cluster; `lines` are added to w1's state. */
-function cluster({
-    lines = {},
-    pods = [] as any[],
-    services = [] as any[],
-    events = [] as any[],
-    offset = 0,
-} = {}): any {
+function cluster({ lines = {}, pods = [], services = [], events = [], offset = 0 } = {}) {
     const inventory = sampleInventory();
     const state = (name) => ({
         lines: { cni: ["10-flannel.conflist"], unit: ["kubelet active"], ...(name === "w1" && lines) },
@@ -123,11 +116,11 @@ describe("quorate doctor", () => {
 
 describe("a support bundle", () => {
     it("has no environment, arguments, annotations, logs or termination messages", async () => {
-        const leaky: any = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
+        const leaky = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
         Object.assign(leaky.spec.containers[0], { env: [{ name: "A", value: "hunter2" }], args: ["hunter2"] });
         const examined = cluster({ pods: [leaky] });
         const findings = await diagnose(examined, [], { ...probes, log: async () => ["hunter2"] });
-        const files = supportFiles(examined, {} as any, findings);
+        const files = supportFiles(examined, {}, findings);
         assert.match(files["findings.json"], /exits with code 1/);
         assert.doesNotMatch(Object.values(files).join(), /hunter2/);
     });

@@ -9,7 +9,7 @@ describe("Kubernetes Events of a run", () => {
             void created.push(`${node} ${type} ${reason} ${message}`);
         const run = { inventory: sampleInventory(), action: { command: "quorate reboot" }, runId: "r1" };
         const reporter = nodeEventReporter(create, run);
-        for (const host of ["lb1", "w1", "w1", "w2"]) reporter.event({ host } as any);
+        for (const host of ["lb1", "w1", "w1", "w2"]) reporter.event({ host });
         reporter.hostEnded("lb1", "done", "");
         reporter.hostEnded("w1", "done", "");
         reporter.hostEnded("w2", "failed", "it did not boot");

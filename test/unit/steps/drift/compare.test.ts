@@ -71,7 +71,7 @@ describe("the drift of a cluster", () => {
             unknown: [],
         });
         const list = async () => ["cp1", "cp2", "cp3", "w1", "w2", "w9"].map((name) => ({ name }));
-        const { drift } = await gatherDrift(sampleInventory(), { drift: { compare }, nodes: { list } } as any);
+        const { drift } = await gatherDrift(sampleInventory(), { drift: { compare }, nodes: { list } });
         assert.deepEqual(
             drift.map(({ name, step }) => `${name} ${step}`),
             ["Node w1 null", "w3 null", "w9 null"],

@@ -20,7 +20,7 @@ describe("quorate drill", () => {
     beforeEach(() => (state = mkdtempSync(path.join(os.tmpdir(), "quorate-drill-"))));
     afterEach(() => rmSync(state, { recursive: true }));
 
-    function setUp(inventory: any = { ...sampleInventory(), allowDrills: true }) {
+    function setUp(inventory = { ...sampleInventory(), allowDrills: true }) {
         const ports = simPorts(quietWorld(inventory), random(1), () => undefined);
         const calls: string[] = [];
         const stop = new StopRequest();
@@ -33,9 +33,9 @@ describe("quorate drill", () => {
             clear: async (host) => (calls.push(`clear ${host}`), "injected"),
             without: () => sources,
         };
-        const cluster: any = { inventory, ports: () => ports, faults: () => faults, laneSources: () => sources };
+        const cluster = { inventory, ports: () => ports, faults: () => faults, laneSources: () => sources };
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
-        const drill = async (names, { seed = 1, repeat = 1, ...session }: any = {}) => {
+        const drill = async (names, { seed = 1, repeat = 1, ...session } = {}) => {
             const job = drillJob(cluster, { names, seed, repeat, recoverTimeout: Duration.seconds(60) }, io);
             return run(job, { io, stop, ...session });
         };

@@ -7,7 +7,7 @@ import { noColours } from "../../../../../maintenance/report/paint";
 import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
 
 /** Ten requests a second for a minute; those sent from `from` until `to` seconds get `change`. */
-function requests(kind, [from, to] = [0, 0], change = (_start): object => ({ ok: false, error: "refused" })): any[] {
+function requests(kind, [from, to] = [0, 0], change = (_start): object => ({ ok: false, error: "refused" })) {
     return Array.from({ length: 600 }, (_, index) => {
         const start = index * 100;
         const sample = { kind, planned: start, start, end: start + 10, ok: true, judged: true, error: null };
