@@ -115,14 +115,15 @@ keep_copy() {
 
 # save_baseline: only of a step that has succeeded. `script` is its text (steps/remoteCommand.ts).
 save_baseline() {
-    local kind item
+    local kind item copies=()
     [ -n "${has_baseline-}" ] || return 0
     declares step "$step"
     printf '%s\n' "${script-}" >"$baseline/$step.sh.new"
     while read -r kind item; do
         [[ $kind == file && ! -e $item ]] || printf '%s %s\n' "$kind" "$item"
+        [ "$kind" != file ] || copies+=("$baseline/files$item")
     done <"$baseline/$step.new" >"$baseline/$step.list.new"
-    find $baseline -type f -exec sync -d {} +
+    sync -d "$baseline/$step".{sh,list}.new "${copies[@]}"
     mv -f "$baseline/$step.sh.new" "$baseline/$step.sh"
     mv -f "$baseline/$step.list.new" "$baseline/$step.list"
     rm "$baseline/$step.new"

@@ -17,7 +17,7 @@ function dnsSettings({ network }: ClusterInventory) {
 
 /** Prints why the cluster's DNS Service resolves no name for this node, within about 2 s; nothing if it does. */
 export function dnsScript(inventory: ClusterInventory): string {
-    return maintenanceScript("query the cluster's DNS", dnsSettings(inventory), ...DNS, "resolves || true");
+    return maintenanceScript("query-dns", dnsSettings(inventory), ...DNS, "resolves || true");
 }
 
 /** Prints a host's state; see examine.sh. */
@@ -33,5 +33,5 @@ export function examineScript(
 /** Exits with 0 if a TCP connection opens, with 124 after a timeout, and otherwise with 1. */
 export function connectScript(address: string, port: number): string {
     const connect = `timeout 3 bash -c ': <>"/dev/tcp/$1/$2"' connect "$address" "$port"`;
-    return maintenanceScript("connect to a pod", { address, port }, connect);
+    return maintenanceScript("connect-to-pod", { address, port }, connect);
 }

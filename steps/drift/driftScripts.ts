@@ -20,7 +20,7 @@ const STEPS = [
 
 /** Prints a host's drift; see compare.sh. */
 export const COMPARE = maintenanceScript(
-    "compare with the baseline",
+    "compare-baseline",
     {},
     RELEASE_LIBRARY,
     MISSING_PACKAGES,

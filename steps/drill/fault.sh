@@ -116,7 +116,7 @@ begin() {
 end() {
     local family pid selector
     case $fault in
-        crash | hang) [ ! -e "$state/stopped" ] || for pid in $(sort -u "$state/stopped"); do kill -CONT "$pid" || true; done ;;
+        crash | hang) [ ! -e "$state/stopped" ] || sort -u "$state/stopped" | while read -r pid; do kill -CONT "$pid" || true; done ;;
         stop) timeout 60 systemctl start --no-block "${units[@]}" ;;
         partition | isolate | reset)
             for family in inet netdev; do timeout 10 nft delete table $family $table || true; done

@@ -5,7 +5,7 @@ if [ -d /etc/apt/apt.conf.d ]; then
 Unattended-Upgrade::Automatic-Reboot "false";
 CONF
     timeout 60 apt-mark hold "${held[@]}" >/dev/null 2>&1 || true
-    declares holds $(timeout 60 apt-mark showhold "${held[@]}" 2>/dev/null | grep -xF "$(printf '%s\n' "${held[@]}")")
+    declares holds "$(timeout 60 apt-mark showhold "${held[@]}" 2>/dev/null | grep -xF "$(printf '%s\n' "${held[@]}")" | tr '\n' ' ')"
     # After a library update, needrestart would restart these on all hosts at about the same time.
     put_file 0644 /etc/needrestart/conf.d/quorate.conf <<'CONF'
 # `quorate reboot` and `quorate upgrade` restart these, one host at a time.

@@ -19,7 +19,7 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
-import { dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
+import { connectScript, dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
@@ -155,6 +155,7 @@ export const SENT: readonly string[] = [
     reconcileScript(["prepare"], ["kubelet.service"]),
     examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
     dnsScript(sampleInventory()),
+    connectScript("10.244.1.2", 80),
     pauseCommand("12 13", 1000),
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),
