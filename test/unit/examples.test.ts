@@ -47,7 +47,7 @@ describe("examples", () => {
     const clusters = ["Pulumi.compact.yaml", "Pulumi.site.yaml", "Pulumi.small.yaml"];
 
     it("are three machines, a small and a bigger site, and what stands on them", () => {
-        assert.deepEqual(files.sort(), [...clusters, "Pulumi.workloads.yaml"]);
+        assert.deepEqual(files.sort(), [...clusters, "Pulumi.workloads.yaml", "alerts.yaml"]);
     });
 
     for (const file of clusters) {

@@ -12,6 +12,11 @@ import { structureOf } from "./structure";
 type Texts = readonly (readonly [key: Accepted, text: string])[];
 
 const keys = stringKeys(clusterSchema);
+/**
+ * CAs and extra settings are validated as a whole and written to files, which the structure shows. What reaches a step's settings
+ * is checked for every key.
+ */
+const ONLY_IN_FILES = /\.ca$|\.(extraArgs|featureGates|files|oidc|extraConfig)\.|^pools\.\[\]\.kubelet\./;
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
 
@@ -102,8 +107,7 @@ describe("hostile text in a cluster's configuration", function () {
         const previews = rightClusters.map((right, index) => {
             const here = keys.filter((key) => homeOf(key) === index);
             const accepted = here.map((key) => acceptedTexts(key, rightText(rightClusters, key)!));
-            // Of a CA, only the certificates reach a host, which the structure shows.
-            const verbatim = accepted.filter(({ path }) => !path.endsWith(".ca"));
+            const verbatim = accepted.filter(({ path }) => !ONLY_IN_FILES.test(path));
             for (const text of verbatim.flatMap(({ all }) => all)) texts.add(text);
             const preview = new Previews(right);
             const rounds = Math.max(...accepted.map(({ texts }) => texts.length));

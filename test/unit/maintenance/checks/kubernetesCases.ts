@@ -9,6 +9,13 @@ const backups = (change: Parameters<typeof sampleBackups>[0]) =>
 /** One failing case for each finding. */
 export const kubernetesCases: readonly Case[] = [
     {
+        check: "cluster-dns",
+        when: "no control plane resolves a name",
+        change: () => ({ dnsFailures: { cp1: answered("no address"), cp2: unanswered("timed out") } }),
+        severity: "problem",
+        says: /^DNS: no control plane can resolve a Service's name: no address/,
+    },
+    {
         check: "leases",
         when: "nobody holds one",
         change: kubernetes(({ leases }) => ({
