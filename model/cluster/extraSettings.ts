@@ -112,7 +112,15 @@ function eachEntry(problemOf: (name: string, value: unknown) => string | undefin
 }
 
 const flagValueSchema = z.union(
-    [z.string().regex(/^\P{Cc}*$/u, { error: "contains a line break or control character" }), z.number(), z.boolean()],
+    [
+        z
+            .string()
+            .regex(/^[^\p{Cc}\p{Cs}]*$/u, {
+                error: "contains a line break or control character, or is not valid Unicode",
+            }),
+        z.number(),
+        z.boolean(),
+    ],
     { error: "write one line of text, a number or a boolean; write a list as one text in quotes, with commas" },
 );
 
