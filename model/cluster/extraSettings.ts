@@ -113,11 +113,9 @@ function eachEntry(problemOf: (name: string, value: unknown) => string | undefin
 
 const flagValueSchema = z.union(
     [
-        z
-            .string()
-            .regex(/^[^\p{Cc}\p{Cs}]*$/u, {
-                error: "contains a line break or control character, or is not valid Unicode",
-            }),
+        z.string().regex(/^[^\p{Cc}\p{Cs}]*$/u, {
+            error: "contains a line break or control character, or is not valid Unicode",
+        }),
         z.number(),
         z.boolean(),
     ],
