@@ -1,4 +1,4 @@
-# Puts HAProxy and keepalived into service; a wrong configuration never reaches a running one. Needs steps.sh.
+# Puts HAProxy and keepalived into service; a wrong configuration never reaches a running one. Needs steps.sh and ensureHaproxy.sh.
 interface=$(limited 10 ip -o -4 addr show to "$address" | awk '{ print $2; exit }')
 [ -n "$interface" ] || refuse "no interface has $address; correct the host's address in the configuration"
 # A balancer that hears nobody takes the address, whoever has it. So those that the configuration names no more are told on who
@@ -28,7 +28,7 @@ if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi
 # A reload keeps established connections on the old process.
 action=
 if is_changed /etc/haproxy/haproxy.cfg || is_changed "$end_sessions"; then action=reload; fi
-ensure_service haproxy.service "$action"
+ensure_haproxy haproxy.service "$action"
 wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-time 1 --output /dev/null "http://127.0.0.1:$status_port/healthz"
 # keepalived reads all of it anew, and an owner of the address keeps it meanwhile.
 action=

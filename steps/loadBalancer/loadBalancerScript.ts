@@ -6,7 +6,7 @@ import { type HostFile, type HostScript, loadScript } from "../hostScript";
 import { balancerRules, balancingNodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { CERTIFICATE_USER } from "./behindPound";
 import { END_SESSIONS, endSessionsFile } from "./endSessions";
-import { CHROOT, renderHaproxyConfig } from "./haproxyConfig";
+import { ADMIN_SOCKET, CHROOT, renderHaproxyConfig } from "./haproxyConfig";
 import { renderKeepalivedConfig } from "./keepalivedConfig";
 import { renderPoundConfig, THREADS } from "./poundConfig";
 import { restartDropIns } from "./restartDropIns";
@@ -48,6 +48,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             status_port: STATUS_PORT,
             end_sessions: END_SESSIONS,
             chroot: CHROOT,
+            admin_socket: ADMIN_SOCKET,
             ...(hasPound && { oldest_pound: OLDEST_POUND, preference_file: PREFERENCE_FILE }),
         },
         files: [
@@ -61,7 +62,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
         body: [
             packetFilterBody(),
             ...(hasPound ? ["stepAside.sh", "pound.sh"].map((name) => loadScript(__dirname, name)) : []),
-            loadScript(__dirname, "loadBalancer.sh"),
+            ...["ensureHaproxy.sh", "loadBalancer.sh"].map((name) => loadScript(__dirname, name)),
         ].join(""),
     };
 }

@@ -1,4 +1,4 @@
-# Puts this node's own load balancer into service; a wrong configuration never reaches a running one. Needs steps.sh.
+# Puts this node's own load balancer into service; a wrong configuration never reaches a running one. Needs steps.sh and ensureHaproxy.sh.
 mkdir -p "$chroot"
 said=$(limited 30 haproxy -c -f "$rendered" 2>&1) || refuse "HAProxy refuses the configuration: $said"
 put_file 0644 "$config" <"$rendered"
@@ -11,4 +11,4 @@ if is_changed "/etc/systemd/system/$unit"; then
     action=restart
 fi
 # It tells systemd when it listens.
-ensure_service "$unit" "$action"
+ensure_haproxy "$unit" "$action"

@@ -6,7 +6,12 @@ import { yamlDocuments } from "../yaml";
 import { endSessionsFile } from "../loadBalancer/endSessions";
 import { CHROOT } from "../loadBalancer/haproxyConfig";
 import { LOCAL_END_SESSIONS, renderLocalBalancerConfig } from "./localBalancerConfig";
-import { LOCAL_BALANCER_CONFIG, LOCAL_BALANCER_UNIT, LOCAL_BALANCER_UNIT_FILE } from "./localBalancerUnit";
+import {
+    LOCAL_ADMIN_SOCKET,
+    LOCAL_BALANCER_CONFIG,
+    LOCAL_BALANCER_UNIT,
+    LOCAL_BALANCER_UNIT_FILE,
+} from "./localBalancerUnit";
 import { localServer, podKubeconfig, type Server } from "./podKubeconfig";
 
 const UNIT = `${LOCAL_BALANCER_UNIT}.service`;
@@ -33,6 +38,7 @@ export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): Ho
             rendered: RENDERED,
             config: LOCAL_BALANCER_CONFIG,
             chroot: CHROOT,
+            admin_socket: LOCAL_ADMIN_SOCKET,
             end_sessions: LOCAL_END_SESSIONS,
         },
         files: [
@@ -40,7 +46,7 @@ export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): Ho
             { path: RENDERED, mode: "0644", content: renderLocalBalancerConfig(host, config) },
             { path: UNIT_PATH, mode: "0644", content: LOCAL_BALANCER_UNIT_FILE },
         ],
-        body: scripts("localBalancer.sh"),
+        body: scripts("../loadBalancer/ensureHaproxy.sh", "localBalancer.sh"),
     };
 }
 

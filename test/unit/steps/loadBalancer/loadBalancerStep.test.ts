@@ -96,6 +96,17 @@ describe("the step of a load balancer", () => {
         assert.ok(waiting.includes("pound.service restart"), String(waiting));
     });
 
+    it("fails if the old process keeps serving after a reload, and reloads again on the next run", () => {
+        host().changes(step());
+        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("journalctl", "echo '[ALERT] cannot bind socket (Address already in use)'");
+        const { code, stderr } = host().step({ ...slower, body: slower.body.replace("wait_for 30", "wait_for 1") });
+        assert.equal(code, 1);
+        assert.match(stderr, /HAProxy to run with its new configuration.*Address already in use/);
+        host().fake("socat", 'echo "Pid: $$"');
+        assert.match(host().changes(slower).join(), /service reload/);
+    });
+
     it("refuses a Pound that is too old", () => {
         host().fake("pound", 'echo "pound (pound) 3.0.2"');
         const { code, stderr } = host().step(step((input) => (input.endpoint.kind = "pound")));

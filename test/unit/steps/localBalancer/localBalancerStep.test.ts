@@ -32,6 +32,7 @@ describe("the step of a node's own load balancer", () => {
     beforeEach(() => {
         fakeSystemd(host(), { [UNIT]: [CONFIG] });
         host().fake("haproxy", 'for file; do :; done; ! grep wrong "$file"');
+        host().fake("socat", 'echo "Pid: $$"');
     });
 
     it("starts a service of its own, and leaves the distribution's configuration alone", () => {
@@ -53,6 +54,17 @@ describe("the step of a node's own load balancer", () => {
         host().changes(grown);
         assert.match(loaded(host(), UNIT), /server cp5 /);
         assert.deepEqual([calls("reload"), calls("restart")], [1, restarts]);
+    });
+
+    it("fails if the old process keeps serving after a reload, and reloads again on the next run", () => {
+        host().changes(step());
+        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("journalctl", "echo '[ALERT] cannot bind socket (Address already in use)'");
+        const { code, stderr } = host().step({ ...grown, body: grown.body.replace("wait_for 30", "wait_for 1") });
+        assert.equal(code, 1);
+        assert.match(stderr, /HAProxy to run with its new configuration.*Address already in use/);
+        host().fake("socat", 'echo "Pid: $$"');
+        assert.match(host().changes(grown).join(), /service reload/);
     });
 
     it("goes on as it runs when HAProxy refuses the configuration", () => {
