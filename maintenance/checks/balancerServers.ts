@@ -86,7 +86,7 @@ export function drifted(balancer: string, found: string, { reread }: BalancerPro
         subject: balancer,
         found,
         expected: "the servers of the inventory",
-        next: `run \`pulumi up\`, and if that changes nothing, \`${reread}\` on the host`,
+        next: `run \`pulumi up\` and \`quorate reconcile\`; if they change nothing, \`${reread}\` on the host`,
     });
 }
 

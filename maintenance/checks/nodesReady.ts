@@ -67,7 +67,7 @@ function missing(name: string): Finding {
         subject: name,
         found: "the cluster has no such node",
         expected: "the node that the inventory declares",
-        next: "run `pulumi up` so that the host joins, or remove it from the configuration",
+        next: "if its Node was deleted, run `systemctl restart kubelet` on the host, then `quorate reconcile`; a new host joins with `pulumi up`",
     });
 }
 

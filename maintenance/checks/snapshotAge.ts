@@ -36,7 +36,7 @@ function lastLook({ facts }: Observation, host: string, { alarmAgeMs }: Policy):
             look === undefined
                 ? "its snapshot timer has not run yet"
                 : `its snapshot timer last ran ${ageInWords(age)} ago`;
-        const next = "check `systemctl status quorate-snapshot.timer` on the host; `pulumi up` starts it";
+        const next = "check `systemctl status quorate-snapshot.timer` on the host; `quorate reconcile` starts it";
         return [problem({ subject: host, found, expected, next })];
     }
     if (look.failure === "") return [];
