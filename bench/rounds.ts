@@ -7,12 +7,17 @@ export interface Rounds<Name extends string, Figures> {
     readonly done: () => Partial<Record<Name, Figures>>[];
 }
 
-export function recordRounds<Name extends string, Figures>(count: number): Rounds<Name, Figures> {
+/** Aborted by SIGINT or SIGTERM. */
+export function interruption(): AbortSignal {
     const stop = new AbortController();
     for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort());
+    return stop.signal;
+}
+
+export function recordRounds<Name extends string, Figures>(count: number): Rounds<Name, Figures> {
     const found = Array.from({ length: count }, (): Partial<Record<Name, Figures>> => ({}));
     return {
-        stop: stop.signal,
+        stop: interruption(),
         measured: (round, name, figures) =>
             void (found[round] = { ...found[round], [name]: figures } as (typeof found)[number]),
         done: () => found.filter((round) => Object.keys(round).length > 0),

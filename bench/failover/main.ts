@@ -2,19 +2,18 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { Command } from "commander";
 import { format, resolveConfig } from "prettier";
-import { applicationHost } from "../../lab/cluster/workloadsConfig";
+import { probeOptions } from "../../lab/cluster/workloadsConfig";
 import { LabError } from "../../lab/errors";
 import { whileLocked } from "../../lab/lock";
 import { labProfileName } from "../../lab/profiles";
 import { Progress } from "../../lab/progress";
-import { labNetwork } from "../../lab/topology";
 import { type DrillReport, drillTable } from "../../maintenance/report/drillReport";
 import { noColours } from "../../maintenance/report/paint";
 import { roundCount, runComparison } from "../command";
 import { summarise } from "../create/statistics";
 import { ensureUp } from "../reboot/benchmark";
 import { quorate } from "../reboot/quorateProgram";
-import { recordRounds } from "../rounds";
+import { interruption } from "../rounds";
 
 interface Options {
     readonly rounds: number;
@@ -23,16 +22,12 @@ interface Options {
 }
 
 const RESULTS = path.join(__dirname, "../../docs/generate/failoverTimes.json");
-const APPLICATION = [
-    ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
-    ...["--probe-ingress-host", applicationHost, "--probe-rate", "20"],
-];
 
 async function bench(names: readonly string[], { rounds, record, json }: Options): Promise<void> {
-    const { stop } = recordRounds(rounds);
+    const stop = interruption();
     const progress = new Progress();
     await ensureUp(progress);
-    const words = [...names, ...APPLICATION, "--repeat", String(rounds), "-o", "json"];
+    const words = [...names, ...probeOptions(20), "--repeat", String(rounds), "-o", "json"];
     const { status, stdout, stderr } = await whileLocked(() =>
         progress.during("quorate drill", (detail) => quorate("drill", words, { stop, onStderrLine: detail })),
     );

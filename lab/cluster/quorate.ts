@@ -5,10 +5,9 @@ import type { ClusterInventory } from "../../model/inventory";
 import { privateKeyPath } from "../hosts";
 import { exitCode } from "../errors";
 import { type Finished, finish, runInteractive, throwIfStopping } from "../process";
-import { labNetwork } from "../topology";
 import { outputsPath } from "./cluster";
 import { projectDirectory } from "./pulumi";
-import { applicationHost } from "./workloadsConfig";
+import { applicationHost, probeOptions } from "./workloadsConfig";
 
 const PAUSE_MS = 1_000;
 
@@ -62,10 +61,8 @@ export function withSnapshotOption(options: readonly string[], outputs: string):
 }
 
 async function underLoad(command: string, options: readonly string[]): Promise<number> {
-    const ingress = `http://${labNetwork.virtualAddress}/hostname`;
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
-    const measured = ["--probe-ingress", ingress, "--probe-ingress-host", applicationHost, "--probe-rate", "100"];
-    const probe = options.includes("--no-probe") ? [] : measured;
+    const probe = options.includes("--no-probe") ? [] : probeOptions(100);
     return quorate(command, "--yes", ...route, ...probe, ...options);
 }
 

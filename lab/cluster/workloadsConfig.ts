@@ -1,10 +1,17 @@
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../model/workloadsConfig";
 import { imageReference } from "../artifacts/imageCatalogue";
+import { labNetwork } from "../topology";
 import { stackName } from "./pulumi";
 
 /** The name under which the lab's ingress serves the reference application. */
 export const applicationHost = "web.lab.test";
+
+/** The options with which a run of `quorate` measures that application, at `rate` requests a second. */
+export function probeOptions(rate: number): string[] {
+    const url = `http://${labNetwork.virtualAddress}/hostname`;
+    return ["--probe-ingress", url, "--probe-ingress-host", applicationHost, "--probe-rate", String(rate)];
+}
 
 /**
  * What stands on the lab's cluster, the value of `quorate:workloads`: Skipper as ingress on the control planes, and a web

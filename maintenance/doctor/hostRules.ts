@@ -1,6 +1,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
+import { isReady } from "../adapters/kubernetes/podView";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
 
@@ -228,10 +229,6 @@ export function dnsFailsEverywhere({ inventory, hosts }: Examination): boolean {
     const states = inventory.hosts.filter(isNode).flatMap(({ name }) => hosts[name] ?? []);
     const examined = states.filter((state) => typeof state !== "string");
     return examined.length > 0 && examined.every(({ lines }) => lines["dns"] !== undefined);
-}
-
-function isReady({ status }: V1Node): boolean {
-    return status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 }
 
 function deleteOnNode(label: string, { name }: InventoryHost): string {

@@ -1,5 +1,6 @@
 import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
+import { isReady } from "../adapters/kubernetes/podView";
 import { type Cause, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { dnsFailsEverywhere } from "./hostRules";
@@ -73,7 +74,7 @@ async function portCause(
     if (number === undefined)
         return { rule: "target-port", cause: `no pod has a port named ${targetPort}`, evidence, next };
     // Declaring a port is optional, so only a connection can tell.
-    const pod = pods.find(({ status }) => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True"));
+    const pod = pods.find(isReady);
     const [node, address] = [pod?.spec?.nodeName, pod?.status?.podIP];
     if (protocol !== "TCP" || (match && tried !== "all") || !pod || !node || !address) return undefined;
     if (!(await probes.refuses(node, address, number))) return undefined;

@@ -8,9 +8,12 @@ restore_control_plane() {
     while read -r kind path; do
         [ "$kind" = file ] || continue
         mkdir -p "${path%/*}"
-        (umask 077; with_release "$active_release" <"$baseline/files$path" >"${path%/*}/.restored")
         # Only some files name a version; the user's own stay as they are.
-        [[ $path =~ ^/etc/kubernetes/quorate/(cluster|etcd)\.yaml$ ]] || cp "$baseline/files$path" "${path%/*}/.restored"
+        if [[ $path =~ ^/etc/kubernetes/quorate/(cluster|etcd)\.yaml$ ]]; then
+            (umask 077; with_release "$active_release" <"$baseline/files$path" >"${path%/*}/.restored")
+        else
+            cp "$baseline/files$path" "${path%/*}/.restored"
+        fi
         chmod --reference="$baseline/files$path" "${path%/*}/.restored"
         install_restored "$path"
     done <"$baseline/found.list"

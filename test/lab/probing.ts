@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { applicationHost } from "../../lab/cluster/workloadsConfig";
+import { applicationHost, probeOptions } from "../../lab/cluster/workloadsConfig";
 import { labNetwork } from "../../lab/topology";
 import { type ProbeReport, probeReportSchema } from "../../maintenance/probe/reportShape";
 import { newestRun } from "./cluster/runFolders";
@@ -28,10 +28,7 @@ export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--i
 
 /** Options of a run whose prober asks the application so many times a second, and the API. */
 export function underLoad(rate: number): string[] {
-    return [
-        ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
-        ...["--probe-ingress-host", applicationHost, "--probe-rate", String(rate), ...PATIENT_RUN],
-    ];
+    return [...probeOptions(rate), ...PATIENT_RUN];
 }
 
 /** 50 requests a second to the application, on new and kept connections, and the API. */

@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import { type ProfileName, profiles } from "../../lab/profiles";
-import { labNetwork } from "../../lab/topology";
 import { healthy } from "./cluster/healthy";
 import { bootIds, noDrift } from "./cluster/traces";
 import { type ClusterLab, suiteCluster } from "./clusterLab";
-import { PATIENT_RUN, countedText, ROUTE } from "./probing";
-
-const PROBE = [
-    ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
-    ...["--probe-ingress-host", applicationHost, "--probe-rate", "50"],
-];
+import { countedText, ROUTE, underLoad } from "./probing";
 
 /** For a suite: the cluster of a profile, made before its tests and gone after them, with what every topology must do. */
 export function profileCluster(profile: ProfileName): ClusterLab {
@@ -25,7 +18,7 @@ export function profileCluster(profile: ProfileName): ClusterLab {
     it("fails no request while every host reboots", async () => {
         const { hosts } = profiles[profile];
         const before = await bootIds(lab, [...hosts]);
-        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...PROBE, ...PATIENT_RUN);
+        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...underLoad(50));
         assert.equal(status, 0, stderr + stdout);
         console.log(`      ${countedText(lab)}`);
         const after = await bootIds(lab, [...hosts]);

@@ -44,8 +44,12 @@ export function isFinished({ status }: Pod): boolean {
     return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
-/** Whether traffic may go to it. */
-export function isReady({ status }: Pod): boolean {
+interface WithConditions {
+    readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+}
+
+/** Whether a pod's or a node's Ready condition is true. */
+export function isReady({ status }: WithConditions): boolean {
     return status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true;
 }
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
-import { labNetwork } from "../../../lab/topology";
+import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { drillTable } from "../../../maintenance/report/drillReport";
 import { noColours } from "../../../maintenance/report/paint";
 import type { ClusterLab } from "../clusterLab";
@@ -8,14 +7,9 @@ import { RATE } from "../probing";
 import { healthy } from "./healthy";
 import { noDrift } from "./traces";
 
-export const DRILL_LOAD = [
-    ...["--probe-ingress", `http://${labNetwork.virtualAddress}/hostname`],
-    ...["--probe-ingress-host", applicationHost, "--probe-rate", String(RATE.light)],
-];
-
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
 export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {
-    const { status, stdout, stderr } = await lab.quorate("drill", ...words, ...DRILL_LOAD, "-o", "json");
+    const { status, stdout, stderr } = await lab.quorate("drill", ...words, ...probeOptions(RATE.light), "-o", "json");
     assert.notEqual(stdout, "", stderr);
     const report = JSON.parse(stdout);
     console.log(drillTable(report, noColours));

@@ -56,6 +56,15 @@ describe("a host's comparison with its baseline", () => {
         assert.deepEqual(drift(), []);
     });
 
+    it("does not compare manifests with settings that pulumi up has not applied", () => {
+        host().write("/etc/kubernetes/quorate/applied", "old\n");
+        apply();
+        apply({ step: "found", body: "declares manifests new" });
+        host().fake("kubeadm");
+        assert.match(compared().unknown.join(), /the last pulumi up has not applied them/);
+        assert.deepEqual(host().calls(), []);
+    });
+
     it("does not take kubectl's failure for a difference", () => {
         apply({ body: "declares objects /etc/open.conf" });
         host().fake("kubectl", "echo 'connection refused' >&2; exit 1");

@@ -95,6 +95,14 @@ describe("quorate drill", () => {
         assert.equal((await ports.lease.read())?.holder, "");
     });
 
+    it("waits for the pods that the fault made unready, but not for those that were unready before", async () => {
+        const { drill, calls, ports } = setUp();
+        ports.nodes.unreadyWork = async () => ["default/broken"];
+        assert.equal(await drill(["memory-pressure"]), 0);
+        ports.nodes.unreadyWork = async () => (calls.length > 2 ? ["default/broken"] : []);
+        assert.equal(await drill(["memory-pressure"]), 1);
+    });
+
     it("lets a lasting fault outlive its limits, so that its end hides no failure", () => {
         for (const drill of DRILLS.filter(({ fault }) => !["kill", "reset"].includes(fault.kind))) {
             const { wholeSeconds } = lifetimeOf(drill, sampleInventory());

@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { reconcileJob } from "../../../../../maintenance/actions/reconcile/reconcile";
+import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { run } from "../../../../../maintenance/engine/run";
+import { fakeIo } from "../../../../fakes/fakeIo";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
+
+describe("quorate reconcile", () => {
+    let state;
+    beforeEach(() => (state = mkdtempSync(path.join(os.tmpdir(), "quorate-reconcile-"))));
+    afterEach(() => rmSync(state, { recursive: true }));
+
+    function setUp(...hosts) {
+        const inventory = sampleInventory();
+        const world = quietWorld(inventory);
+        const ports = simPorts(world, random(1), () => undefined);
+        const drifted = new Set(hosts);
+        const repaired: string[] = [];
+        const edit = { kind: "file", name: "/etc/a.conf", summary: "was edited", changes: [], step: "prepare" };
+        const drift = {
+            compare: async (host) => ({ drift: drifted.has(host) ? [{ host, ...edit }] : [], unknown: [] }),
+            async repair(host) {
+                repaired.push(host);
+                drifted.delete(host);
+                world.hosts.get(host).readyAt = 0;
+            },
+        };
+        const { io } = fakeIo({ environment: { XDG_STATE_HOME: state } });
+        const never = () => Promise.reject(new Error("not observed"));
+        const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
+        const cluster = { inventory, ports: () => ports, drift: () => drift, laneSources: () => sources };
+        const reconcile = () => run(reconcileJob(cluster, io), { io, stop: new StopRequest() });
+        const breakHost = (host) => (world.hosts.get(host).readyAt = Infinity);
+        return { reconcile, repaired, drift, breakHost };
+    }
+
+    it("repairs hosts that are out of service first, and control planes last", async () => {
+        const { reconcile, repaired, breakHost } = setUp("cp1", "w1", "w2", "w3");
+        breakHost("w2");
+        breakHost("w3");
+        assert.equal(await reconcile(), 0);
+        assert.deepEqual(repaired, ["w2", "w3", "w1", "cp1"]);
+    });
+
+    it("changes no serving host while a host without drift is out of service", async () => {
+        const { reconcile, repaired, breakHost } = setUp("cp1");
+        breakHost("cp2");
+        assert.equal(await reconcile(), 4);
+        assert.deepEqual(repaired, []);
+    });
+
+    it("stops at a host whose drift is still there after its repair", async () => {
+        const { reconcile, repaired, drift } = setUp("w1", "w2");
+        drift.repair = async (host) => void repaired.push(host);
+        await assert.rejects(reconcile(), /a\.conf was edited, also after the repair/);
+        assert.deepEqual(repaired, ["w1"]);
+    });
+});
