@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterLab } from "../clusterLab";
 import { countedText, underLoad, ROUTE } from "../probing";
-import { bootIds, HOSTS, nothingLeft } from "./traces";
+import { bootIds, HOSTS, noDrift, nothingLeft } from "./traces";
 
 /** @param rate requests a second to the application */
 export function rebooted(lab: ClusterLab, rate: number): void {
@@ -13,5 +13,11 @@ export function rebooted(lab: ClusterLab, rate: number): void {
         const after = await bootIds(lab);
         for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
         await nothingLeft(lab);
+    });
+
+    it("has no drift after the reboot, which has recorded Events on the nodes", async () => {
+        await noDrift(lab);
+        const events = await lab.kubectl("get", "events", "--field-selector", "source=quorate,involvedObject.name=w1");
+        assert.match(events.stdout, /MaintenanceFinished .*quorate reboot/, events.stderr);
     });
 }

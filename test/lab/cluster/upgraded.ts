@@ -33,6 +33,7 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         for (const host of ["cp1", "cp2", "cp3"]) assert.equal(await quota(host), `quota-backend-bytes=${4 * 2 ** 30}`);
         await assertPatched(lab, ["w1", "lb1"]);
         await nothingLeft(lab);
+        await noDrift(lab);
     });
 }
 

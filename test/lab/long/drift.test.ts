@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
-import { rebooted } from "../cluster/rebooted";
 import { noDrift } from "../cluster/traces";
 import { suiteCluster, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
@@ -76,13 +75,5 @@ describe("configuration drift (F59, G1, G2)", function () {
         await noDrift(lab);
         await healthy(lab);
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
-    });
-
-    rebooted(lab, RATE.light);
-
-    it("is empty after a reboot, which has recorded Events on the nodes", async () => {
-        await noDrift(lab);
-        const events = ["get", "events", "--field-selector", "source=quorate,involvedObject.name=w1"];
-        assert.match(await succeeds(lab.kubectl(...events)), /MaintenanceFinished .*quorate reboot/);
     });
 });

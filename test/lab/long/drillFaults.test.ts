@@ -11,8 +11,8 @@ import { applied } from "../preparedCluster";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 /** Lab hosts share a disk. With less than 1 GiB free, the cluster would be unhealthy. */
-const ON_SMALL_DISK = `systemctl stop kubelet; pkill -KILL -x etcd; cp -a /var/lib/etcd /root/etcd &&
-mount -t tmpfs -o size=1500m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && systemctl start kubelet`;
+const ON_OWN_DISK = `pkill -STOP -x etcd && cp -a /var/lib/etcd /root/etcd &&
+mount -t tmpfs -o size=1500m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && pkill -KILL -x etcd`;
 const ACTIVE = "systemctl is-active --quiet quorate-drill";
 
 describe("quorate drill", function () {
@@ -78,7 +78,7 @@ describe("quorate drill", function () {
 
     it("fails with a slow health check, and names it", async () => {
         const check = (apiCheck) => lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, apiCheck } }));
-        check({ interval: "3s", timeout: "5s", fall: 3 });
+        check({ timeout: "8s", fall: 1 });
         try {
             await applied(lab);
             const [{ reasons }] = await drilled(lab, 5, "api-server-hung");
@@ -122,7 +122,7 @@ describe("quorate drill", function () {
 
     it("passes disk-full three times where etcd has a disk of its own, and frees the disk when it is killed", async () => {
         for (const host of ["cp2", "cp3"]) {
-            await lab.on(host, ON_SMALL_DISK);
+            await lab.on(host, ON_OWN_DISK);
             await healthy(lab);
         }
         await drilled(lab, 0, "disk-full", "--repeat", "3");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderFound, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { config, cp1 } from "./fakePki";
 
 const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -172,7 +172,7 @@ describe("changed settings of a member", () => {
     });
 
     it("come to the same end when their turn is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         prepare(host(), { "kube-apiserver": "new", "kube-scheduler": "new" });
         assertSameEndWhenKilled(host(), renderMember(config, cp1), { ignore: /^\/(started|looked)/ });
     });

@@ -8,7 +8,7 @@ import {
 import type { HostScript } from "../../../../steps/hostScript";
 import { type BashHost, bashHost } from "../bashHost";
 import { configWith } from "../../model/sampleConfig";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { config, cp1, fakePki, runPki } from "./fakePki";
 
 const FOUNDING = "cp1=https://10.89.0.21:2380,cp2=https://10.89.0.22:2380";
@@ -81,7 +81,7 @@ describe("giving a control plane the cluster's identity", () => {
     });
 
     it("comes to the same end when it is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         const stdin = handedOut(host());
         assertSameEndWhenKilled(host(), renderIdentity(), { stdin });
     });
@@ -140,7 +140,7 @@ describe("founding a member", () => {
     }
 
     it("comes to the same end when it is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         given();
         assertSameEndWhenKilled(host(), renderFound(config, cp1));
     });
@@ -175,7 +175,7 @@ describe("initialising a cluster", () => {
     });
 
     it("comes to the same end when it is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderInitialise(config, cp1));
     });
 });
@@ -214,7 +214,7 @@ describe("the last touch on a control plane", () => {
     });
 
     it("comes to the same end when it is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderFinalize(configWith()));
     });
 });

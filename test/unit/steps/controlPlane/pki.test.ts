@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { renderPki } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { config, cp1, fakePki, fields, runPki } from "./fakePki";
 
 /** What the first control plane hands out. */
@@ -141,7 +141,7 @@ describe("the identity of a cluster", () => {
     });
 
     it("is the same when its making is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderPki(config, cp1), {
             normalise: (text) => text.replace(/secret: .*/, "secret: (random)").replace(/^identity .*$/m, "identity"),
         });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { FOUNDING, MARK, accept, acceptText, acceptable, assertRefused } from "./acceptableHost";
 
 const OURS = `cluster=sample\nhost=w1\nfounding=${FOUNDING}\n`;
@@ -44,7 +44,7 @@ describe("a host that nothing speaks against", () => {
     });
 
     it("is taken in the end, wherever the step was killed before @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         acceptable(host());
         assertSameEndWhenKilled(host(), acceptText(), { ignore: /^\/run/ });
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { MARK, OURS, PROGRAMS, resettable, script } from "./resettableHost";
 
 /** The functions of the reset without its own calls, which would reach this machine's services. */
@@ -199,7 +199,7 @@ describe("a host after its reset", () => {
     }
 
     it("is the same in the end wherever the reset was broken off and run again @simulation", function () {
-        this.timeout(180_000);
+        this.timeout(KILL_TIMEOUT_MS);
         host().write("/etc/containerd/config.toml", "theirs\n");
         install();
         host().write("/mounts", `/\n${host().at("/var/lib/kubelet/pods/a")}\n`);

@@ -5,7 +5,7 @@ import { populatedPools } from "../../../../steps/workers/pools";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster, nodesOf } from "../fakeCluster";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 
 const config = configWith();
 const [pool] = populatedPools(config);
@@ -129,7 +129,7 @@ describe("joining a worker", () => {
     });
 
     it("comes to the same end when it is killed @simulation", function () {
-        this.timeout(120_000);
+        this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), script, { stdin: SECRET });
     });
 });
