@@ -121,5 +121,5 @@ export function drillHeader(report: DrillReport): Markup {
     return markup`<header><p class="cluster">Failure drills on cluster <b>${report.cluster}</b></p>
 <h1>${drillSummary(report)}</h1></header>
 <section aria-labelledby="drills"><h2 id="drills">Drills</h2><div class="scroll"><table><thead><tr><th scope="col">Time (UTC)</th><th scope="col">Fault</th><th scope="col">Hosts</th>${heads}<th scope="col">Verdict</th></tr></thead><tbody>${rows}</tbody></table></div>
-<p class="faint">Detect: from the fault until the cluster reacted. Outage: the longest time that a retrying client had no successful response. Healthy: from the end of the fault until all health checks passed.</p></section>`;
+<p class="faint">Detect: from the fault until the cluster reacted. Outage: the longest time that a retrying client had no successful response. Healthy: from the end of the fault until all health checks passed. Failed: API and application requests; the chart also shows events that a watch has missed.</p></section>`;
 }

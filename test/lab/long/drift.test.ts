@@ -76,4 +76,16 @@ describe("configuration drift (F59, G1, G2)", function () {
         await healthy(lab);
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
     });
+
+    it("fails pulumi up while HAProxy cannot bind a new port, and succeeds once it can", async () => {
+        await lab.on("lb1", "systemd-run --unit squatter socat TCP-LISTEN:8099,fork /dev/null");
+        const ingress = (c) => [...c.endpoint.ingress, { name: "taken", port: 8099 }];
+        lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, ingress: ingress(c) } }));
+        const { status, stdout, stderr } = await lab.pulumi("up", "--yes", "--skip-preview");
+        assert.notEqual(status, 0);
+        assert.match(stdout + stderr, /lb1: .*HAProxy to run with its new configuration.*8099/);
+        await lab.on("lb1", "systemctl stop squatter");
+        await applied(lab);
+        assert.match(await lab.on("lb1", "ss -Hltnp sport = 8099"), /haproxy/);
+    });
 });
