@@ -37,6 +37,8 @@ if is_changed /etc/containerd/ || is_changed /etc/systemd/system/containerd.serv
 ensure_service containerd.service "$restart"
 limited 60 systemctl is-enabled --quiet kubelet.service 2>/dev/null || limited 60 systemctl enable --quiet kubelet.service
 declares unit kubelet.service
+# Without it, a worker's kubelet logs an error every second.
+mkdir -p /etc/kubernetes/manifests
 for unit in "${units[@]}"; do ensure_service "$unit"; done
 if is_changed /usr/local/lib/quorate/cni && [ -e /run/flannel/subnet.env ]; then limited 60 systemctl restart quorate-cni.service; fi
 wait_for 120 "containerd to respond" ctr version
