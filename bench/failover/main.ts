@@ -27,7 +27,7 @@ async function bench(names: readonly string[], { rounds, record, json }: Options
     const stop = interruption();
     const progress = new Progress();
     await ensureUp(progress);
-    const words = [...names, ...probeOptions(20), "--repeat", String(rounds), "-o", "json"];
+    const words = [...names, ...probeOptions(20), "--repeat", String(rounds), "--yes", "-o", "json"];
     const { status, stdout, stderr } = await whileLocked(() =>
         progress.during("quorate drill", (detail) => quorate("drill", words, { stop, onStderrLine: detail })),
     );

@@ -33,6 +33,16 @@ const KERNEL_ERRORS: readonly (readonly [RegExp, string])[] = [
 
 const onHost = ({ name }: InventoryHost, command: string) => `on ${name}, run \`${command}\``;
 
+const drill: Rule = ({ host, lines }) => {
+    if (lines("drill").length === 0) return undefined;
+    return {
+        rule: "drill",
+        cause: "`quorate drill` has injected a fault",
+        evidence: ["quorate-drill.service is active"],
+        next: `wait until it expires, or ${onHost(host, "systemctl stop quorate-drill")}`,
+    };
+};
+
 const diskFull: Rule = ({ host, lines }) => {
     const full = lines("disk").filter((line) => line.match(/\d+(?=%)/g)?.some((used) => Number(used) >= FULL_PERCENT));
     const [path] = full[0]?.split(" ") ?? [];
@@ -197,6 +207,7 @@ const servicesUnreachable: Rule = ({ host, lines, cluster }) => {
 
 /** Causes come before what they cause. */
 const RULES: readonly Rule[] = [
+    drill,
     diskFull,
     hungMount,
     unitDown,

@@ -39,6 +39,7 @@ if [ "$is_node" = true ]; then
     timeout 5 sysctl net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables 2>&1 | say sysctl
     find /etc/cni/net.d -name '*.conf*' 2>/dev/null | say cni
 fi
+timeout 5 systemctl is-active quorate-drill | grep -x active | say drill
 for unit in "${units[@]}"; do
     pid=$(timeout 5 systemctl show --property=MainPID --value "$unit")
     state=$(timeout 5 systemctl is-active "$unit")

@@ -73,6 +73,7 @@ export function drillJob(
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };
         const context = { inventory, ports, settings: { seed, recoverTimeout, route: routeOf(request) } };
+        await refuseActiveFaults(context);
         const wanted = { drained: [], sentinelOf: [], underWay: [] };
         await settleBefore(() => gatherTakeOutFacts(inventory, ports, wanted), ports, report);
         const skipped = await obstacles(drills, context, names.length > 0);
@@ -109,7 +110,6 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
     const facts = await gatherDrillFacts(context);
     const unhealthy = objections(facts, []);
     if (unhealthy.length > 0) throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again`);
-    await refuseActiveFaults(context);
     const chosen = await Promise.all(
         drills.map(
             async (drill) => [drill, await chooseHosts(drill, facts, context.ports, context.settings.seed)] as const,
@@ -123,7 +123,8 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
 
 /** A killed run leaves its fault until that expires, and a full disk, for one, looks healthy for a while. */
 async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<void> {
-    const isActive = async (host: string) => ((await ports.faults.isActive(host)) ? [host] : []);
+    // The health checks report an unreachable host.
+    const isActive = async (host: string) => ((await ports.faults.isActive(host).catch(() => false)) ? [host] : []);
     const hosts = (await Promise.all(sharedHosts(inventory).map(isActive))).flat();
     const reasons = hosts.map((host) => `${host} still has the fault of an earlier drill`);
     const next = "wait until it expires, or run `systemctl stop quorate-drill` there";

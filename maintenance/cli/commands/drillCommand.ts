@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { addNames, limitOption, numberOption } from "../options/optionValues";
-import { dryRunOption, ingressOptions, notifyOption, type SessionOptions, yesOption } from "../options/runOptions";
+import { dryRunOption, ingressOptions, notifyOption, type SessionOptions } from "../options/runOptions";
 
 /** Options of `quorate drill`. */
 export interface DrillOptions extends SessionOptions {
@@ -34,7 +34,7 @@ export function drillCommand(io: Io): Command {
             numberOption("--repeat <count>", "how often each drill runs", { above: 0, upTo: 100, whole: true }, 1),
             limitOption("--recover-timeout <duration>", "timeout for the cluster to be healthy after a fault", "10m"),
             dryRunOption(),
-            yesOption(),
+            new Option("--yes", "do not ask for confirmation; required without a terminal, and with -o").default(false),
             notifyOption(),
         ]),
         ...inGroup("Measurement:", ingressOptions()),
@@ -43,7 +43,7 @@ export function drillCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--list", "show every drill with its limits"],
+            ["--list", "show every drill with its outage limits"],
             ["etcd-leader-killed --stack staging", "one drill"],
             ["--stack staging --probe-ingress http://shop.example.org/ --yes --junit drills.xml", "all drills, in CI"],
         ]),

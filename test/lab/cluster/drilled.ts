@@ -9,7 +9,14 @@ import { noDrift } from "./traces";
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
 export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {
-    const { status, stdout, stderr } = await lab.quorate("drill", ...words, ...probeOptions(RATE.light), "-o", "json");
+    const { status, stdout, stderr } = await lab.quorate(
+        "drill",
+        ...words,
+        ...probeOptions(RATE.light),
+        "--yes",
+        "-o",
+        "json",
+    );
     assert.notEqual(stdout, "", stderr);
     const report = JSON.parse(stdout);
     console.log(drillTable(report, noColours));

@@ -28,7 +28,7 @@ describe("quorate drill", function () {
         await onAll(HOSTS, "rm -rf /run/quorate-drill");
         const appears = `until [ -e /run/quorate-drill ]; do sleep 0.1; done; for i in 1 2 3 4 5; do ${ACTIVE} && exit; sleep 0.1; done; false`;
         const watchers = HOSTS.map((host) => lab.on(host, `timeout 120 sh -c '${appears}'`).then(() => host));
-        const quorate = lab.startQuorate("drill", name);
+        const quorate = lab.startQuorate("drill", name, "--yes");
         const host = await Promise.any(watchers).finally(() => crash(quorate));
         const started = Date.now();
         await onAll(

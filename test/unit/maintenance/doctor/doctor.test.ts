@@ -50,6 +50,7 @@ describe("quorate doctor", () => {
     });
 
     for (const [rule, lines] of Object.entries({
+        drill: { drill: ["active"], unit: ["kubelet inactive"] },
         "disk-full": { disk: ["/var/lib/kubelet  12%  97%"], unit: ["kubelet failed"] },
         "hung-mount": { "hung-mount": ["/mnt/nfs"], kubelet: ["timed out"] },
         "kernel-error": { kernel: ["nf_conntrack: nf_conntrack: table full, dropping packet"] },

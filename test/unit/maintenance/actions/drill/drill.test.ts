@@ -7,6 +7,7 @@ import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
 import { lifetimeOf } from "../../../../../maintenance/actions/drill/phases";
 import { faultOn } from "../../../../../maintenance/actions/drill/targets";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { runDrill } from "../../../../../maintenance/cli/commands/runDrill";
 import { run } from "../../../../../maintenance/engine/run";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -48,9 +49,15 @@ describe("quorate drill", () => {
     });
 
     it("refuses while a killed run's fault is still active", async () => {
-        const { drill, faults } = setUp();
-        faults.isActive = async (host) => host === "cp2";
+        const { drill, faults, ports } = setUp();
+        ports.nodes.list = async () => [];
+        faults.isActive = async (host) => (host === "w1" ? Promise.reject(new Error("unreachable")) : host === "cp2");
         await assert.rejects(drill([]), /cp2 still has the fault/);
+    });
+
+    it("requires --yes when it cannot ask", async () => {
+        await assert.rejects(runDrill([], {}, fakeIo().io), /--yes.*is required/);
+        await assert.rejects(runDrill([], { format: "json" }, { ...fakeIo().io, ask: async () => "yes" }), /--yes/);
     });
 
     it("injects nothing in a dry run", async () => {
