@@ -6,7 +6,7 @@ import { type HostScript, loadScript } from "../../../../steps/hostScript";
 import { configWith, hostInput } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { type FakeCluster, type FakeMember, fakeCluster, membersOf, nodesOf, tokensOf } from "../fakeCluster";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 
 const FOLDER = path.join(__dirname, "../../../../steps/controlPlane");
 const MEMBERSHIP = ["secrets.sh", "membership.sh"].map((name) => `${loadScript(FOLDER, name)}\n`).join("");
@@ -292,7 +292,7 @@ describe("the credentials of a join", () => {
 });
 
 describe("a turn that is killed", function () {
-    this.timeout(120_000);
+    this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     // Each line is counted, which takes its time.
     const slowly = (script: HostScript) => ({ ...script, settings: { ...script.settings, patience: 0, settling: 60 } });
