@@ -12,7 +12,7 @@ import { createHostCgroups, hostCgroups, hostProcesses, machineCgroups } from ".
 import { type HostFolders, createHostFolders, hostFolders } from "./folders";
 import { writeHostFiles } from "./hostFiles";
 import { ensureKeys } from "./keys";
-import { mountHost } from "./mounts";
+import { mountEtcdDisk, mountHost } from "./mounts";
 import { machineAccelerator } from "./qemu";
 import { awaitSsh } from "./reachable";
 import { type BootSettings, renderSupervisor } from "./supervisor";
@@ -72,6 +72,7 @@ async function bootIfDown(host: LabHost, image: HostImage, wanted: readonly stri
     const vm = traits.includes("vm");
     const outdated = vm ? false : await mountHost(folders, image.lower);
     if (isRunning(host.name)) return { outdated };
+    if (traits.includes("etcd-disk")) await mountEtcdDisk(folders);
     if (!existsSync(folders.prepared)) await prepare(host, folders, image, traits);
     await removeHostPort(host.name);
     if (vm) await addTapPort(host.name);

@@ -11,6 +11,8 @@ export interface HostFolders {
     readonly work: string;
     /** Real folders behind the host's /var/lib/containerd, kubelet and etcd: overlays cannot hold overlays. */
     readonly data: Readonly<Record<DataFolder, string>>;
+    /** Mounted on `data.etcd` of a host with the trait `etcd-disk`. */
+    readonly etcdDisk: string;
     /** The files of a virtual machine, which uses neither the overlay nor `data`. */
     readonly vm: Readonly<Record<"disk" | "swap" | "kernel" | "initrd", string>>;
     readonly consoleLog: string;
@@ -38,6 +40,7 @@ export function foldersIn(directory: string): HostFolders {
         upper: inside("upper"),
         work: inside("work"),
         data: { containerd: inside("containerd"), kubelet: inside("kubelet"), etcd: inside("etcd") },
+        etcdDisk: inside("etcd.img"),
         vm: { disk: inside("disk.img"), swap: inside("swap.img"), kernel: inside("vmlinuz"), initrd: inside("initrd") },
         consoleLog: inside("console.log"),
         supervisor: inside("supervise.sh"),

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rename, writeFile } from "node:fs/promises";
 import { finish, run } from "../process";
 import { stateDirectory } from "../settings";
 import type { HostFolders } from "./folders";
@@ -31,6 +31,16 @@ export async function mountHost(folders: HostFolders, imageFolders: readonly str
         await run("mount", ["-t", "overlay", "overlay", "-o", options, folders.root]);
     }
     return lower !== wanted;
+}
+
+/** Mounts a file system from a sparse file as the host's /var/lib/etcd. It outlasts the host's reboots. */
+export async function mountEtcdDisk({ data: { etcd }, etcdDisk }: HostFolders): Promise<void> {
+    if (mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), etcd).includes(etcd)) return;
+    if (!existsSync(etcdDisk)) {
+        await run("mke2fs", ["-q", "-F", "-t", "ext4", `${etcdDisk}.new`, "2G"]);
+        await rename(`${etcdDisk}.new`, etcdDisk);
+    }
+    await run("mount", ["-o", "loop", etcdDisk, etcd]);
 }
 
 /** Unmounts everything at or below a folder, detaching what is still in use. */

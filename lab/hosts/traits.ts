@@ -83,10 +83,11 @@ export const TRAITS: Readonly<Record<string, Trait>> = {
         files: { "etc/locale.conf": `LANG=${COMMA_LOCALE}\n` },
         environment: { LANG: COMMA_LOCALE, LC_ALL: COMMA_LOCALE },
     },
+    "etcd-disk": { is: "its /var/lib/etcd is a 2 GiB ext4 file system of its own" },
     vm: {
         is: "a virtual machine with its own kernel: Debian 12, cgroup v2, swap, loadable modules",
-        // Only the containers' image has these shells and this locale.
-        excludes: ["fish", "csh", "comma"],
+        // Only the containers' image has these shells and this locale, and a virtual machine has its own disk.
+        excludes: ["fish", "csh", "comma", "etcd-disk"],
     },
 };
 

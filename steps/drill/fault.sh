@@ -85,8 +85,8 @@ check() {
     case $fault in
         kill | crash | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
         disk)
-            ! systemd-detect-virt --quiet --container || [ "$(stat -f -c %T "$directory")" = tmpfs ] ||
-                echo "it is a container, whose disk other hosts may share"
+            ! systemd-detect-virt --quiet --container || [ "$(findmnt -no FSROOT --mountpoint "$directory")" = / ] ||
+                echo "it is a container, and other hosts may share the file system of $directory"
             ;;
     esac
 }

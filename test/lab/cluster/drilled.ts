@@ -2,10 +2,24 @@ import assert from "node:assert/strict";
 import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { drillTable } from "../../../maintenance/report/drillReport";
 import { noColours } from "../../../maintenance/report/paint";
-import type { ClusterLab } from "../clusterLab";
+import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
 import { RATE } from "../probing";
+import { succeeds } from "./hardened";
 import { healthy } from "./healthy";
 import { noDrift } from "./traces";
+
+/** For a suite: a cluster in which this etcd host has a disk that `disk-full` may fill. */
+export function drillCluster(profile: string, etcdHost: string): ClusterLab {
+    const lab = new ClusterLab();
+    before(async function () {
+        await orSkip(this);
+        await lab.start();
+        await succeeds(lab.lab("power", etcdHost, "on", "--traits", "etcd-disk"));
+        await madeCluster(lab, "--profile", profile);
+    });
+    after(async () => lab.stop());
+    return lab;
+}
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
 export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {
@@ -29,8 +43,7 @@ export function passesAllDrills(lab: ClusterLab, repeat: number, skipped: readon
     it(`passes all drills ${repeat === 1 ? "once" : `${repeat} times in a row`}, and is healthy afterwards`, async () => {
         const drills = await drilled(lab, 0, "--repeat", String(repeat));
         const notPassed = drills.filter(({ verdict }) => verdict !== "passed").map(({ name }) => name);
-        // The lab's hosts share one disk, so that drill has a test of its own.
-        assert.deepEqual(new Set(notPassed), new Set([...skipped, "disk-full"]));
+        assert.deepEqual(new Set(notPassed), new Set(skipped));
         await healthy(lab);
         await noDrift(lab);
     });

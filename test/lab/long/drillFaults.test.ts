@@ -1,23 +1,19 @@
 import assert from "node:assert/strict";
 import { until } from "../../../lab/wait";
-import { drilled } from "../cluster/drilled";
+import { drillCluster, drilled } from "../cluster/drilled";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { HOSTS, noDrift } from "../cluster/traces";
-import { suiteCluster } from "../clusterLab";
 import { crash } from "../killed";
 import { applied } from "../preparedCluster";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
-/** Lab hosts share a disk. With less than 1 GiB free, the cluster would be unhealthy. */
-const ON_OWN_DISK = `pkill -STOP -x etcd && cp -a /var/lib/etcd /root/etcd &&
-mount -t tmpfs -o size=1500m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && pkill -KILL -x etcd`;
 const ACTIVE = "systemctl is-active --quiet quorate-drill";
 
 describe("quorate drill", function () {
     this.timeout(20 * 60_000);
-    const lab = suiteCluster();
+    const lab = drillCluster("default", "cp3");
     const onAll = (hosts, command) => Promise.all(hosts.map((host) => lab.on(host, command)));
 
     /** Kills quorate as soon as a host has the fault's unit, and waits for the host to revert the fault. */
@@ -59,6 +55,7 @@ describe("quorate drill", function () {
         "etcd-member-partitioned",
         "load-balancer-isolated",
         "worker-reset",
+        "disk-full",
         "cpu-pressure",
         "memory-pressure",
     ])
@@ -118,14 +115,5 @@ describe("quorate drill", function () {
             await succeeds(lab.quorate("reconcile", "--no-probe"));
         }
         await noDrift(lab);
-    });
-
-    it("passes disk-full three times where etcd has a disk of its own, and frees the disk when it is killed", async () => {
-        for (const host of ["cp2", "cp3"]) {
-            await lab.on(host, ON_OWN_DISK);
-            await healthy(lab);
-        }
-        await drilled(lab, 0, "disk-full", "--repeat", "3");
-        await abandon("disk-full");
     });
 });
