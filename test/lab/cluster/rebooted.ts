@@ -18,6 +18,7 @@ export function rebooted(lab: ClusterLab, rate: number): void {
     it("has no drift after the reboot, which has recorded Events on the nodes", async () => {
         await noDrift(lab);
         const events = await lab.kubectl("get", "events", "--field-selector", "source=quorate,involvedObject.name=w1");
-        assert.match(events.stdout, /MaintenanceFinished .*quorate reboot/, events.stderr);
+        for (const reason of ["MaintenanceStarted", "MaintenanceFinished"])
+            assert.match(events.stdout, new RegExp(`${reason} .*quorate reboot`), events.stderr);
     });
 }

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { applicationHost } from "../../../lab/cluster/workloadsConfig";
-import { labNetwork } from "../../../lab/topology";
+import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { APPLICATIONS, loadOn, nodesOf, startApplications } from "../awkward/applications";
 import { startGuard } from "../awkward/guard";
 import { NAMED, startAwkwardPods } from "../awkward/pods";
@@ -12,9 +11,8 @@ import { PATIENT_RUN, whileProbing } from "../probing";
 
 const WORKERS = ["w1", "w2", "w3"];
 const REBOOT = ["reboot", "--role", "worker", "--surge"];
-const URL = `http://${labNetwork.virtualAddress}/hostname`;
 /** To the reference application, and the API beside it. */
-const PROBE = ["--probe-ingress", URL, "--probe-ingress-host", applicationHost, "--probe-rate", "40", ...PATIENT_RUN];
+const PROBE = [...probeOptions(40), ...PATIENT_RUN];
 /** A pod that can run nowhere else keeps its host waiting as long. */
 const DRAIN = ["--drain-timeout", "90s"];
 

@@ -126,7 +126,7 @@ describe("quorate doctor", function () {
                 ["cp1", "w1"].map((host) =>
                     lab.on(
                         host,
-                        "find /etc/kubernetes /var/lib/kubelet -type f \\( -name '*.key' -o -name token -o -name '*encryption*' \\) -exec awk 1 {} +",
+                        "find /etc/kubernetes /var/lib/kubelet -type f \\( -name '*.key' -o -name 'kubelet-*.pem' -o -name token -o -name '*encryption*' \\) -exec awk 1 {} +",
                     ),
                 ),
             );
@@ -134,8 +134,7 @@ describe("quorate doctor", function () {
                 ...onHosts,
                 ...[lab.kubeconfig, `${lab.state}/keys/id_ed25519`].map((f) => readFileSync(f, "utf8")),
             ];
-            const secrets = keys.join("\n").match(/[\w+/=.-]{40,}/g) ?? [];
-            assert.ok(secrets.length > 100);
+            const secrets = keys.flatMap((text) => text.match(/[\w+/=.-]{40,}/g) ?? assert.fail("it has no secret"));
             for (const secret of [...secrets, SECRET, btoa(SECRET), "PRIVATE KEY"])
                 assert.ok(!text.includes(secret), secret.slice(0, 12));
         });

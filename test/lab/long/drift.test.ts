@@ -87,5 +87,8 @@ describe("configuration drift (F59, G1, G2)", function () {
         await lab.on("lb1", "systemctl stop squatter");
         await applied(lab);
         assert.match(await lab.on("lb1", "ss -Hltnp sport = 8099"), /haproxy/);
+        lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, ingress: c.endpoint.ingress.slice(0, -1) } }));
+        await applied(lab);
+        await healthy(lab);
     });
 });
