@@ -4,7 +4,7 @@ import { Duration } from "../../model/duration";
  * What a phase is for; those of one purpose have one colour on the page. `check` looks before anything is changed, `proof` looks
  * whether the change has worked.
  */
-export const PURPOSES = ["check", "traffic", "pods", "control-plane", "change", "proof"] as const;
+export const PURPOSES = ["check", "traffic", "pods", "control-plane", "change", "fault", "proof"] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
 /** One step of an action. Phases are data: listed, printed and tested in the order in which they run. */

@@ -1,6 +1,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
+import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { isReady } from "../adapters/kubernetes/podView";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
@@ -38,8 +39,8 @@ const drill: Rule = ({ host, lines }) => {
     return {
         rule: "drill",
         cause: "`quorate drill` has injected a fault",
-        evidence: ["quorate-drill.service is active"],
-        next: `wait until it expires, or ${onHost(host, "systemctl stop quorate-drill")}`,
+        evidence: [`${FAULT_UNIT}.service is active`],
+        next: `wait until it expires, or ${onHost(host, STOP_FAULT)}`,
     };
 };
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { type Clock, systemClock } from "../base/clock";
@@ -30,6 +31,8 @@ export interface Job<C extends Context> {
     readonly lock: LockRequest;
     /** By default a new one. */
     readonly runId?: string;
+    /** The job may fail requests, so it needs `--yes` when it cannot ask. Other jobs go ahead. */
+    readonly needsConsent?: true;
     /** A last check that is only conclusive while the lock is held. */
     checkLocked?(): Promise<void>;
     /** Reads the cluster, and changes nothing. @throws RefusedError with every reason against the run */
@@ -67,17 +70,21 @@ const FRESH = { hosts: Duration.seconds(5), other: Duration.seconds(60) };
 
 /**
  * Plans a job, asks for confirmation, takes the cluster lock and runs the plan. Returns the exit status.
- * @throws RefusedError, LockHeldError or InterruptedError when nothing is left half done
+ * @throws ConfigError, RefusedError, LockHeldError or InterruptedError when nothing is left half done
  */
 export async function run<C extends Context>(job: Job<C>, session: Session): Promise<number> {
     const { io } = session;
+    const ask = session.yes || session.format !== undefined ? undefined : io.ask;
+    if (job.needsConsent && !ask && !session.yes && !session.dryRun) {
+        const message = "is required without a terminal, and with -o; review the plan with --dry-run first";
+        throw new ConfigError("command line", [{ path: "--yes", message }]);
+    }
     const runId = job.runId ?? newRunId(systemClock);
     const lock = new ClusterLock(job.lock, { clusterName: job.clusterName, runId, isNew: true }, session);
     const found = await unlessStopped(() => lock.inspect(), session);
     if (session.dryRun) return preview(await unlessStopped(() => job.plan(found, runId), session), session);
     if (["lease", "transient"].includes(job.lock.kind)) makeRunsFolder(runsFolder(job.clusterName, io.environment));
 
-    const ask = session.yes || session.format !== undefined ? undefined : io.ask;
     const isOnHosts = job.lock.kind === "hosts";
     const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
     const plannedAt = readClock(job.clock);

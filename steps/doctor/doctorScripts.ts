@@ -2,6 +2,7 @@ import path from "node:path";
 import { Cidr } from "../../model/address";
 import type { ClusterInventory } from "../../model/inventory";
 import { dnsQuestion } from "../cluster/verifyScript";
+import { ACTIVE_FAULT } from "../drill/faultScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
@@ -27,7 +28,8 @@ export function examineScript(
 ): string {
     const pod_network = inventory.network.mode !== "none";
     const settings = { ...dnsSettings(inventory), is_node: isNode, units, pod_network };
-    return maintenanceScript("examine", settings, RETRY, ...DNS, loadScript(__dirname, "examine.sh"));
+    const activeFault = `active_fault() { ${ACTIVE_FAULT}; }`;
+    return maintenanceScript("examine", settings, RETRY, ...DNS, activeFault, loadScript(__dirname, "examine.sh"));
 }
 
 /** Exits with 0 if a TCP connection opens, with 124 after a timeout, and otherwise with 1. */

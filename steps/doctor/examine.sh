@@ -1,4 +1,4 @@
-# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh and resolves.sh.
+# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh and active_fault.
 say() { sed -n "s|^.|$1\t&|p" | cut -c1-600; }
 
 # A stat on a mount whose server is gone may not even end on SIGKILL, so nothing waits for it.
@@ -39,7 +39,7 @@ if [ "$is_node" = true ]; then
     timeout 5 sysctl net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables 2>&1 | say sysctl
     find /etc/cni/net.d -name '*.conf*' 2>/dev/null | say cni
 fi
-timeout 5 systemctl is-active quorate-drill | grep -x active | say drill
+active_fault | say drill
 for unit in "${units[@]}"; do
     pid=$(timeout 5 systemctl show --property=MainPID --value "$unit")
     state=$(timeout 5 systemctl is-active "$unit")

@@ -19,7 +19,12 @@ export interface Fault {
 /** A fault takes effect this long after {@link injectScript} has returned. */
 export const FAULT_DELAY = Duration.seconds(1);
 
-const PLACE = { unit: "quorate-drill.service", state: "/run/quorate-drill" };
+/** The transient systemd unit that runs a fault. */
+export const FAULT_UNIT = "quorate-drill";
+/** What an operator runs on a host to revert its fault early. */
+export const STOP_FAULT = `systemctl stop ${FAULT_UNIT}`;
+
+const PLACE = { unit: `${FAULT_UNIT}.service`, state: "/run/quorate-drill" };
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Prints why the host cannot have this fault; nothing if it can. Changes nothing. */

@@ -1,5 +1,7 @@
 import type { Duration } from "../../../model/duration";
 import { ConfigError } from "../../../model/configError";
+import { STOP_FAULT } from "../../../steps/drill/faultScripts";
+import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
@@ -73,10 +75,12 @@ export function drillJob(
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };
         const context = { inventory, ports, settings: { seed, recoverTimeout, route: routeOf(request) } };
-        await refuseActiveFaults(context);
+        const unknown = await refuseActiveFaults(context);
         const wanted = { drained: [], sentinelOf: [], underWay: [] };
         await settleBefore(() => gatherTakeOutFacts(inventory, ports, wanted), ports, report);
         const skipped = await obstacles(drills, context, names.length > 0);
+        // After the health checks, which explain an unreachable host better.
+        if (unknown.length > 0) throw new RefusedError("drill", unknown, `${UNCHANGED}; run again`);
         const rounds = Array.from({ length: repeat }, (_, index) => index + 1);
         const all = rounds.flatMap((round) => drills.map((drill) => trialOf(drill, round, skipped.get(drill))));
         trials.splice(0, trials.length, ...all);
@@ -92,7 +96,7 @@ export function drillJob(
         const steps = Object.keys(action.sequences).map((sequence) => ({ sequence, hosts: [] }));
         return { action, context, plan: { steps }, text: planText(data, request), data };
     });
-    return { ...job, trials };
+    return { ...job, needsConsent: true, trials };
 }
 
 function trialOf(drill: Drill, round: number, skipped: string | undefined): Trial {
@@ -121,14 +125,22 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
     return found;
 }
 
-/** A killed run leaves its fault until that expires, and a full disk, for one, looks healthy for a while. */
-async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<void> {
-    // The health checks report an unreachable host.
-    const isActive = async (host: string) => ((await ports.faults.isActive(host).catch(() => false)) ? [host] : []);
-    const hosts = (await Promise.all(sharedHosts(inventory).map(isActive))).flat();
-    const reasons = hosts.map((host) => `${host} still has the fault of an earlier drill`);
-    const next = "wait until it expires, or run `systemctl stop quorate-drill` there";
-    if (reasons.length > 0) throw new RefusedError("drill", reasons, next);
+/**
+ * A killed run leaves its fault until that expires, and a full disk, for one, looks healthy for a while.
+ * @returns why some hosts could not be asked
+ */
+async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<string[]> {
+    const active: string[] = [];
+    const unknown: string[] = [];
+    for (const [host, isActive] of await Promise.all(
+        sharedHosts(inventory).map(async (host) => [host, await ports.faults.isActive(host).catch(errorLine)] as const),
+    )) {
+        if (typeof isActive === "string") unknown.push(`${host} may have the fault of an earlier drill: ${isActive}`);
+        else if (isActive) active.push(`${host} still has the fault of an earlier drill`);
+    }
+    const next = `wait until it expires, or run \`${STOP_FAULT}\` there`;
+    if (active.length > 0) throw new RefusedError("drill", active, next);
+    return unknown;
 }
 
 function actionOf(trials: readonly Trial[]): Action<DrillContext> {

@@ -139,7 +139,7 @@ function inject(trial: Trial): DrillPhase {
     const { drill } = trial;
     return {
         name: drill.name,
-        purpose: "change",
+        purpose: "fault",
         title: () => drill.title,
         async run(scope) {
             const { inventory, ports } = scope;

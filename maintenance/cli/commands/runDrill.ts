@@ -2,7 +2,6 @@ import { randomInt } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { drillJob, drillsNamed } from "../../actions/drill/drill";
 import type { Drill } from "../../actions/drill/drills";
@@ -32,7 +31,6 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
     const drills = drillsNamed(names);
     if (options.list) return list(drills, options, io);
     if (options.junit !== undefined) refuseUnwritable(options.junit, "--junit");
-    requireConsent(options, io);
     const seed = options.seed ?? randomInt(2 ** 31);
     return withCluster(options, io, async (cluster) => {
         const job = drillJob(cluster, { ...options, names, seed }, io);
@@ -54,13 +52,6 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
         if (outcome.value === EXIT.failed && hasFailed) return EXIT.overBudget;
         return outcome.value === EXIT.ok && report?.passed === false ? EXIT.overBudget : outcome.value;
     });
-}
-
-/** Other commands go ahead when they cannot ask, but they fail no request. @throws ConfigError */
-function requireConsent(options: DrillOptions, io: Io): void {
-    if (options.dryRun || options.yes || (io.ask !== undefined && dataFormat(options) === undefined)) return;
-    const message = "is required without a terminal, and with -o; review the plan with --dry-run first";
-    throw new ConfigError("command line", [{ path: "--yes", message }]);
 }
 
 /** Judges the trials, and adds the results to the prober's directory and page. */

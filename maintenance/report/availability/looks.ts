@@ -16,6 +16,7 @@ const LOOKS: Readonly<Record<Exclude<Purpose, "change">, Look>> = {
     traffic: { words: "traffic moved", colour: "c6" },
     pods: { words: "pods moved", colour: "c3" },
     "control-plane": { words: "etcd leader and API server", colour: "c1" },
+    fault: { words: "fault", colour: "c0" },
     proof: { words: "checks after", colour: "c4" },
 };
 /** Of the change itself, and of phases that are not ours, those first that ours do not use. */

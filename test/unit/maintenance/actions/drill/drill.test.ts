@@ -7,7 +7,6 @@ import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
 import { lifetimeOf } from "../../../../../maintenance/actions/drill/phases";
 import { faultOn } from "../../../../../maintenance/actions/drill/targets";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { runDrill } from "../../../../../maintenance/cli/commands/runDrill";
 import { run } from "../../../../../maintenance/engine/run";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -38,7 +37,7 @@ describe("quorate drill", () => {
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
         const drill = async (names, { seed = 1, repeat = 1, ...session } = {}) => {
             const job = drillJob(cluster, { names, seed, repeat, recoverTimeout: Duration.seconds(60) }, io);
-            return run(job, { io, stop, ...session });
+            return run(job, { io, stop, yes: true, ...session });
         };
         return { drill, calls, faults, ports, stop, printed };
     }
@@ -55,14 +54,24 @@ describe("quorate drill", () => {
         await assert.rejects(drill([]), /cp2 still has the fault/);
     });
 
+    it("refuses if a healthy host could not be asked for an active fault", async () => {
+        const { drill, faults, calls } = setUp();
+        faults.isActive = async (host) => (host === "cp2" ? Promise.reject(new Error("connection lost")) : false);
+        await assert.rejects(drill(["memory-pressure"]), /cp2 may have the fault of an earlier drill: connection lost/);
+        assert.deepEqual(calls, []);
+    });
+
     it("requires --yes when it cannot ask", async () => {
-        await assert.rejects(runDrill([], {}, fakeIo().io), /--yes.*is required/);
-        await assert.rejects(runDrill([], { format: "json" }, { ...fakeIo().io, ask: async () => "yes" }), /--yes/);
+        const { drill, calls } = setUp();
+        const terminal = { ...fakeIo().io, ask: async () => "yes" };
+        await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
+        await assert.rejects(drill([], { yes: false, format: "json", io: terminal }), /--yes/);
+        assert.deepEqual(calls, []);
     });
 
     it("injects nothing in a dry run", async () => {
         const { drill, calls, printed } = setUp();
-        assert.equal(await drill([], { dryRun: true }), 0);
+        assert.equal(await drill([], { dryRun: true, yes: false }), 0);
         assert.deepEqual(calls, []);
         for (const { name } of DRILLS) assert.match(printed().out, new RegExp(`  ${name}: on `));
     });
