@@ -24,6 +24,7 @@ function program(run: (work: Work) => Promise<void>): Command {
         .description("create whatever does not exist yet")
         .option("--profile <name>", "the cluster's topology; an unknown name lists them all")
         .option("--release <name>", "the versions to install; an unknown name lists them all")
+        .option("--etcd-disk", "give the last etcd member a disk of its own, for the disk-full drill")
         .action((options: UpOptions) => run(() => up(options)));
     lab.command("down")
         .description("remove everything but the cache")

@@ -9,6 +9,7 @@ import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
 import type { Progress } from "./progress";
+import { findHost } from "./topology";
 
 /** What hosts and the cluster are made with. */
 export interface PreparedLab {
@@ -51,9 +52,14 @@ async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]
     return [await first, await second];
 }
 
-/** Starts the hosts of the lab's profile that do not run. */
-export async function startHosts(lab: PreparedLab, progress: Progress): Promise<BootReport> {
+/**
+ * Starts the hosts of the lab's profile that do not run.
+ * @param etcdDisk the last etcd member gets the trait `etcd-disk`
+ */
+export async function startHosts(lab: PreparedLab, progress: Progress, etcdDisk = false): Promise<BootReport> {
     const { hosts } = await labProfile();
+    const members = hosts.filter((name) => ["controlPlane", "etcd"].includes(findHost(name).role));
+    if (etcdDisk) await bootHosts(members.slice(-1), lab.image, ["etcd-disk"]);
     const report = await progress.during("hosts", () => bootHosts(hosts, lab.image));
     progress.note(report.started.length > 0 ? `started: ${report.started.join(" ")}` : "all hosts were running");
     if (report.outdated.length > 0) {

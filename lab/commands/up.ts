@@ -30,10 +30,11 @@ const SETTLE_MS = 60_000;
 export interface UpOptions {
     readonly profile?: string;
     readonly release?: string;
+    readonly etcdDisk?: boolean;
 }
 
 /** `npm run lab`: makes whatever of the lab is not there yet. @returns 4 when the cluster is not healthy */
-export async function up({ profile, release }: UpOptions = {}): Promise<number> {
+export async function up({ profile, release, etcdDisk = false }: UpOptions = {}): Promise<number> {
     const progress = new Progress();
     const started = Date.now();
     await whileLocked(async () => {
@@ -41,7 +42,7 @@ export async function up({ profile, release }: UpOptions = {}): Promise<number> 
         await chooseRelease(release);
         const lab = await prepareLab(progress, await labReleaseName());
         await ensureCompiled(progress);
-        const { started: fresh } = await startHosts(lab, progress);
+        const { started: fresh } = await startHosts(lab, progress, etcdDisk);
         await cluster(lab, fresh.length > 0, progress);
     });
     const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));

@@ -2,24 +2,10 @@ import assert from "node:assert/strict";
 import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { drillTable } from "../../../maintenance/report/drillReport";
 import { noColours } from "../../../maintenance/report/paint";
-import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { RATE } from "../probing";
-import { succeeds } from "./hardened";
 import { healthy } from "./healthy";
 import { noDrift } from "./traces";
-
-/** For a suite: a cluster in which this etcd host has a disk that `disk-full` may fill. */
-export function drillCluster(profile: string, etcdHost: string): ClusterLab {
-    const lab = new ClusterLab();
-    before(async function () {
-        await orSkip(this);
-        await lab.start();
-        await succeeds(lab.lab("power", etcdHost, "on", "--traits", "etcd-disk"));
-        await madeCluster(lab, "--profile", profile);
-    });
-    after(async () => lab.stop());
-    return lab;
-}
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
 export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {

@@ -77,6 +77,22 @@ describe("configuration drift (F59, G1, G2)", function () {
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
     });
 
+    it("gives a load balancer its server back, as quorate status advises", async () => {
+        await lab.on("lb2", "sed -i '/server cp2 /d' /etc/haproxy/haproxy.cfg && systemctl reload haproxy");
+        assert.match((await lab.quorate("status")).stdout, /has no server k8s-api\/cp2[^]*quorate\s+reconcile/);
+        await succeeds(lab.quorate("reconcile", "--no-probe"));
+        await healthy(lab);
+    });
+
+    it("gives a deleted Node its labels and taints back, as quorate status advises", async () => {
+        await lab.on("cp1", `${KUBECTL} delete node w2`);
+        assert.match((await lab.quorate("status")).stdout, /no such node[^]*restart\s+kubelet[^]*quorate\s+reconcile/);
+        await lab.on("w2", "systemctl restart kubelet");
+        await succeeds(lab.quorate("reconcile", "--no-probe"));
+        await healthy(lab);
+        await noDrift(lab);
+    });
+
     it("fails pulumi up while HAProxy cannot bind a new port, and succeeds once it can", async () => {
         await lab.on("lb1", "systemd-run --unit squatter socat TCP-LISTEN:8099,fork /dev/null");
         const ingress = (c) => [...c.endpoint.ingress, { name: "taken", port: 8099 }];

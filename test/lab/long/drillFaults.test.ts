@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { until } from "../../../lab/wait";
-import { drillCluster, drilled } from "../cluster/drilled";
+import { drilled } from "../cluster/drilled";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { HOSTS, noDrift } from "../cluster/traces";
+import { suiteCluster } from "../clusterLab";
 import { crash } from "../killed";
 import { applied } from "../preparedCluster";
 
@@ -13,7 +14,7 @@ const ACTIVE = "systemctl is-active --quiet quorate-drill";
 
 describe("quorate drill", function () {
     this.timeout(20 * 60_000);
-    const lab = drillCluster("default", "cp3");
+    const lab = suiteCluster("--etcd-disk");
     const onAll = (hosts, command) => Promise.all(hosts.map((host) => lab.on(host, command)));
 
     /** Kills quorate as soon as a host has the fault's unit, and waits for the host to revert the fault. */
@@ -74,14 +75,15 @@ describe("quorate drill", function () {
     });
 
     it("fails with a slow health check, and names it", async () => {
-        const check = (apiCheck) => lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, apiCheck } }));
-        check({ timeout: "8s", fall: 1 });
+        const check = (times) => lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, ...times } }));
+        // A suspended server fails the TLS handshake, for which HAProxy waits the shorter of connectTimeout and interval.
+        check({ connectTimeout: "4s", apiCheck: { interval: "4s", timeout: "900ms" } });
         try {
             await applied(lab);
             const [{ reasons }] = await drilled(lab, 5, "api-server-hung");
             assert.match(reasons.join(), /health check is too slow.*endpoint\.apiCheck/);
         } finally {
-            check({});
+            check({ connectTimeout: "1s", apiCheck: {} });
             await applied(lab);
         }
     });

@@ -1,12 +1,13 @@
-import { drillCluster, passesAllDrills } from "../cluster/drilled";
+import { passesAllDrills } from "../cluster/drilled";
+import { suiteCluster } from "../clusterLab";
 
-for (const [profile, etcdHost, repeat, skipped] of [
-    ["default", "cp3", 3, []],
-    ["compact", "cp3", 1, ["worker-isolated", "worker-reset"]],
-    ["external-etcd", "e3", 1, []],
+for (const [profile, repeat, skipped] of [
+    ["default", 3, []],
+    ["compact", 1, ["worker-isolated", "worker-reset"]],
+    ["external-etcd", 1, []],
 ] as const) {
     describe(`the ${profile} lab under quorate drill`, function () {
         this.timeout(90 * 60_000);
-        passesAllDrills(drillCluster(profile, etcdHost), repeat, skipped);
+        passesAllDrills(suiteCluster("--profile", profile, "--etcd-disk"), repeat, skipped);
     });
 }
