@@ -46,7 +46,8 @@ partition() {
     if has_nft; then
         drop "$rules" "$rules"
     else
-        for side in sport dport; do blackhole ipproto tcp $side "$port"; done
+        # TCP, by number: a minimal host has no /etc/protocols.
+        for side in sport dport; do blackhole ipproto 6 $side "$port"; done
     fi
 }
 
