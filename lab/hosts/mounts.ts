@@ -24,8 +24,7 @@ export async function mountHost(folders: HostFolders, imageFolders: readonly str
     const recorded = await readFile(folders.lower, "utf8").catch(() => undefined);
     const usable = recorded?.split(":").every((folder) => existsSync(folder));
     const lower = recorded && usable ? recorded : wanted;
-    const mountinfo = await readFile("/proc/self/mountinfo", "utf8");
-    if (!mountsBelow(mountinfo, folders.root).includes(folders.root)) {
+    if (!(await isMounted(folders.root))) {
         await writeFile(folders.lower, lower);
         const options = `lowerdir=${lower},upperdir=${folders.upper},workdir=${folders.work}`;
         await run("mount", ["-t", "overlay", "overlay", "-o", options, folders.root]);
@@ -35,7 +34,7 @@ export async function mountHost(folders: HostFolders, imageFolders: readonly str
 
 /** Mounts a file system from a sparse file as the host's /var/lib/etcd. It outlasts the host's reboots. */
 export async function mountEtcdDisk({ data: { etcd }, etcdDisk }: HostFolders): Promise<void> {
-    if (mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), etcd).includes(etcd)) return;
+    if (await isMounted(etcd)) return;
     if (!existsSync(etcdDisk)) {
         await run("mke2fs", ["-q", "-F", "-t", "ext4", `${etcdDisk}.new`, "2G"]);
         await rename(`${etcdDisk}.new`, etcdDisk);
@@ -54,6 +53,10 @@ export async function unmountBelow(folder: string): Promise<void> {
 /** Unmounts everything that belongs to the lab. */
 export async function unmountLab(): Promise<void> {
     await unmountBelow(stateDirectory());
+}
+
+async function isMounted(folder: string): Promise<boolean> {
+    return mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), folder).includes(folder);
 }
 
 function decodeOctal(field: string): string {

@@ -130,17 +130,15 @@ async function obstacles(drills: readonly Drill[], context: DrillContext, isName
  * @returns why some hosts could not be asked
  */
 async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<string[]> {
-    const active: string[] = [];
-    const unknown: string[] = [];
-    for (const [host, isActive] of await Promise.all(
-        sharedHosts(inventory).map(async (host) => [host, await ports.faults.isActive(host).catch(errorLine)] as const),
-    )) {
-        if (typeof isActive === "string") unknown.push(`${host} may have the fault of an earlier drill: ${isActive}`);
-        else if (isActive) active.push(`${host} still has the fault of an earlier drill`);
-    }
+    const ask = async (host: string) => ({ host, answer: await ports.faults.isActive(host).catch(errorLine) });
+    const answers = await Promise.all(sharedHosts(inventory).map(ask));
+    const active = answers.filter(({ answer }) => answer === true);
+    const reasons = active.map(({ host }) => `${host} still has the fault of an earlier drill`);
     const next = `wait until it expires, or run \`${STOP_FAULT}\` there`;
-    if (active.length > 0) throw new RefusedError("drill", active, next);
-    return unknown;
+    if (reasons.length > 0) throw new RefusedError("drill", reasons, next);
+    return answers.flatMap(({ host, answer }) =>
+        typeof answer === "string" ? [`${host} may have the fault of an earlier drill: ${answer}`] : [],
+    );
 }
 
 function actionOf(trials: readonly Trial[]): Action<DrillContext> {
