@@ -59,8 +59,8 @@ async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]
 export async function startHosts(lab: PreparedLab, progress: Progress, etcdDisk = false): Promise<BootReport> {
     const { hosts } = await labProfile();
     const members = hosts.filter((name) => ["controlPlane", "etcd"].includes(findHost(name).role));
-    if (etcdDisk) await bootHosts(members.slice(-1), lab.image, ["etcd-disk"]);
-    const report = await progress.during("hosts", () => bootHosts(hosts, lab.image));
+    const traitsOf = (name: string): string[] => (etcdDisk && name === members.at(-1) ? ["etcd-disk"] : []);
+    const report = await progress.during("hosts", () => bootHosts(hosts, lab.image, traitsOf));
     progress.note(report.started.length > 0 ? `started: ${report.started.join(" ")}` : "all hosts were running");
     if (report.outdated.length > 0) {
         progress.note(`on an older image: ${report.outdated.join(" ")}; npm run lab -- down, then up, recreates them`);

@@ -22,6 +22,6 @@ export async function power(list: string, state: string, traitList = ""): Promis
         }
         if (state !== "on") throw new LabError(`power ${list} ${state}; expected on or off`, exitCode.usage);
         const image = await prepareImage(progress, await labReleaseName(), traits);
-        await progress.during(`${hosts.join(" ")} on`, () => bootHosts(hosts, image, traits));
+        await progress.during(`${hosts.join(" ")} on`, () => bootHosts(hosts, image, () => traits));
     });
 }

@@ -31,19 +31,19 @@ export interface BootReport {
  * Starts the named hosts that do not run, all at once, and returns when every one of them answers SSH. New hosts are
  * made from the image; hosts that exist keep what they hold.
  *
- * @param traits those of new hosts; with `vm`, the image must come from `ensureVmImage`
+ * @param traitsOf the traits of a new host; with `vm`, the image must come from `ensureVmImage`
  * @throws LabError when a host exists already and traits are asked for that it has not
  */
 export async function bootHosts(
     names: readonly string[],
     image: HostImage,
-    traits: readonly string[] = [],
+    traitsOf: (name: string) => readonly string[] = () => [],
 ): Promise<BootReport> {
     const hosts = names.map(findHost);
     await claimState();
     await ensureNetwork();
     await ensureKeys();
-    const results = await Promise.all(hosts.map((host) => bootIfDown(host, image, traits)));
+    const results = await Promise.all(hosts.map((host) => bootIfDown(host, image, traitsOf(host.name))));
     await Promise.all(hosts.map((host, index) => awaitSsh(host, results[index]?.supervisor)));
     const namesWith = (key: keyof Boot): string[] => names.filter((_, index) => results[index]?.[key]);
     return { started: namesWith("supervisor"), outdated: namesWith("outdated") };

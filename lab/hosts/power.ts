@@ -24,7 +24,7 @@ export async function powerOff(name: string): Promise<void> {
 
 /** Gives a host its power back and returns when it answers SSH. */
 export async function powerOn(name: string, image: HostImage, traits: readonly string[] = []): Promise<void> {
-    await bootHosts([name], image, traits);
+    await bootHosts([name], image, () => traits);
 }
 
 /** Kills every process of every host of this lab, supervisors first. */

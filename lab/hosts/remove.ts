@@ -45,7 +45,7 @@ export async function resetHosts(
 ): Promise<BootReport> {
     await Promise.all(names.map(discardHost));
     if (newKeys) await Promise.all(names.map(forgetHostKey));
-    return bootHosts(names, image, traits);
+    return bootHosts(names, image, () => traits);
 }
 
 /** Ends one host and removes its files. */
