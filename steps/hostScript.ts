@@ -54,6 +54,14 @@ export function loadScript(directory: string, name: string): string {
     return readFileSync(path.join(directory, name), "utf8");
 }
 
+/** The body of a step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */
+export function ensureDaemon(unit: string): string {
+    return [
+        "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
+        `if is_changed /; then ensure_service ${unit} restart; else ensure_service ${unit}; fi`,
+    ].join("\n");
+}
+
 /** Where a host keeps its releases, and the function `with_release`. */
 export const RELEASE_LIBRARY = loadScript(__dirname, "release/release.sh").trimEnd();
 

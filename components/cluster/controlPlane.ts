@@ -11,6 +11,7 @@ import {
 } from "../../steps/controlPlane/controlPlaneScripts";
 import { caHashOf, identityOf, onlyFields } from "../../steps/controlPlane/handedOut";
 import { operatorKubeconfig } from "../../steps/controlPlane/operatorKubeconfig";
+import { renderEtcdWatchdog } from "../../steps/etcd/watchdogScript";
 import { renderMakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
 import { type ClusterAccess, answer, hostCommand } from "../command/hostCommand";
 
@@ -112,7 +113,14 @@ export class ControlPlane extends pulumi.ComponentResource {
                 { parent: this, dependsOn: [this.formed, ...of(turns, host)] },
             ),
         );
+        if (config.etcd.topology === "external") this.watchEtcd(hosts, args);
         this.registerOutputs({ caHash: this.caHash, kubeconfig: this.kubeconfig });
+    }
+
+    private watchEtcd(hosts: readonly HostConfig[], { config, access }: ControlPlaneArgs): void {
+        const script = renderEtcdWatchdog(config);
+        const options = { parent: this, dependsOn: [...this.members] };
+        for (const host of hosts) hostCommand(`${host.name}-etcd-watchdog`, { host, access, script }, options);
     }
 
     /** A secret. */

@@ -18,6 +18,7 @@ import {
     renderPki,
 } from "../controlPlane/controlPlaneScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../etcd/etcdHostScripts";
+import { renderEtcdWatchdog } from "../etcd/watchdogScript";
 import { renderPrepare } from "../host/prepareScript";
 import type { HostScript } from "../hostScript";
 import { renderKubelet } from "../kubelet/kubeletScript";
@@ -64,6 +65,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
 function etcdSteps(config: ClusterConfig): readonly HostScript[] {
     return [
         renderEtcdIdentity(),
+        renderEtcdWatchdog(config),
         ...etcdHosts(config).flatMap((host) => [
             renderPrepare(host, config),
             renderEtcdInstall(config, host),

@@ -1,7 +1,7 @@
 import { type ClusterConfig, type HostConfig, nodeHosts } from "../../model/clusterConfig";
 import { PORTS } from "../../model/ports";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
-import { type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
+import { ensureDaemon, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 const UNIT = "quorate-approver.service";
 const PROGRAM = `${LIBRARY_DIRECTORY}/approver`;
@@ -34,10 +34,7 @@ WantedBy=multi-user.target
             { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "approver.sh") },
             { path: `/etc/systemd/system/${UNIT}`, mode: "0644", content: unit },
         ],
-        body: [
-            "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
-            `if is_changed /; then ensure_service ${UNIT} restart; else ensure_service ${UNIT}; fi`,
-        ].join("\n"),
+        body: ensureDaemon(UNIT),
     };
 }
 

@@ -65,7 +65,7 @@ export const DRILLS: readonly Drill[] = [
         title: "An etcd follower hangs",
         target: "etcd-follower",
         fault: { kind: "hang", servers: ETCD },
-        expected: "The other members serve; an API server that depends on it is marked down",
+        expected: "The other members serve; its API server is marked down, or an external member is ejected",
         limits: { api: FAILOVER, ingress: UNAFFECTED },
     },
     {

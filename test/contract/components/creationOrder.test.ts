@@ -108,6 +108,13 @@ describe("the order in which etcd on hosts of its own is made", () => {
         );
     });
 
+    it("starts the watchdog on each control plane, which stacked etcd does not need", async () => {
+        const watchdogs = ({ program }) => program.ofType(REMOTE).filter(({ name }) => name.endsWith("-etcd-watchdog"));
+        assert.deepEqual(watchdogs(await record()), []);
+        const { program } = await record(external("e1", "e2", "e3"));
+        for (const host of ["cp1", "cp2", "cp3"]) assert.ok(program.inTurn(`${host}-member`, `${host}-etcd-watchdog`));
+    });
+
     it("joins later ones in turn, before any API server is told of them", async () => {
         const recorded = clusterInventory(configWith(external("e1", "e2", "e3")), "sha256:0a", FOUNDING);
         const joining = ["e4", "e5"];

@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { ageKeys } from "../../contract/steps/snapshotHost";
+import { succeeds } from "../cluster/hardened";
 import { heals } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
 import { kubectlOk } from "../cluster/pods";
+import { untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { profileCluster } from "../profileCluster";
 
@@ -19,6 +21,24 @@ describe("a cluster with etcd on hosts of its own", function () {
         assert.equal(status, 0, stderr + stdout);
         for (const host of ["e1", "e2", "e3"]) assert.match(stdout, new RegExp(`^ *${host}\\b`, "m"));
     }
+
+    it("ejects a hung member, and unblocks it even if the watchdog has stopped", async () => {
+        const onCp1 = (command) => () => lab.login("root", "cp1", command);
+        const connections = onCp1("ss -Htnp state established dst 10.89.0.16:2379 | grep -c kube-apiserver || true");
+        await untilPrinted("connections to e2", 60_000, connections, /^[1-9]/);
+        await lab.on("e2", "systemctl kill --signal=STOP quorate-etcd");
+        try {
+            await untilPrinted("the connections to e2 to close", 15_000, connections, /^0/);
+            for (let index = 0; index < 9; index++) await kubectlOk(lab, "create", "configmap", `ejected-${index}`);
+            await lab.on("cp1", "systemctl stop quorate-etcd-watchdog");
+        } finally {
+            await lab.on("e2", "systemctl kill --signal=CONT quorate-etcd");
+        }
+        await untilPrinted("new connections to e2", 60_000, connections, /^[1-9]/);
+        assert.match((await lab.quorate("diff")).stdout, /unit quorate-etcd-watchdog.service is inactive/);
+        await succeeds(lab.quorate("reconcile", "--no-probe"));
+        await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");
+    });
 
     it("goes back to a snapshot that was proved to be whole", async () => {
         const keyFile = path.join(lab.state, "snapshots.key");

@@ -28,6 +28,7 @@ import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
+import { renderEtcdWatchdog } from "../../../steps/etcd/watchdogScript";
 import { renderApprover } from "../../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../../steps/kubelet/kubeletScript";
 import { renderMakeCertificates, renderTakeCertificates } from "../../../steps/loadBalancer/balancerCertificates";
@@ -119,6 +120,7 @@ export function steps(): readonly HostScript[] {
             w1,
         ),
         renderApprover(config, cp1),
+        renderEtcdWatchdog(config),
         renderVerifyNode(config),
         snapshotStep(),
         renderSnapshotCredentials(),

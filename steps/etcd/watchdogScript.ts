@@ -1,0 +1,34 @@
+import type { ClusterConfig } from "../../model/clusterConfig";
+import { ensureDaemon, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
+
+const UNIT = "quorate-etcd-watchdog.service";
+const PROGRAM = `${LIBRARY_DIRECTORY}/etcd-watchdog`;
+
+/** The step that runs the watchdog of external etcd on a control plane; see watchdog.sh. It restarts nothing else. */
+export function renderEtcdWatchdog({ etcd }: ClusterConfig): HostScript {
+    // Sites with slow disks or networks have raised the election timeout.
+    const seconds = Math.ceil(etcd.electionTimeout.milliseconds / 1000);
+    const unit = `[Unit]
+Description=Keeps the API server away from unresponsive etcd members
+StartLimitIntervalSec=0
+
+[Service]
+# Any group but the API server's: the packet filter recognizes the probes by it.
+Group=daemon
+ExecStart=${PROGRAM} ${seconds}
+Restart=always
+RestartSec=1
+
+[Install]
+WantedBy=multi-user.target
+`;
+    return {
+        step: "etcd-watchdog",
+        hasBaseline: true,
+        files: [
+            { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "watchdog.sh") },
+            { path: `/etc/systemd/system/${UNIT}`, mode: "0644", content: unit },
+        ],
+        body: ensureDaemon(UNIT),
+    };
+}
