@@ -18,24 +18,27 @@ export const podStartup: Check<Observation> = {
     title: "pods can start on every node",
 
     findings({ facts }) {
-        const bridges = staleBridges(facts);
-        const stuck = stuckPods(facts).filter(({ subject }) => !bridges.some((other) => other.subject === subject));
-        return [...bridges, ...stuck];
+        const broken = brokenNetworks(facts);
+        const stuck = stuckPods(facts).filter(({ subject }) => !broken.some((other) => other.subject === subject));
+        return [...broken, ...stuck];
     },
 };
 
-/** A node that registers again may get another podCIDR, while its bridge keeps the old address until the next boot. */
-function staleBridges({ podBridges, kubernetes }: ClusterFacts): Finding[] {
+/** A Node that registers again has lost flannel's annotations, and may get another podCIDR while its bridge keeps the old address. */
+function brokenNetworks({ podBridges, kubernetes }: ClusterFacts): Finding[] {
     return Object.entries(podBridges).flatMap(([node, answer]) => {
+        const broken = (cause: string, expected: string) =>
+            problem({
+                subject: node,
+                found: `its pod network is broken: ${cause}`,
+                expected,
+                next: "run `quorate reconcile`",
+            });
         const podCidr = valueOf(kubernetes)?.podCidrs[node];
         const stale = podCidr && valueOf(answer)?.find((address) => !Cidr.parse(podCidr).contains(address));
-        if (!stale) return [];
-        return problem({
-            subject: node,
-            found: `its pod network is broken: the bridge cni0 has ${stale}`,
-            expected: `an address in the node's podCIDR ${podCidr}`,
-            next: "delete the node's flannel pod, wait for its replacement, run `ip link delete cni0` on the host, then delete the node's other pods so that they are recreated",
-        });
+        if (stale) return broken(`the bridge cni0 has ${stale}`, `an address in the node's podCIDR ${podCidr}`);
+        if (!valueOf(kubernetes)?.withoutFlannel.includes(node)) return [];
+        return broken("the Node lacks flannel's annotations", `routes to ${podCidr} on the other nodes`);
     });
 }
 

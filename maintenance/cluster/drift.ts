@@ -10,7 +10,7 @@ export interface Drift {
     readonly summary: string;
     /** The lines that a repair removes (`-`) and adds (`+`); empty where they could hold a secret. */
     readonly changes: readonly string[];
-    /** The step of `pulumi up` that repairs it; null if `quorate reconcile` cannot. */
+    /** The step that repairs it (steps/drift/driftScripts.ts); null if `quorate reconcile` cannot. */
     readonly step: string | null;
 }
 

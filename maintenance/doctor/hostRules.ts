@@ -1,7 +1,9 @@
 import type { V1Node } from "@kubernetes/client-node";
+import { Cidr } from "../../model/address";
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
+import { lacksFlannel } from "../adapters/kubernetes/kubernetes";
 import { isReady } from "../adapters/kubernetes/podView";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
@@ -165,12 +167,25 @@ const sysctlOff: Rule = ({ lines, cluster }) => {
     return { rule: "sysctl-off", cause, evidence: wrong, next: "run `quorate reconcile`" };
 };
 
+const registeredAgain: Rule = ({ node, lines, cluster }) => {
+    const podCidr = node?.spec?.podCIDR;
+    if (node === undefined || podCidr === undefined || cluster.inventory.network.mode === "none") return undefined;
+    const next = "run `quorate reconcile`";
+    const stale = lines("bridge").find((address) => !Cidr.parse(podCidr).contains(address));
+    if (stale !== undefined) {
+        const cause = "the node's pods still use the subnet of a deleted Node";
+        return { rule: "stale-bridge", cause, evidence: [`cni0 has ${stale}, and the podCIDR is ${podCidr}`], next };
+    }
+    if (!lacksFlannel(node)) return undefined;
+    const cause = "flannel has not announced the node's subnet, so other nodes have no route to its pods";
+    return { rule: "flannel-annotations", cause, evidence: ["the Node lacks flannel's annotations"], next };
+};
+
 const routeMissing: Rule = ({ host, node, lines, cluster }) => {
     if (node === undefined || cluster.inventory.network.mode === "none") return undefined;
-    const missing = cluster.nodes.filter(
-        (other) =>
-            other !== node && isReady(other) && other.spec?.podCIDR && !lines("route").includes(other.spec.podCIDR),
-    );
+    const missing = cluster.nodes
+        .filter((other) => other !== node && isReady(other) && !lacksFlannel(other))
+        .filter(({ spec }) => spec?.podCIDR && !lines("route").includes(spec.podCIDR));
     if (missing.length === 0) return undefined;
     return {
         rule: "route-missing",
@@ -218,6 +233,7 @@ const RULES: readonly Rule[] = [
     clockSkew,
     cniMissing,
     sysctlOff,
+    registeredAgain,
     routeMissing,
     kernelError,
     notReady,

@@ -1,5 +1,5 @@
 # Compares a host with what its steps have recorded (steps.sh). Prints a line for each difference: kind, step, name, summary and a
-# diff in base64, separated by tabs. Changes nothing. Needs release.sh, missingPackages.sh and manifests.sh.
+# diff in base64, separated by tabs. Changes nothing. Needs release.sh, missingPackages.sh, manifests.sh and podSubnet.sh.
 set -uo pipefail
 baseline=/var/lib/quorate/baseline
 export KUBECONFIG=/etc/kubernetes/admin.conf
@@ -99,4 +99,9 @@ for list in "$baseline"/*.list; do
         esac
     done 3<"$list"
 done
+if [ -e /etc/cni/net.d/10-quorate.conflist ]; then
+    step=pod-network
+    has_pod_subnet
+    case $? in 1) report node "$node" "$why" ;; 2) report unknown "the pod network" "$why" ;; esac
+fi
 exit 0

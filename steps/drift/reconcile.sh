@@ -1,4 +1,5 @@
-# Runs the recorded $steps again, as pulumi up would, and starts $units. Needs release.sh, retry.sh, ownServers.sh and manifests.sh.
+# Runs the recorded $steps again, as pulumi up would, and starts $units. Needs release.sh, retry.sh, ownServers.sh, manifests.sh,
+# podSubnet.sh and rebuild_pod_network.
 set -euo pipefail
 baseline=/var/lib/quorate/baseline
 
@@ -43,11 +44,19 @@ has_restarted() {
     [ -n "$pid" ] && { [ "$(ps -o etimes= -p "$pid")" -le $((SECONDS - $2)) ] || ((SECONDS - $2 > 90)); }
 }
 
+repair_pod_network() {
+    local status=0 seconds=120
+    has_pod_subnet || status=$?
+    case $status in 0) return ;; 2) echo "cannot read the Node $node: $why" >&2; exit 1 ;; esac
+    rebuild_pod_network
+    retry $seconds 1 has_pod_subnet || { echo "timed out after $seconds s waiting for flannel; node $node: $why" >&2; exit 1; }
+}
+
 for step in "${steps[@]}"; do
-    if [ "$step" = found ]; then
-        (flock -w 600 9; restore_control_plane) 9>>/run/quorate.lock
-    else
-        bash -c 'script=$(<"$1"); eval "$script"' quorate "$baseline/$step.sh"
-    fi
+    case $step in
+        found) (flock -w 600 9; restore_control_plane) 9>>/run/quorate.lock ;;
+        pod-network) repair_pod_network ;;
+        *) bash -c 'script=$(<"$1"); eval "$script"' quorate "$baseline/$step.sh" ;;
+    esac
 done
 for unit in "${units[@]}"; do timeout 180 systemctl enable --now --quiet "$unit"; done

@@ -2,6 +2,12 @@ import { type HostFile, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 const SUBNET_FILE = "/run/flannel/subnet.env";
 
+/** flannel sets it on its Node at startup only. Other nodes have no route to the pods of a Node without it. */
+export const FLANNEL_ANNOTATION = "flannel.alpha.coreos.com/kube-subnet-manager";
+
+/** Restarts flannel, and rebuilds a pod network that does not have `subnet`; waits for `seconds`. */
+export const REBUILD_POD_NETWORK = loadScript(__dirname, "podNetwork.sh");
+
 /** The path units that are to be enabled and running on every node. */
 export const POD_NETWORK_UNITS: readonly string[] = ["quorate-cni.path", "quorate-cni-changed.path"];
 

@@ -13,6 +13,7 @@ import {
     MEMBER,
     memberProcess,
 } from "../members/memberProcess";
+import { REBUILD_POD_NETWORK } from "../network/podNetworkFiles";
 import {
     ADDONS,
     CLAIM,
@@ -146,7 +147,7 @@ export function recreateNodesScript(run: string): string {
 
 /** Restarts a node's flannel, and rebuilds its pod network if that has another subnet. */
 export function podNetworkScript(subnet: string): string {
-    return maintenanceScript("pod-network", { subnet, seconds: REGISTER_SECONDS }, RETRY, load("podNetwork.sh"));
+    return maintenanceScript("pod-network", { subnet, seconds: REGISTER_SECONDS }, RETRY, REBUILD_POD_NETWORK);
 }
 
 /**

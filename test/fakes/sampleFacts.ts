@@ -186,6 +186,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 kubeletVersion: "v1.36.3",
                 containerRuntimeVersion: "containerd://2.4.2",
             })),
+            withoutFlannel: [],
             podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `10.244.${index}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,

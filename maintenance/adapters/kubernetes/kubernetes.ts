@@ -1,5 +1,6 @@
 import type { V1DaemonSet, V1Lease, VersionInfo } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
+import { FLANNEL_ANNOTATION } from "../../../steps/network/podNetworkFiles";
 import type { LeaseFacts } from "../../cluster/leaders";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
@@ -41,6 +42,8 @@ export interface KubernetesFacts {
     readonly nodes: readonly NodeFacts[];
     /** By node. */
     readonly podCidrs: Readonly<Record<string, string | undefined>>;
+    /** Ready nodes that flannel has not annotated. */
+    readonly withoutFlannel: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly DaemonSetFacts[];
     /** Of kube-system: the cluster's DNS, and what else serves all. */
@@ -85,6 +88,7 @@ async function clusterFacts(api: ApiCaller): Promise<KubernetesFacts> {
     return {
         nodes: nodes.map(nodeFacts),
         podCidrs: Object.fromEntries(nodes.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.podCIDR])),
+        withoutFlannel: nodes.filter(lacksFlannel).map(({ metadata }) => metadata?.name ?? ""),
         daemonSets: daemonSets.map(daemonSetFacts),
         deployments: deployments.map(deploymentFacts),
         leases,
@@ -109,6 +113,12 @@ export function nodeFacts(node: Node): NodeFacts {
         kubeletVersion: node.status?.nodeInfo?.kubeletVersion ?? "",
         containerRuntimeVersion: node.status?.nodeInfo?.containerRuntimeVersion ?? "",
     };
+}
+
+/** Whether a Node is Ready with a podCIDR that flannel has not announced. A new node becomes Ready only after flannel has started. */
+export function lacksFlannel(node: Node): boolean {
+    const isAnnounced = node.metadata?.annotations?.[FLANNEL_ANNOTATION] !== undefined;
+    return nodeFacts(node).ready && node.spec?.podCIDR !== undefined && !isAnnounced;
 }
 
 /** What `quorate` reads from a Lease of a scheduler or controller manager. */

@@ -84,12 +84,20 @@ describe("configuration drift (F59, G1, G2)", function () {
         await healthy(lab);
     });
 
-    it("gives a deleted Node its labels and taints back, as quorate status advises", async () => {
+    it("gives a deleted Node its labels, taints and pod network back, as quorate status advises", async () => {
         await lab.on("cp1", `${KUBECTL} delete node w2`);
         assert.match((await lab.quorate("status")).stdout, /no such node[^]*restart\s+kubelet[^]*quorate\s+reconcile/);
         await lab.on("w2", "systemctl restart kubelet");
+        await untilPrinted("w2 to register", 60_000, () => lab.kubectl("get", "node", "w2"), / Ready /);
+        assert.match((await lab.quorate("status")).stdout, /w2: its pod network is broken[^]*quorate\s+reconcile/);
+        const [{ subject, next }] = JSON.parse((await lab.quorate("doctor", "-o", "json")).stdout).findings;
+        assert.deepEqual([subject, next], ["node w2", "run `quorate reconcile`"]);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await healthy(lab);
+        await untilPrinted("doctor to find nothing", 120_000, () => lab.quorate("doctor"), /./);
+        const pods = `${KUBECTL} get pods -l app.kubernetes.io/name=web --field-selector spec.nodeName=w2 -o 'jsonpath={range .items[*]}{.status.podIP}:{..containerPort}/hostname {end}'`;
+        const fromOtherNode = () => lab.login("root", "cp1", `curl -sS --fail-early --max-time 2 $(${pods})`);
+        await untilPrinted("the pods on w2 to respond", 60_000, fromOtherNode, /^web-/);
         await noDrift(lab);
     });
 

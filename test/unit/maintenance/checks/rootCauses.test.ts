@@ -356,6 +356,12 @@ describe("status with a node where pods cannot start", () => {
             assert.match(onlyProblem(changes), /^PROBLEM w2: .*cni0 has 10\.244\.9\.1.*podCIDR 10\.244\.\d\.0\/24/);
     });
 
+    it("names a Node that flannel has not annotated, unless another plugin provides the network", () => {
+        const registered = kubernetes(() => ({ withoutFlannel: ["w2"] }));
+        assert.match(onlyProblem([registered]), /^PROBLEM w2: .*lacks flannel's annotations.*quorate reconcile/);
+        assert.deepEqual(diagnosed([registered, () => ({ podBridges: {} })]).report.findings, []);
+    });
+
     it("names the node once, with the kubelet's reason", () => {
         const problem = onlyProblem([stuck(2, "shop/web-1", "shop/web-2")]);
         assert.match(problem, /^PROBLEM w2: .*shop\/web-1 and 1 more.*no IP addresses available/);

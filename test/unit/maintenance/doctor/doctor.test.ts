@@ -7,6 +7,7 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 
 const NOW = Date.parse("2026-11-21T12:00:00Z");
 const READY = [{ type: "Ready", status: "True" }];
+const FLANNEL = { "flannel.alpha.coreos.com/kube-subnet-manager": "true" };
 const probes = { log: async () => ["the last line"], refuses: async () => false };
 
 function pod(namespace, name, labels, status = {}, metadata = {}) {
@@ -63,6 +64,25 @@ describe("quorate doctor", () => {
             assert.deepEqual(
                 found.map(({ subject, rule, affects }) => [subject, rule, affects]),
                 [["node w1", rule, ["pod shop/web-0"]]],
+            );
+        });
+    }
+
+    for (const [rule, annotations, lines] of [
+        ["flannel-annotations", {}, { bridge: ["10.244.1.1"] }],
+        ["stale-bridge", FLANNEL, { bridge: ["10.244.9.1"] }],
+    ] as const) {
+        it(`names ${rule} on a Node that has registered again, and not the other nodes' routes`, async () => {
+            const examined = cluster({ lines: { ...lines, route: ["10.244.2.0/24"] } });
+            examined.hosts.w2.lines.route = annotations === FLANNEL ? ["10.244.1.0/24"] : [];
+            examined.nodes = [annotations, FLANNEL].map((annotations, index) => ({
+                metadata: { name: `w${index + 1}`, annotations },
+                spec: { podCIDR: `10.244.${index + 1}.0/24` },
+                status: { conditions: READY },
+            }));
+            assert.deepEqual(
+                (await diagnose(examined, [], probes)).map(({ subject, rule, next }) => [subject, rule, next]),
+                [["node w1", rule, "run `quorate reconcile`"]],
             );
         });
     }

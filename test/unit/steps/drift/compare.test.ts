@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
 import { gatherDrift } from "../../../../maintenance/facts/gatherDrift";
 import { renderFinalize } from "../../../../steps/controlPlane/controlPlaneScripts";
-import { COMPARE } from "../../../../steps/drift/driftScripts";
+import { COMPARE, reconcileScript } from "../../../../steps/drift/driftScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
@@ -69,6 +69,53 @@ describe("a host's comparison with its baseline", () => {
         apply({ body: "declares objects /etc/open.conf" });
         host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
         assert.deepEqual(compared(), { drift: [], unknown: ["w1: /etc/open.conf: connection refused"] });
+    });
+});
+
+describe("the pod network of a Node that has registered again", () => {
+    const host = bashHost();
+    const ANNOTATIONS = { "flannel.alpha.coreos.com/kube-subnet-manager": "true" };
+    const node = (annotations) => JSON.stringify({ metadata: { annotations }, spec: { podCIDR: "10.244.3.0/24" } });
+    const compared = () => parseComparison("w1", host().run(COMPARE).stdout);
+
+    beforeEach(() => {
+        host().step({ step: "prepare", hasBaseline: true });
+        host().write("/var/lib/quorate/owner", "cluster=sample\nhost=w1\n");
+        host().write("/etc/cni/net.d/10-quorate.conflist", "");
+        host().write("/run/flannel/subnet.env", "FLANNEL_SUBNET=10.244.3.1/24\n");
+        host().fake("kubectl", `cat ${host().at("/node")}`);
+        host().fake("pkill", `echo '${node(ANNOTATIONS)}' >${host().at("/node")}`);
+        const bridge = host().at("/bridge");
+        host().fake("ip", `case $* in *show*) cat ${bridge} ;; *delete*) rm ${bridge} ;; esac`);
+        host().fake("systemctl");
+    });
+
+    for (const [summary, annotations, bridge, keepsBridge] of [
+        [/lacks flannel's annotations/, {}, "10.244.3.1/24", true],
+        [/cni0 has 10.244.9.1.*restarts its pods/, ANNOTATIONS, "10.244.9.1/24", false],
+    ] as const) {
+        it(`is shown and repaired: ${summary.source}`, () => {
+            host().write("/node", node(annotations));
+            host().write("/bridge", `7: cni0    inet ${bridge} scope global cni0\n`);
+            const [drift] = compared().drift;
+            assert.match(drift?.summary ?? "", summary);
+            const { code, stderr } = host().run(reconcileScript([drift.step], []));
+            assert.equal(code, 0, stderr);
+            assert.deepEqual(compared(), { drift: [], unknown: [] });
+            assert.equal(host().exists("/bridge"), keepsBridge);
+        });
+    }
+
+    it("is unknown, and not repaired, if the API is unreachable", () => {
+        host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
+        assert.deepEqual(compared(), { drift: [], unknown: ["w1: the pod network: connection refused"] });
+        assert.equal(host().run(reconcileScript(["pod-network"], [])).code, 1);
+        assert.doesNotMatch(host().calls().join(), /pkill/);
+    });
+
+    it("is not reported while the Node is missing", () => {
+        host().fake("kubectl", `echo 'Error from server (NotFound): nodes "w1" not found' >&2; exit 1`);
+        assert.deepEqual(compared(), { drift: [], unknown: [] });
     });
 });
 
