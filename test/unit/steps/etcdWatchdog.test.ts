@@ -29,10 +29,11 @@ describe("the etcd watchdog", () => {
         }
         host().fake("curl", `url=\${*: -1}; cat ${host().at("/run")}/$round/\${url##*/}`);
         host().fake("nft", `cat >${host().at("/run")}/$round/rules`);
-        host().fake("ss");
+        host().fake("ss", `echo '0 0 10.0.0.9:40001 10.0.0.2:2379 users:(("etcdctl",pid=7,fd=3))'`);
         const clock = `export round=0; sleep() { :; }; wait() { ((++round < ${rounds.length})); }; set -- 1`;
         assert.equal(host().run(`${clock}\n${program.content}`).stderr, "");
-        const ejected = (rules) => [...rules.matchAll(/0\.(\d) \. 2379 timeout 5s/g)].map(([, member]) => member);
+        const ejected = (rules) =>
+            [...rules.matchAll(/0\.(\d) tcp dport 2379 .*meta time < \d+ reject/g)].map(([, member]) => member);
         return rounds
             .map((_, round) => `/run/${round}/rules`)
             .map((file) => (host().exists(file) ? ejected(host().read(file)).join() || "none" : "-"))
@@ -48,14 +49,19 @@ describe("the etcd watchdog", () => {
         ["lets an ejection expire when the majority is lost", "T.. T.. TT. TT.", "- 1 - -"],
         ["ejects two of five members", "T...T T...T", "- 1,5"],
         ["ejects none of the two members that a recovery has left", "T. T. T.", "- - -"],
-        ["waits longer for a defragmentation", "..D ..D ..D ..D ..D ..D ..D ..D", "- - - - - - 3 3"],
+        ["waits longer for a defragmentation", "..D ..D ..D ..T ..D ..D ..D ..D", "- - - - - - 3 3"],
+        ["forgets a defragmentation once the member is ready", "..D ..D ... ..T ..T", "- - - - 3"],
     ]) {
         it(behavior, () => assert.equal(ejections(probes), expected));
     }
 
-    it("blocks new connections before it closes those to the member", () => {
+    it("blocks new connections before it closes those to the member, and spares a snapshot in progress", () => {
         ejections(".T. .T.");
-        assert.match(host().calls().slice(-2).join("\n"), /^nft .*\nss --kill .* dst 10\.0\.0\.2:2379$/);
+        assert.match(
+            host().calls().slice(-2).join("\n"),
+            /^nft .*\nss --kill .* dst 10\.0\.0\.2:2379 and sport != :40001$/,
+        );
+        assert.match(host().read("/run/1/rules"), /sport 40001 accept[^]*reject/);
     });
 
     it("waits as long as a raised election timeout", () => {
