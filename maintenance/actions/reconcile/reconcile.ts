@@ -9,6 +9,7 @@ import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
 import { judge, sentence } from "../../checks/judge";
 import { virtualAddress } from "../../checks/virtualAddress";
+import type { ServerView } from "../../cluster/balancers";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Drift, DriftControl } from "../../cluster/drift";
 import type { Action } from "../../engine/action";
@@ -41,11 +42,25 @@ interface Problem {
     readonly suspects: readonly string[];
 }
 
-async function problemsOf({ inventory, ports }: Omit<ReconcileContext, "settings">): Promise<Problem[]> {
+/** A node's ingress controller cannot run without the node's labels, which another host applies. */
+function excuseUnlabelled(server: ServerView, pending: readonly Drift[]): ServerView {
+    const isUnlabelled = pending.some(({ name }) => name === `Node ${server.host}`);
+    return server.purpose === "ingress" && isUnlabelled ? { ...server, up: true } : server;
+}
+
+/** @param pending the drift that is still to be repaired */
+async function problemsOf(
+    { inventory, ports }: Omit<ReconcileContext, "settings">,
+    pending: readonly Drift[] = [],
+): Promise<Problem[]> {
     try {
         const facts = await gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
         const balancers = inventory.loadBalancers.map(({ host }) => host);
-        return judge(HEALTH, { ...facts, runId: "", going: [] }).map((finding) => {
+        const views = facts.balancers.map((view) => ({
+            ...view,
+            servers: view.servers.map((server) => excuseUnlabelled(server, pending)),
+        }));
+        return judge(HEALTH, { ...facts, balancers: views, runId: "", going: [] }).map((finding) => {
             const { check, subject, host = subject } = finding;
             const named = check === virtualAddress.name ? balancers : [host, subject];
             return { check, text: sentence(finding), suspects: named.filter((name) => !(name in facts.unreachable)) };
@@ -64,13 +79,19 @@ function isDown(host: string, problems: readonly Problem[], drift: readonly Drif
 }
 
 /** @param excused the hosts whose problems do not count */
-function awaitHealth(scope: Scope, deadline: Duration, excused: (problems: Problem[]) => readonly string[]) {
+function awaitHealth(
+    scope: Scope,
+    deadline: Duration,
+    unrepaired: readonly string[],
+    excused: (problems: Problem[]) => readonly string[],
+) {
+    const pending = scope.settings.drift.filter(({ host }) => unrepaired.includes(host));
     return until({
         what: "the cluster to be healthy",
         deadline,
         clock: scope.ports.clock,
         async observe() {
-            const problems = await problemsOf(scope);
+            const problems = await problemsOf(scope, pending);
             const hosts = excused(problems);
             return problems.filter(({ suspects }) => !suspects.some((host) => hosts.includes(host)));
         },
@@ -94,7 +115,7 @@ const gate: Phase<Scope> = {
             name,
             ...(isDown(name, problems, scope.settings.drift) ? laterHosts(scope) : []),
         ];
-        await awaitHealth(scope, SETTLE, excused).catch((error: unknown) => {
+        await awaitHealth(scope, SETTLE, [name, ...laterHosts(scope)], excused).catch((error: unknown) => {
             if (!(error instanceof DeadlineError)) throw error;
             const next = `nothing was changed on it; fix this, then run \`${COMMAND}\` again`;
             throw new RefusedError(`repair of ${name}`, [error.lastObservation], next);
@@ -120,9 +141,8 @@ const verify: Phase<Scope> = {
     title: ({ host }) => `check that ${host.name} is healthy, and has no drift left`,
     async run(scope) {
         const { host, ports, settings } = scope;
-        await awaitHealth(scope, SETTLE.times(3), () =>
-            laterHosts(scope).filter((later) => settings.down.includes(later)),
-        );
+        const later = laterHosts(scope);
+        await awaitHealth(scope, SETTLE.times(3), later, () => later.filter((name) => settings.down.includes(name)));
         const { drift, unknown } = await ports.drift.compare(host.name);
         const planned = settings.drift.filter((each) => each.host === host.name).map(({ name }) => name);
         const left = drift

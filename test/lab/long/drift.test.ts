@@ -101,6 +101,18 @@ describe("configuration drift (F59, G1, G2)", function () {
         await noDrift(lab);
     });
 
+    it("restores the deleted Node of an ingress host", async () => {
+        await lab.on("cp1", `${KUBECTL} delete node cp2`);
+        await lab.on("cp2", "systemctl restart kubelet");
+        await untilPrinted("cp2 to register", 60_000, () => lab.kubectl("get", "node", "cp2"), / Ready /);
+        const servers = () => lab.login("root", "lb1", "echo 'show stat' | socat - /run/haproxy/admin.sock");
+        await untilPrinted("its ingress to stop", 120_000, servers, /^ingress-http,cp2,.*,DOWN,/m);
+        await succeeds(lab.quorate("reconcile", "--no-probe"));
+        await healthy(lab);
+        await noDrift(lab);
+        await untilPrinted("doctor to find nothing", 120_000, () => lab.quorate("doctor"), /./);
+    });
+
     it("fails pulumi up while HAProxy cannot bind a new port, and succeeds once it can", async () => {
         await lab.on("lb1", "systemd-run --unit squatter socat TCP-LISTEN:8099,fork /dev/null");
         const ingress = (c) => [...c.endpoint.ingress, { name: "taken", port: 8099 }];

@@ -37,7 +37,7 @@ describe("quorate reconcile", () => {
         const cluster = { inventory, ports: () => ports, drift: () => drift, laneSources: () => sources };
         const reconcile = () => run(reconcileJob(cluster, io), { io, stop: new StopRequest() });
         const breakHost = (host) => (world.hosts.get(host).readyAt = Infinity);
-        return { reconcile, repaired, drift, breakHost };
+        return { reconcile, repaired, drift, breakHost, world };
     }
 
     it("repairs hosts that are out of service first, and control planes last", async () => {
@@ -53,6 +53,39 @@ describe("quorate reconcile", () => {
         breakHost("cp2");
         assert.equal(await reconcile(), 4);
         assert.deepEqual(repaired, []);
+    });
+
+    /** cp2 has lost the label that its ingress controller needs, and cp1 applies the labels. */
+    function withoutLabel(...hosts) {
+        const all = setUp("cp1", ...hosts);
+        const { compare, repair } = all.drift;
+        const label = { kind: "object", name: "Node cp2", step: "nodes" };
+        all.world.hosts.get("cp2").ingressReadyAt = Infinity;
+        all.drift.compare = async (host) => ({
+            drift: (await compare(host)).drift.map((each) => ({ ...each, ...(host === "cp1" && label) })),
+            unknown: [],
+        });
+        all.drift.repair = async (host) => {
+            await repair(host);
+            if (host === "cp1") all.world.hosts.get("cp2").ingressReadyAt = 0;
+        };
+        return { ...all, keepIngressDown: () => (all.drift.repair = repair) };
+    }
+
+    for (const others of [[], ["cp2"]]) {
+        it(`restores the labels of a node whose ingress is down, ${others.length ? "with" : "without"} drift of its own`, async () => {
+            const { reconcile, repaired } = withoutLabel(...others);
+            assert.equal(await reconcile(), 0);
+            assert.deepEqual(repaired, [...others, "cp1"]);
+        });
+    }
+
+    it("excuses only the ingress of that node, and only until its labels are restored", async () => {
+        const [down, unrepaired] = [withoutLabel(), withoutLabel()];
+        down.breakHost("cp2");
+        assert.equal(await down.reconcile(), 4);
+        unrepaired.keepIngressDown();
+        await assert.rejects(unrepaired.reconcile(), /ingress-http\/cp2 is down/);
     });
 
     it("stops at a host whose drift is still there after its repair", async () => {
