@@ -13,7 +13,8 @@ const CONNECTION_VARIABLES = [
     ["HTTP2_READ_IDLE_TIMEOUT_SECONDS", 30],
     ["HTTP2_PING_TIMEOUT_SECONDS", 15],
 ] as const;
-const API_SERVER = /kind:\s*["']?ClusterConfiguration\b|kube-apiserver\b[^]*--etcd-servers/;
+/** The manifest's file name does not count: a script may only read it. */
+const API_SERVER = /kind:\s*["']?ClusterConfiguration\b|kube-apiserver\b(?!\.ya?ml)[^]*--etcd-servers/;
 /** As for etcd on a host of its own: kubeadm is given a configuration there, too, and starts nothing. */
 const MAKES_CERTIFICATES = /\bkubeadm\s+init\s+phase\s+certs\b/;
 const STARTS = /\bkubeadm\s+(?:join|init(?!\s+phase\s+certs))\b/;

@@ -134,6 +134,17 @@ describe("shutdown-outlasts-checks", () => {
         assertFindings(shutdownOutlastsChecks, [file("lb1", haproxy()), command("e1", { create: member })], []);
     });
 
+    it("tells a script that reads the manifest from one that writes it", () => {
+        const path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+        const running = (create) => [file("lb1", haproxy()), command("cp1", { create })];
+        assertFindings(shutdownOutlastsChecks, running(`cat ${path} | grep -- --etcd-servers`), []);
+        assertFindings(
+            shutdownOutlastsChecks,
+            running(`cat >${path} <<END\n- kube-apiserver\n- --etcd-servers=https://127.0.0.1:2379\nEND`),
+            [/shutdown-delay-duration is 0s/],
+        );
+    });
+
     it("says nothing without a balancer, and nothing of intervals that cannot be read", () => {
         assertFindings(shutdownOutlastsChecks, stack("1s").slice(1), []);
         assertFindings(shutdownOutlastsChecks, stack("1s", "check inter $INTERVAL fall 2"), []);
