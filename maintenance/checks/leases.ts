@@ -28,6 +28,11 @@ export function leaseAge(lease: LeaseFacts, now: Date): number | undefined {
     return Math.max(0, Math.round((now.getTime() - lease.renewedAt.getTime()) / 1000));
 }
 
+/** Whether a leader keeps renewing it. */
+export function isRenewed(lease: LeaseFacts, now: Date): boolean {
+    return (leaseAge(lease, now) ?? Infinity) <= lease.durationSeconds * GRACE_FACTOR;
+}
+
 function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] {
     const expected = `a holder on a control plane, renewed within ${lease.durationSeconds} s`;
     const fault = (found: string, next: string) => [problem({ subject: lease.name, found, expected, next })];
@@ -42,7 +47,7 @@ function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] 
             "find out what else runs it; only declared control planes should",
         );
     }
-    if (age <= lease.durationSeconds * GRACE_FACTOR) return [];
+    if (isRenewed(lease, facts.observedAt)) return [];
     const found = `${host} holds its lease but has not renewed it for ${age} s`;
     const next = `check the ${lease.name} static pods on every control plane`;
     return [problem({ subject: lease.name, host, found, expected, next })];

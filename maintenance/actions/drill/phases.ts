@@ -5,6 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
+import { isRenewed } from "../../checks/leases";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { FaultControl } from "../../cluster/faults";
 import type { LockstepSequence } from "../../engine/action";
@@ -239,11 +240,22 @@ async function unreadyPods(hosts: readonly string[], { inventory, ports }: Drill
     return (await Promise.all(nodes.map(({ name }) => ports.nodes.unreadyWork(name)))).flat();
 }
 
-async function unrecovered({ hosts, before, unreadyBefore }: Trial, scope: Scope<DrillContext>): Promise<string[]> {
+/** The Lease of a leader that the fault killed stays valid for a while, so only a later renewal shows a leader. */
+function leaderless({ before, clearedAt = 0 }: Trial, { leases }: DrillFacts): string[] {
+    const hadLeader = (name: string) =>
+        before?.leases.some((lease) => lease.name === name && isRenewed(lease, before.observedAt));
+    return leases
+        .filter(({ name, renewedAt }) => hadLeader(name) && (renewedAt?.getTime() ?? 0) < clearedAt)
+        .map(({ name }) => `no ${name} has renewed its Lease since the fault`);
+}
+
+async function unrecovered(trial: Trial, scope: Scope<DrillContext>): Promise<string[]> {
+    const { hosts, before, unreadyBefore } = trial;
     const [facts, pods] = await Promise.all([gatherDrillFacts(scope), unreadyPods(hosts, scope)]);
     // An autoscaler may have removed replicas for good, so two are enough.
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];
-    return [...objections(facts, []), ...pods.filter((pod) => !unreadyBefore?.includes(pod)), ...replicas];
+    const unready = pods.filter((pod) => !unreadyBefore?.includes(pod));
+    return [...objections(facts, []), ...leaderless(trial, facts), ...unready, ...replicas];
 }

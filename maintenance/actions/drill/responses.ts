@@ -1,6 +1,6 @@
 import { PRESETS } from "../../../model/cluster/failureDetection";
 import type { ClusterInventory } from "../../../model/inventory";
-import { GRACE_FACTOR, holderHost, leaseAge } from "../../checks/leases";
+import { holderHost, isRenewed } from "../../checks/leases";
 import { settableBalancers } from "../../cluster/balancers";
 import type { LaneSources } from "../../cluster/laneSources";
 import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
@@ -64,8 +64,7 @@ const ALL = {
         },
         cause({ target, before }) {
             const lease = leaseOf(before.leases, target);
-            const age = lease && leaseAge(lease, before.observedAt);
-            if (lease !== undefined && age !== undefined && age <= lease.durationSeconds * GRACE_FACTOR)
+            if (lease !== undefined && isRenewed(lease, before.observedAt))
                 return `its Lease lasts ${lease.durationSeconds} s; check leaderElection.leaseDuration, and that ${target} runs on the other control planes`;
             return `leader election is off: no ${target} renewed the Lease even before the fault; check its --leader-elect flag: \`quorate diff\``;
         },

@@ -119,6 +119,21 @@ describe("quorate drill", () => {
         assert.equal(await drill(["memory-pressure"]), 1);
     });
 
+    it("waits until a leader renews its Lease after the fault, unless none did before", async () => {
+        const exitCode = (isRenewed) => {
+            const { drill, calls, ports } = setUp();
+            let renewedAt = new Date(ports.clock.now().getTime() - 3_600_000);
+            ports.leaders.leases = async () => {
+                if (isRenewed(calls)) renewedAt = ports.clock.now();
+                return [{ name: "kube-scheduler", holder: "cp1_77", renewedAt, durationSeconds: 15 }];
+            };
+            return drill(["control-planes-restarted"]);
+        };
+        assert.equal(await exitCode(() => true), 0);
+        assert.equal(await exitCode(() => false), 0);
+        assert.equal(await exitCode((calls) => calls.length === 0), 1);
+    });
+
     it("lets a lasting fault outlive its limits, so that its end hides no failure", () => {
         for (const drill of DRILLS.filter(({ fault }) => !["kill", "reset"].includes(fault.kind))) {
             const { wholeSeconds } = lifetimeOf(drill, sampleInventory());
