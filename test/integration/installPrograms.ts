@@ -11,7 +11,7 @@ async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await snapshotTools();
     await sshdRoot();
-    for (const artifact of clusterArtifacts.filter(({ name }) => name === "kubernetes")) {
+    for (const artifact of clusterArtifacts.filter(({ name }) => ["kubernetes", "skipper"].includes(name))) {
         await ensureArtifact(artifact, new Progress());
     }
     await ensureS3Server();
