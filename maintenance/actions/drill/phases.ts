@@ -217,12 +217,20 @@ function recover(trial: Trial): DrillPhase {
         async run(scope) {
             const { clock } = scope.ports;
             let since: number | undefined;
+            let first: DrillFacts | undefined;
+            const problems = async () => {
+                const [facts, pods] = await Promise.all([gatherDrillFacts(scope), unreadyPods(trial.hosts, scope)]);
+                first ??= facts;
+                // A leader renews every few seconds, which is no part of the recovery time.
+                const isDue = clock.now().getTime() - first.observedAt.getTime() >= STEADY.milliseconds;
+                return [...unrecovered(trial, facts, pods), ...(isDue ? leaderless(trial, first, facts) : [])];
+            };
             await until({
                 what: "the cluster to be healthy after the fault",
                 deadline: scope.settings.recoverTimeout,
                 clock,
                 async observe() {
-                    const found = await unrecovered(trial, scope).catch((error: unknown) => [errorLine(error)]);
+                    const found = await problems().catch((error: unknown) => [errorLine(error)]);
                     since = found.length > 0 ? undefined : (since ?? clock.now().getTime());
                     return found;
                 },
@@ -240,22 +248,22 @@ async function unreadyPods(hosts: readonly string[], { inventory, ports }: Drill
     return (await Promise.all(nodes.map(({ name }) => ports.nodes.unreadyWork(name)))).flat();
 }
 
-/** The Lease of a leader that the fault killed stays valid for a while, so only a later renewal shows a leader. */
-function leaderless({ before, clearedAt = 0 }: Trial, { leases }: DrillFacts): string[] {
-    const hadLeader = (name: string) =>
-        before?.leases.some((lease) => lease.name === name && isRenewed(lease, before.observedAt));
-    return leases
-        .filter(({ name, renewedAt }) => hadLeader(name) && (renewedAt?.getTime() ?? 0) < clearedAt)
-        .map(({ name }) => `no ${name} has renewed its Lease since the fault`);
+/**
+ * The Lease of a leader that the fault killed stays valid for a while, so only a renewal shows a leader.
+ * @param first the first reading after the fault; the time of the fault is from another machine's clock
+ */
+function leaderless({ before }: Trial, first: DrillFacts, now: DrillFacts): string[] {
+    const renewal = (name: string, { leases }: DrillFacts) =>
+        leases.find((lease) => lease.name === name)?.renewedAt?.getTime();
+    return (before?.leases.filter((lease) => isRenewed(lease, before.observedAt)) ?? [])
+        .filter(({ name }) => renewal(name, now) === renewal(name, first))
+        .map(({ name }) => `no ${name} has renewed its Lease yet`);
 }
 
-async function unrecovered(trial: Trial, scope: Scope<DrillContext>): Promise<string[]> {
-    const { hosts, before, unreadyBefore } = trial;
-    const [facts, pods] = await Promise.all([gatherDrillFacts(scope), unreadyPods(hosts, scope)]);
+function unrecovered({ before, unreadyBefore }: Trial, facts: DrillFacts, pods: readonly string[]): string[] {
     // An autoscaler may have removed replicas for good, so two are enough.
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];
-    const unready = pods.filter((pod) => !unreadyBefore?.includes(pod));
-    return [...objections(facts, []), ...leaderless(trial, facts), ...unready, ...replicas];
+    return [...objections(facts, []), ...pods.filter((pod) => !unreadyBefore?.includes(pod)), ...replicas];
 }

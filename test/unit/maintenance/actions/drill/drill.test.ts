@@ -124,7 +124,8 @@ describe("quorate drill", () => {
             const { drill, calls, ports } = setUp();
             let renewedAt = new Date(ports.clock.now().getTime() - 3_600_000);
             ports.leaders.leases = async () => {
-                if (isRenewed(calls)) renewedAt = ports.clock.now();
+                // The control plane's clock is ahead.
+                if (isRenewed(calls)) renewedAt = new Date(ports.clock.now().getTime() + 20_000);
                 return [{ name: "kube-scheduler", holder: "cp1_77", renewedAt, durationSeconds: 15 }];
             };
             return drill(["control-planes-restarted"]);
