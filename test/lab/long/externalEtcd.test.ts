@@ -23,18 +23,19 @@ describe("a cluster with etcd on hosts of its own", function () {
     }
 
     it("ejects a hung member, and unblocks it even if the watchdog has stopped", async () => {
-        const onCp1 = (command) => () => lab.login("root", "cp1", command);
-        const connections = onCp1("ss -Htnp state established dst 10.89.0.16:2379 | grep -c kube-apiserver || true");
-        await untilPrinted("connections to e2", 60_000, connections, /^[1-9]/);
+        const connections = (host) => () =>
+            lab.login("root", host, "ss -Htnp state established dst 10.89.0.16:2379 | grep -c kube-apiserver || true");
+        await untilPrinted("connections to e2", 60_000, connections("cp1"), /^[1-9]/);
         await lab.on("e2", "systemctl kill --signal=STOP quorate-etcd");
         try {
-            await untilPrinted("the connections to e2 to close", 15_000, connections, /^0/);
+            for (const host of ["cp1", "cp2"])
+                await untilPrinted(`${host} to eject e2`, 15_000, connections(host), /^0/);
             for (let index = 0; index < 9; index++) await kubectlOk(lab, "create", "configmap", `ejected-${index}`);
             await lab.on("cp1", "systemctl stop quorate-etcd-watchdog");
         } finally {
             await lab.on("e2", "systemctl kill --signal=CONT quorate-etcd");
         }
-        await untilPrinted("new connections to e2", 60_000, connections, /^[1-9]/);
+        await untilPrinted("new connections to e2", 60_000, connections("cp1"), /^[1-9]/);
         assert.match((await lab.quorate("diff")).stdout, /unit quorate-etcd-watchdog.service is inactive/);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");
