@@ -52,7 +52,7 @@ export function skipperArgs(
             "-timeout-backend=1500ms",
             "-kubernetes-default-lb-algorithm=powerOfRandomNChoices",
             // A retry may pick another lost pod. So a pod that left most requests unanswered gets as little as a tenth of its share.
-            // The period is longer than the connect timeout, so that this tenth keeps it marked.
+            // A period without a finished request clears the mark, so it is longer than the connect timeout.
             "-passive-health-check=period=2s,min-requests=0,min-drop-probability=0.5,max-drop-probability=0.9",
             "-wait-first-route-load",
             // Answered by CoreDNS pods, of which at least one is on another node: DNS, kube-proxy and pod network all work.
