@@ -27,6 +27,15 @@ probe() {
     request --parallel --parallel-immediate --write-out '%{url} %{exitcode} %{http_code} %{time_total}\n' "${transfers[@]}"
 }
 
+# close_if_stalled ADDRESS:PORT: after a network outage, TCP's backoff stalls connections for up to as long again, while the API server
+# is ready. The member's end stalls too, which is invisible here, so one stalled connection stands for all.
+close_if_stalled() {
+    local backoff='timer:\((on|persist),[^,]*,([4-9]|[0-9]{2})\)'
+    [[ $(timeout 5 ss -Htno state established dst "$1") =~ $backoff ]] || return
+    echo "etcd member $1 is reachable again; closing its stalled connections"
+    timeout 5 ss --kill -tn state established dst "$1" >/dev/null 2>&1
+}
+
 # find_unresponsive URL...: sets `unresponsive`. Fails unless a majority responds in half the timeout; otherwise there is an
 # election, or this host is slow.
 find_unresponsive() {
@@ -36,6 +45,7 @@ find_unresponsive() {
         # A member that refuses connections may be shutting down gracefully, and the API server notices that itself.
         case "$result $status" in
             "0 200")
+                ((${timeouts[$url]-0} < threshold)) || close_if_stalled "${url#https://}"
                 timeouts[$url]=0 thresholds[$url]=$threshold
                 prompt=$((prompt + (10#${duration/[.,]/} < seconds * 500000)))
                 ;;
@@ -84,7 +94,7 @@ check() {
     find_unresponsive "${members[@]}" || { log_change "no majority of etcd responds in time; if this lasts, run quorate status"; return; }
     [ -z "${unresponsive[*]}$ejected" ] || eject "${unresponsive[@]}" || return
     ejected=${unresponsive[*]}
-    log_change "ejected etcd members: ${ejected:-none}"
+    log_change "a majority of etcd responds; ejected members: ${ejected:-none}"
 }
 
 ejected='' logged=''

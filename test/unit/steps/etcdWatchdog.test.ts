@@ -18,7 +18,7 @@ describe("the etcd watchdog", () => {
     const host = bashHost();
 
     /** Each word is a probe, with a letter for each member. Returns the members that each probe ejects, `none`, or `-` for no change. */
-    function ejections(probes: string): string {
+    function ejections(probes: string, timer = "keepalive,9sec,0"): string {
         const rounds = probes.split(" ").map((round) => [...round]);
         const urls = rounds[0].map((_, index) => `https://10.0.0.${index + 1}:2379`);
         host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", `    - --etcd-servers=${urls}\n    - --v=1\n`);
@@ -29,7 +29,7 @@ describe("the etcd watchdog", () => {
         }
         host().fake("curl", `url=\${*: -1}; cat ${host().at("/run")}/$round/\${url##*/}`);
         host().fake("nft", `cat >${host().at("/run")}/$round/rules`);
-        host().fake("ss", `echo '0 0 10.0.0.9:40001 10.0.0.2:2379 users:(("etcdctl",pid=7,fd=3))'`);
+        host().fake("ss", `echo '0 0 10.0.0.9:40001 10.0.0.2:2379 users:(("etcdctl",pid=7,fd=3)) timer:(${timer})'`);
         const clock = `export round=0; sleep() { :; }; wait() { ((++round < ${rounds.length})); }; set -- 1`;
         assert.equal(host().run(`${clock}\n${program.content}`).stderr, "");
         const ejected = (rules) =>
@@ -63,6 +63,19 @@ describe("the etcd watchdog", () => {
         );
         assert.match(host().read("/run/1/rules"), /sport 40001 accept[^]*reject/);
     });
+
+    for (const [behavior, probes, timer, closed] of [
+        ["closes connections once, after a network outage", "TTT TTT ... ...", "on,12sec,6", 3],
+        ["closes connections whose packets this host dropped", "TTT TTT ...", "persist,2.1sec,4", 3],
+        ["keeps connections while the network is down", "TTT TTT TTT", "on,12sec,6", 0],
+        ["keeps connections to members that were only slow", "TTT TTT ...", "on,200ms,1", 0],
+    ]) {
+        it(behavior, () => {
+            ejections(probes, timer);
+            const calls = host().calls();
+            assert.equal(calls.filter((call) => call.startsWith("ss --kill")).length, closed);
+        });
+    }
 
     it("waits as long as a raised election timeout", () => {
         const [, unit] = renderEtcdWatchdog(configWith((input) => (input.etcd = { electionTimeout: "2500ms" }))).files!;
