@@ -35,8 +35,11 @@ export async function diagnose(
     const hosts = hostDiagnoses(cluster);
     const hostOf = (name: string | undefined) => hosts.find(({ subject }) => subject.split(" ")[1] === name);
     const problems = status.filter(({ severity, causedBy }) => severity === "problem" && causedBy === null);
-    const unexplained = problems.filter(({ subject, host = subject }) => hostOf(host) === undefined).map(fromStatus);
-    const platform = unexplained.filter(({ rule }) => !SYMPTOMS.includes(rule));
+    const unexplained = problems.filter(({ subject, host = subject }) => hostOf(host) === undefined);
+    const platform = unexplained.filter(({ check }) => !SYMPTOMS.includes(check)).map(fromStatus);
+    const symptoms = unexplained
+        .filter(({ check, subject, host = subject }) => SYMPTOMS.includes(check) && isWanted(`node ${host}`))
+        .map(fromStatus);
     const pods = await podDiagnoses(cluster, probes, isWanted, hostOf);
     const dns = dnsCause(cluster);
     const services = await Promise.all(
@@ -59,8 +62,9 @@ export async function diagnose(
         ),
         ...services.flat(),
     ];
-    if (found.length > 0) return found;
-    return [...(focus ? [] : unexplained), ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)])];
+    // A finding about a pod or a Service does not account for a missing Node.
+    if (found.length > 0) return [...found, ...symptoms.filter(({ rule }) => rule === "nodes")];
+    return [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)])];
 }
 
 function isBeside(subject: string, [service = ""]: readonly string[] = []): boolean {
@@ -73,7 +77,7 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
     const refuse = (message: string) => new ConfigError("command line", [{ path: `${kind} ${name}`, message }]);
     if (kind === "node") {
         if (cluster.inventory.hosts.some((host) => host.name === name)) return [`node ${name}`, `host ${name}`];
-        throw refuse(`is no host of ${cluster.inventory.clusterName}; \`quorate status\` lists them`);
+        throw refuse(`is not a host of ${cluster.inventory.clusterName}; \`quorate status\` lists them`);
     }
     // The cause of an API outage may be on any host.
     if (cluster.apiError !== "") return cluster.inventory.hosts.flatMap((h) => [`node ${h.name}`, `host ${h.name}`]);

@@ -99,6 +99,22 @@ describe("quorate doctor", () => {
         assert.deepEqual([rule, log, affects, others], ["out-of-memory", ["the last line"], ["pod shop/web-1"], []]);
     });
 
+    it("reports a node's problem that no rule explains, beside other findings and for that node alone", async () => {
+        const problem = { severity: "problem", causedBy: null, found: "", expected: "", next: "" };
+        const status = [
+            { ...problem, check: "nodes", subject: "w2" },
+            { ...problem, check: "daemonsets", subject: "kube-system/flannel", host: "cp2" },
+        ];
+        const found = async (focus?) =>
+            (await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), status, probes, focus)).map(
+                ({ rule }) => rule,
+            );
+        assert.deepEqual(await found(), ["crash", "nodes"]);
+        assert.deepEqual(await found({ kind: "node", name: "w2" }), ["nodes"]);
+        assert.deepEqual(await found({ kind: "node", name: "cp2" }), ["daemonsets"]);
+        assert.deepEqual(await found({ kind: "node", name: "cp1" }), []);
+    });
+
     it("limits its findings to a named object, and refuses an unknown or ambiguous name", async () => {
         const examined = cluster({
             pods: [crashed({ exitCode: 1 })],
