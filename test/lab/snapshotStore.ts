@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { ensurePrograms } from "../../lab/programs";
+import { Progress } from "../../lab/progress";
 import { labNetwork } from "../../lab/topology";
 import { ensureS3Server } from "../contract/steps/s3Server";
 import { ageKeys } from "../contract/steps/snapshotHost";
@@ -34,6 +36,7 @@ export class SnapshotStore {
 
     /** Has the cluster bring snapshots here from the next `pulumi up` on. */
     async configure(): Promise<void> {
+        await ensurePrograms(["age"], new Progress());
         const { identity, recipient } = ageKeys();
         writeFileSync(this.keyFile, identity, { mode: 0o600 });
         const store = { ...STORE, endpoint: `http://${ADDRESS}` };

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { ensurePrograms } from "../../../lab/programs";
+import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { succeeds } from "../cluster/hardened";
 import { heals } from "../cluster/heals";
@@ -43,6 +45,7 @@ describe("a cluster with etcd on hosts of its own", function () {
 
     it("goes back to a snapshot that was proved to be whole", async () => {
         const keyFile = path.join(lab.state, "snapshots.key");
+        await ensurePrograms(["age"], new Progress());
         const { identity, recipient } = ageKeys();
         writeFileSync(keyFile, identity, { mode: 0o600 });
         lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
