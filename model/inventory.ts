@@ -105,6 +105,8 @@ const schema = z.object({
         localBalancerPort: storedPort.optional(),
     }),
     hosts: z.array(host),
+    /** Names of the workers that are out of service. They stay in `hosts`; see {@link inService}. */
+    outOfService: z.array(storedName).optional(),
     /** The bastion in front of every host, if there is one. */
     proxy: z.object({ host: storedMachine, port: storedPort, user: storedUser, hostKey: storedHostKey }).optional(),
     loadBalancers: z.array(loadBalancer),
@@ -159,6 +161,28 @@ export function parseInventory(input: unknown, subject = "stack output inventory
         subject,
         parsed.error.issues.map((issue) => ({ path: keyPath(issue.path) || "(whole)", message: issue.message })),
     );
+}
+
+/**
+ * The inventory without the workers that are out of service, which are then only named in `outOfService`. Never stored.
+ * @param more names of more such workers
+ */
+export function inService(inventory: ClusterInventory, more: readonly string[] = []): ClusterInventory {
+    const outOfService = [...new Set([...(inventory.outOfService ?? []), ...more])];
+    if (outOfService.length === 0) return inventory;
+    const isIn = ({ name }: { readonly name: string }): boolean => !outOfService.includes(name);
+    const served = <T extends Pick<InventoryBalancerHook, "backends">>(balancer: T): T => ({
+        ...balancer,
+        backends: balancer.backends.map((each) => ({ ...each, servers: each.servers.filter(isIn) })),
+    });
+    const { hosts, loadBalancers, balancerHook } = inventory;
+    return {
+        ...inventory,
+        outOfService,
+        hosts: hosts.filter(isIn),
+        loadBalancers: loadBalancers.map(served),
+        ...(balancerHook && { balancerHook: served(balancerHook) }),
+    };
 }
 
 /** Hosts that are nodes of the cluster, in the order of the configuration. */
