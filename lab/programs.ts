@@ -9,6 +9,7 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     "systemd-nspawn": ["systemd-container"],
     mmdebstrap: ["mmdebstrap", "debian-archive-keyring"],
     ip: ["iproute2"],
+    nft: ["nftables"],
     ssh: ["openssh-client"],
     "ssh-keygen": ["openssh-client"],
     systemctl: ["systemd"],
@@ -78,7 +79,8 @@ export async function ensurePrograms(programs: readonly string[], progress: Prog
     });
 }
 
-function isInstalled(program: string): boolean {
+/** Whether a program is on PATH or in an sbin directory. */
+export function isInstalled(program: string): boolean {
     const folders = [...(process.env["PATH"] ?? "").split(":"), "/usr/sbin", "/sbin"];
     return folders.some((folder) => folder && existsSync(path.join(folder, program)));
 }

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { LabError } from "../errors";
 import { finish, run } from "../process";
+import { isInstalled } from "../programs";
 import { stateDirectory } from "../settings";
 import { labNetwork } from "../topology";
 
@@ -11,9 +12,18 @@ const kernelMinimums: Readonly<Record<string, number>> = {
     "fs/inotify/max_user_watches": 1_048_576,
 };
 
+const TABLE = "inet quorate-lab";
+
+/** The machine forwards packets, and the hosts run third-party software: none of their packets may leave the bridge. */
+const ISOLATION = `add table ${TABLE}
+flush table ${TABLE}
+add chain ${TABLE} forward { type filter hook forward priority filter; }
+add rule ${TABLE} forward iifname "${labNetwork.bridge}" oifname != "${labNetwork.bridge}" drop
+`;
+
 const ownerMark = (): string => `quorate ${stateDirectory()}`;
 
-/** Makes the bridge the hosts are plugged into, if it is not there. @throws LabError when another lab owns it */
+/** Creates and isolates the hosts' bridge. Idempotent. @throws LabError when another lab owns it */
 export async function ensureNetwork(): Promise<void> {
     await raiseKernelSettings();
     const { bridge, gateway, prefixLength } = labNetwork;
@@ -25,13 +35,17 @@ export async function ensureNetwork(): Promise<void> {
         const use = owner ? `is in use by "${owner}"` : "was not created by this lab";
         throw new LabError(`network bridge ${bridge} ${use}; remove it (ip link del ${bridge}) or stop that lab first`);
     }
+    await run("nft", [ISOLATION]);
     await run("ip", ["address", "replace", `${gateway}/${prefixLength}`, "dev", bridge]);
     await run("ip", ["link", "set", bridge, "up"]);
 }
 
-/** Removes the bridge if this lab made it. */
+/** Removes the bridge and its firewall rule, unless the bridge is not this lab's. */
 export async function removeNetwork(): Promise<void> {
-    if ((await bridgeOwner()) === ownerMark()) await finish("ip", ["link", "del", labNetwork.bridge]);
+    const owner = await bridgeOwner();
+    if (owner !== undefined && owner !== ownerMark()) return;
+    await finish("ip", ["link", "del", labNetwork.bridge]);
+    if (isInstalled("nft")) await finish("nft", [`delete table ${TABLE}`]);
 }
 
 /** Name of the machine's end of a host's cable. */
