@@ -1,6 +1,7 @@
 import { STATUS } from "../checks/checks";
 import { judge, sentence } from "../checks/judge";
 import { holderHost, leaseAge } from "../checks/leases";
+import { observedInService, outOfService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
 import { valueOf } from "../facts/answer";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
@@ -60,6 +61,7 @@ export function statusReport(observation: Observation): StatusReport {
 
 /** Everything that is not as it should be, root causes first and problems before warnings. */
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
-    const view = { ...sharedFacts(observation), ...observation, going: [], runId: "" };
-    return diagnose(judge(STATUS, view), view);
+    const judged = observedInService(observation);
+    const view = { ...sharedFacts(judged), ...judged, going: [], runId: "" };
+    return diagnose(judge([...STATUS, outOfService], view), view);
 }

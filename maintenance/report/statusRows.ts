@@ -123,8 +123,9 @@ export function nodeRows({ inventory, facts }: Observation): NodeRow[] {
     if (live === undefined) return [];
     const declared = inventoryNodes(inventory);
     const missing = declared.filter(({ name }) => !live.some((node) => node.name === name));
+    const names = [...declared.map(({ name }) => name), ...(inventory.outOfService ?? [])];
     return [
-        ...live.map((node) => ({ ...node, present: true, declared: declared.some(({ name }) => name === node.name) })),
+        ...live.map((node) => ({ ...node, present: true, declared: names.includes(node.name) })),
         ...missing.map(({ name }) => ({
             name,
             ready: false,

@@ -32,6 +32,10 @@ export const hostSchema = z.strictObject({
         description: "Worker pool; `default` if omitted.",
         later: "yes",
     }),
+    outOfService: z.boolean().optional().meta({
+        description: "Workers only. `pulumi up` and `quorate` skip the host, which stays in the cluster.",
+        later: "yes",
+    }),
 });
 
 const bastionSchema = z.strictObject({

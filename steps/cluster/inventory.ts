@@ -19,6 +19,7 @@ import { declaredRelease } from "../release/declaredRelease";
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): ClusterInventory {
     const { endpoint, network, ssh, versions } = config;
     const times = nodeTimes(config);
+    const outOfService = config.hosts.filter((host) => host.outOfService).map(({ name }) => name);
     return {
         schemaVersion: INVENTORY_SCHEMA_VERSION,
         clusterName: config.name,
@@ -51,6 +52,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             ...(host.zone !== undefined && { zone: host.zone }),
             ...(host.role === "worker" && { pool: host.pool ?? "default" }),
         })),
+        ...(outOfService.length > 0 && { outOfService }),
         ...(ssh.proxy && { proxy: ssh.proxy }),
         loadBalancers: balancerHosts(config).map((host) => ({
             host: host.name,

@@ -5,10 +5,11 @@ import type { LeaseFacts } from "../../cluster/leaders";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules, type BackupSchedule } from "./backupSchedules";
-import { freshReads } from "./clusterReads";
+import { freshReads, readEach } from "./clusterReads";
 import type { Deployment } from "./deployment";
 import type { ClusterAccess } from "./kubeconfig";
 import type { Node } from "./node";
+import type { Pod } from "./pod";
 
 /** A node as the API has it. */
 export interface NodeFacts {
@@ -62,8 +63,15 @@ export interface Kubernetes {
 /** In kube-system. */
 const LEASES = ["kube-scheduler", "kube-controller-manager"] as const;
 
-/** @param timeout bound of each single request */
-export function openKubernetes(access: ClusterAccess, timeout: Duration): Kubernetes {
+/**
+ * @param timeout bound of each single request
+ * @param outOfService nodes on which no DaemonSet needs a ready pod
+ */
+export function openKubernetes(
+    access: ClusterAccess,
+    timeout: Duration,
+    outOfService: readonly string[] = [],
+): Kubernetes {
     /** Reports a server's own error, without waiting for an etcd election. */
     const at = (server: string): ApiCaller => {
         const api = openApiCaller(access, [server], timeout);
@@ -71,25 +79,26 @@ export function openKubernetes(access: ClusterAccess, timeout: Duration): Kubern
         return { call: (client, request) => api.call(client, request, { failOver: false }).catch(unwrap) };
     };
     return {
-        facts: (server) => clusterFacts(at(server)),
+        facts: (server) => clusterFacts(at(server), outOfService),
         version: async (server) => (await readJson<VersionInfo>(at(server), "/version")).gitVersion,
     };
 }
 
-async function clusterFacts(api: ApiCaller): Promise<KubernetesFacts> {
+async function clusterFacts(api: ApiCaller, outOfService: readonly string[]): Promise<KubernetesFacts> {
     const reads = freshReads(api);
-    const [nodes, daemonSets, deployments, backupSchedules, leases] = await Promise.all([
+    const [nodes, daemonSets, deployments, backupSchedules, leases, excused] = await Promise.all([
         reads.list("v1/nodes"),
         reads.list("apps/v1/daemonsets"),
         reads.list("apps/v1/deployments", { namespace: "kube-system" }),
         readBackupSchedules(api),
         readLeaderLeases(api),
+        readEach(outOfService, (node) => reads.list("v1/pods", { node })),
     ]);
     return {
         nodes: nodes.map(nodeFacts),
         podCidrs: Object.fromEntries(nodes.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.podCIDR])),
         withoutFlannel: nodes.filter(lacksFlannel).map(({ metadata }) => metadata?.name ?? ""),
-        daemonSets: daemonSets.map(daemonSetFacts),
+        daemonSets: daemonSets.map((set) => daemonSetFacts(set, excused.flat())),
         deployments: deployments.map(deploymentFacts),
         leases,
         backupSchedules,
@@ -132,11 +141,16 @@ export function leaseFacts(lease: V1Lease): LeaseFacts {
     };
 }
 
-function daemonSetFacts(set: V1DaemonSet): DaemonSetFacts {
+function daemonSetFacts(set: V1DaemonSet, excused: readonly Pod[]): DaemonSetFacts {
+    const unready = excused
+        .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === set.metadata?.uid))
+        .filter(({ status }) => !status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"));
+    // A pod that does not tolerate its node's taints counts as misscheduled, and not as desired.
+    const nodes = new Set(unready.map(({ spec }) => spec?.nodeName)).size - (set.status?.numberMisscheduled ?? 0);
     return {
         namespace: set.metadata?.namespace ?? "",
         name: set.metadata?.name ?? "",
-        desired: set.status?.desiredNumberScheduled ?? 0,
+        desired: (set.status?.desiredNumberScheduled ?? 0) - Math.max(nodes, 0),
         ready: set.status?.numberReady ?? 0,
     };
 }

@@ -31,7 +31,7 @@ import type { StatusOptions } from "./statusCommand";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
 import type { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, inService } from "../../../model/inventory";
 import { systemClock } from "../../base/clock";
 
 /** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
@@ -68,7 +68,7 @@ export async function withStatus<T>(
         minTimeout: options.explicitTimeout,
     });
     try {
-        const { inventory } = outputs;
+        const inventory = inService(outputs.inventory);
         const ports = openPorts(inventory, remote, access, options.timeout);
         const facts = await gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock });
         const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access)) };
@@ -92,7 +92,7 @@ function openPorts(
         loadBalancers: openAllBalancers(remote),
         ownBalancer: openOwnBalancer(),
         apiServers: openApiServers(access.certificateAuthority, timeout),
-        kubernetes: openKubernetes(access, timeout),
+        kubernetes: openKubernetes(access, timeout, inventory.outOfService),
         snapshots: openSnapshotLooks(remote),
         hosts: openHostInspection(remote, inventory),
         api: openApiInspection(access, timeout),

@@ -100,6 +100,26 @@ describe("the Kubernetes port", () => {
         assert.deepEqual(new Set(server.authorizations), new Set(["Bearer t0ken"]));
     });
 
+    it("expects no DaemonSet pod on a worker that is out of service, and excuses no pod elsewhere", async () => {
+        const set = (name: string, desiredNumberScheduled: number, numberReady: number, numberMisscheduled = 0) => ({
+            metadata: { name, uid: name },
+            status: { desiredNumberScheduled, numberReady, numberMisscheduled },
+        });
+        const pod = (uid: string) => ({ metadata: { ownerReferences: [{ uid }] }, spec: { nodeName: "w3" } });
+        const sets = [set("tolerant", 6, 5), set("intolerant", 5, 4, 1), set("elsewhere", 3, 2)];
+        const server = await start({
+            ...ANSWERS,
+            "/apis/apps/v1/daemonsets": { body: { items: sets } },
+            "/api/v1/pods": { body: { items: [pod("tolerant"), pod("intolerant")] } },
+        });
+        const access = readKubeconfig({ subject: "test", text: kubeconfig(authority.pem) });
+        const { daemonSets } = await openKubernetes(access, TIMEOUT, ["w3"]).facts(server.url);
+        assert.deepEqual(
+            daemonSets.map(({ ready, desired }) => `${ready}/${desired}`),
+            ["5/5", "4/5", "2/3"],
+        );
+    });
+
     it("tells what came of Velero's schedules, as Velero 1.18.3 has it", async () => {
         const server = await start({
             ...ANSWERS,

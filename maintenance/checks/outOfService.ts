@@ -1,0 +1,40 @@
+import { answered, type Answer } from "../facts/answer";
+import type { Observation } from "../facts/clusterFacts";
+import { warning, type Check } from "./check";
+
+/** The only finding about a worker that is out of service. */
+export const outOfService: Check<Pick<Observation, "inventory">> = {
+    name: "out-of-service",
+    title: "every worker is in service",
+
+    findings: ({ inventory }) =>
+        (inventory.outOfService ?? []).map((name) =>
+            warning({
+                subject: name,
+                found: "the worker is out of service and was not checked",
+                expected: "in service",
+                next: "when it is back, remove its `outOfService` key and run `pulumi up`",
+            }),
+        ),
+};
+
+/** The observation without what the API and the load balancers report about such workers. */
+export function observedInService({ inventory, facts }: Observation): Observation {
+    const isIn = ({ name }: { readonly name: string }): boolean => !inventory.outOfService?.includes(name);
+    const balancers = Object.entries(facts.balancers).map(
+        ([host, answer]) => [host, mapped(answer, (servers) => servers.filter(isIn))] as const,
+    );
+    return {
+        inventory,
+        facts: {
+            ...facts,
+            balancers: Object.fromEntries(balancers),
+            kubernetes: mapped(facts.kubernetes, (all) => ({ ...all, nodes: all.nodes.filter(isIn) })),
+            sandboxFailures: mapped(facts.sandboxFailures, (all) => all.filter(({ node }) => isIn({ name: node }))),
+        },
+    };
+}
+
+function mapped<T>(answer: Answer<T>, change: (value: T) => T): Answer<T> {
+    return answer.answered ? answered(change(answer.value)) : answer;
+}
