@@ -1,11 +1,13 @@
 import { ConfigError } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
+import { inService } from "../../model/inventory";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Diagnosis, kubectl, subjectOf } from "./diagnosis";
+import { type Diagnosis, isIgnored, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
-import { hostCause } from "./hostRules";
-import { podCause } from "./podRules";
+import { hostCause, OUT_OF_SERVICE } from "./hostRules";
+import { nodeShutdownCause } from "./nodeShutdown";
+import { type PodCause, podCause } from "./podRules";
 import { DNS_SERVICE, dnsCause, podsOf, serviceCause } from "./serviceRules";
 
 /** What the operator asks about. */
@@ -40,19 +42,19 @@ export async function diagnose(
     const symptoms = unexplained
         .filter(({ check, subject, host = subject }) => SYMPTOMS.includes(check) && isWanted(`node ${host}`))
         .map(fromStatus);
-    const pods = await podDiagnoses(cluster, probes, isWanted, hostOf);
+    const pods = await podDiagnoses(cluster, probes, scope, hostOf);
     const dns = dnsCause(cluster);
     const services = await Promise.all(
         cluster.services.map(async (service) => {
             const subject = subjectOf("service", service);
             if (!isWanted(subject) || (dns && subject === DNS_SERVICE)) return [];
             const cause = await serviceCause(service, cluster, probes, scope !== undefined);
-            return cause ? [{ subject, ...cause, affects: [] }] : [];
+            return cause && (scope || !isIgnored(service, cause)) ? [{ subject, ...cause, affects: [] }] : [];
         }),
     );
     const isSystem = ({ subject }: Diagnosis) => subject.startsWith("pod kube-system/");
     const found = [
-        ...hosts.filter(({ subject }) => isWanted(subject)),
+        ...hosts.filter(({ subject, rule }) => scope?.includes(subject) ?? rule !== OUT_OF_SERVICE.rule),
         ...platform,
         ...pods.filter(isSystem),
         ...(dns ? [{ subject: DNS_SERVICE, ...dns, affects: [] }] : []),
@@ -80,7 +82,8 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
         throw refuse(`is not a host of ${cluster.inventory.clusterName}; \`quorate status\` lists them`);
     }
     // The cause of an API outage may be on any host.
-    if (cluster.apiError !== "") return cluster.inventory.hosts.flatMap((h) => [`node ${h.name}`, `host ${h.name}`]);
+    if (cluster.apiError !== "")
+        return inService(cluster.inventory).hosts.flatMap((h) => [`node ${h.name}`, `host ${h.name}`]);
     const isMeant = ({ metadata }: { readonly metadata?: { readonly name?: string; readonly namespace?: string } }) =>
         metadata?.name === name && (namespace ?? metadata.namespace) === metadata.namespace;
     const services = kind === "service" ? cluster.services.filter(isMeant) : [];
@@ -114,28 +117,30 @@ function hostDiagnoses(cluster: Examination): Growing[] {
 
 /** The replicas of a workload that fail alike are one finding. */
 async function podDiagnoses(
-    { pods, events, now }: Examination,
+    cluster: Examination,
     probes: Probes,
-    isWanted: (subject: string) => boolean,
+    scope: readonly string[] | undefined,
     hostOf: (name: string | undefined) => Growing | undefined,
 ): Promise<Diagnosis[]> {
+    const { pods, events, now } = cluster;
     const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const sick = pods.flatMap((pod) => {
         const subject = subjectOf("pod", pod);
-        const cause =
-            isWanted(subject) && podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], now });
-        if (!cause) return [];
+        if (scope?.includes(subject) === false) return [];
+        const shutdown = nodeShutdownCause(pod, cluster);
+        const cause: PodCause | undefined =
+            shutdown ?? podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], now });
+        if (!cause || (!scope && isIgnored(pod, cause))) return [];
+        // One taint releases all pods of a node.
+        if (shutdown) return [{ pod, subject, cause, group: pod.spec?.nodeName }];
         const host = hostOf(pod.spec?.nodeName);
         // No fault of a node accounts for these.
         if (host === undefined || ["finalizer", "start-error", "out-of-memory"].includes(cause.rule))
-            return [{ pod, subject, cause }];
+            return [{ pod, subject, cause, group: pod.metadata?.ownerReferences?.[0]?.uid }];
         host.affects.push(subject);
         return [];
     });
-    const groups = groupBy(
-        sick,
-        ({ pod, subject, cause }) => `${cause.rule} ${pod.metadata?.ownerReferences?.[0]?.uid ?? subject}`,
-    );
+    const groups = groupBy(sick, ({ subject, cause, group }) => `${cause.rule} ${group ?? subject}`);
     const diagnoses = [...groups.values()].map(async ([first, ...others], index) => {
         if (first === undefined) return [];
         const { container, ...cause } = first.cause;

@@ -1,3 +1,5 @@
+import type { KubernetesObject } from "@kubernetes/client-node";
+
 /** A cause that a rule has found. */
 export interface Cause {
     /** Short and stable, as in `kubelet-stopped`. */
@@ -17,6 +19,14 @@ export interface Diagnosis extends Cause {
     readonly subject: string;
     /** Other subjects whose symptoms it accounts for. */
     readonly affects: readonly string[];
+}
+
+/** On a pod or Service: the rules whose findings are intended there, separated by commas. */
+export const IGNORE_ANNOTATION = "quorate.dev/doctor-ignore";
+
+/** Whether an object's annotation silences this cause. */
+export function isIgnored({ metadata }: KubernetesObject, { rule }: Cause): boolean {
+    return (metadata?.annotations?.[IGNORE_ANNOTATION] ?? "").split(/[\s,]+/).includes(rule);
 }
 
 interface Named {

@@ -7,8 +7,9 @@ const MAX_COLUMNS = 400;
 const MAX_AFFECTED = 5;
 
 /** The findings for a terminal, without a final newline. */
-export function doctorText(findings: readonly Diagnosis[], paint: Paint): string {
-    if (findings.length === 0) return "No problem found.";
+export function doctorText(findings: readonly Diagnosis[], paint: Paint, outOfService: readonly string[] = []): string {
+    const skipped = outOfService.length === 0 ? "" : `Skipped, out of service: ${outOfService.join(", ")}\n\n`;
+    if (findings.length === 0) return `${skipped}No problem found.`;
     const quoted = (text: string) => cutTo(printable(text.replace(/\s+/g, " ")), MAX_COLUMNS);
     const field = (name: string, lines: readonly string[]) =>
         lines.map((line, index) => `   ${paint.faint((index === 0 ? `${name}:` : "").padEnd(9))} ${quoted(line)}`);
@@ -22,5 +23,5 @@ export function doctorText(findings: readonly Diagnosis[], paint: Paint): string
             ...field("Next", [next]),
         ].join("\n");
     });
-    return [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n");
+    return skipped + [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n");
 }

@@ -10,7 +10,7 @@ import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
-import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
 import { connectScript, examineScript } from "../../steps/doctor/doctorScripts";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
@@ -52,7 +52,7 @@ export interface Examination extends ApiObjects {
     readonly inventory: ClusterInventory;
     /** Milliseconds since 1970. */
     readonly now: number;
-    /** A text says why a host could not be examined. */
+    /** A text says why a host could not be examined. Workers that are out of service are absent. */
     readonly hosts: Readonly<Record<string, HostState | string>>;
     /** Why the objects could not be read; empty if they could. */
     readonly apiError: string;
@@ -70,12 +70,12 @@ const PARALLEL = 20;
 const HOST_TIMEOUT = Duration.seconds(45);
 const NONE: ApiObjects = { nodes: [], pods: [], services: [], workloads: [], networkPolicies: [], events: [] };
 
-/** Reads the API and every host. Changes nothing; what fails becomes a fact. */
+/** Reads the API and every host in service. Changes nothing; what fails becomes a fact. */
 export async function examine(inventory: ClusterInventory, remote: Remote, api: ApiCaller): Promise<Examination> {
     const limit = pLimit(PARALLEL);
     const [objects, ...hosts] = await Promise.all([
         readObjects(api).catch(errorLine),
-        ...inventory.hosts.map((host) =>
+        ...inService(inventory).hosts.map((host) =>
             limit(async () => [host.name, await examineHost(inventory, remote, host).catch(errorLine)] as const),
         ),
     ]);
@@ -138,7 +138,8 @@ export function parseLines(output: string): HostState["lines"] {
 }
 
 /** Over the API and SSH, a few at a time. */
-export function openProbes({ hosts }: ClusterInventory, remote: Remote, api: ApiCaller): Probes {
+export function openProbes(inventory: ClusterInventory, remote: Remote, api: ApiCaller): Probes {
+    const { hosts } = inService(inventory);
     const limit = pLimit(PARALLEL);
     return {
         async log({ metadata }, container) {

@@ -240,14 +240,23 @@ const RULES: readonly Rule[] = [
     servicesUnreachable,
 ];
 
+/** Accounts for the pods of a worker that is known to be down. */
+export const OUT_OF_SERVICE: Cause = {
+    rule: "out-of-service",
+    cause: "the worker is out of service",
+    evidence: ["the stack declares it out of service, so it was not examined"],
+    next: "repair the host, return it to service in the stack, and run `pulumi up`",
+};
+
 /** The first cause that a rule finds on a host. Pure. */
 export function hostCause(host: InventoryHost, cluster: Examination): Cause | undefined {
+    const node = cluster.nodes.find(({ metadata }) => metadata?.name === host.name);
+    if (cluster.inventory.outOfService?.includes(host.name)) return node && isReady(node) ? undefined : OUT_OF_SERVICE;
     const state = cluster.hosts[host.name] ?? "it was not examined";
     if (typeof state === "string") {
         const next = `check its power, its console and the network to ${host.address}`;
         return { rule: "host-unreachable", cause: "the host is unreachable over SSH", evidence: [state], next };
     }
-    const node = cluster.nodes.find(({ metadata }) => metadata?.name === host.name);
     const patient = { host, node, state, cluster, lines: (key: string) => state.lines[key] ?? [] };
     return RULES.reduce<Cause | undefined>((found, rule) => found ?? rule(patient), undefined);
 }

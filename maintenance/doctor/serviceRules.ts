@@ -1,7 +1,7 @@
 import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
-import { type Cause, kubectl, subjectOf } from "./diagnosis";
+import { type Cause, IGNORE_ANNOTATION, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { dnsFailsEverywhere } from "./hostRules";
 
@@ -36,7 +36,9 @@ export async function serviceCause(
             rule: "selector",
             cause: "its selector matches no pod",
             evidence: [`selector: ${selector.join(",")}`],
-            next: `correct the selector, or scale the workload up; run ${kubectl(service, "get pods --show-labels")}`,
+            next:
+                `correct the selector, or scale the workload up; run ${kubectl(service, "get pods --show-labels")}. ` +
+                `If this is intended, run ${kubectl(service, `annotate service ${service.metadata?.name} ${IGNORE_ANNOTATION}=selector`)}`,
         };
     }
     for (const port of service.spec?.ports ?? []) {

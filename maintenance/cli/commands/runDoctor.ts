@@ -32,9 +32,12 @@ export async function runDoctor(
         const cluster = await examine(inventory, remote, api);
         const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
         const format = dataFormat(options);
-        const data = { schemaVersion: 1, cluster: inventory.clusterName, findings };
+        const { outOfService = [] } = inventory;
+        const data = { schemaVersion: 1, cluster: inventory.clusterName, outOfService, findings };
         io.stdout.write(
-            format ? dataText(data, format) : `${doctorText(findings, paintFor(io.stdout, io.environment))}\n`,
+            format
+                ? dataText(data, format)
+                : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService)}\n`,
         );
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));

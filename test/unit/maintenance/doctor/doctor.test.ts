@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
 import { doctorText } from "../../../../maintenance/doctor/doctorText";
+import { examine } from "../../../../maintenance/doctor/examination";
 import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
 import { noColours } from "../../../../maintenance/report/paint";
+import { FakeRemote } from "../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
 const NOW = Date.parse("2026-11-21T12:00:00Z");
@@ -148,6 +150,104 @@ describe("quorate doctor", () => {
         const log = async () => ["\u001b]0;title\u0007\u001b[2J"];
         const found = await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), [], { ...probes, log });
         assert.ok(!doctorText(found, noColours).includes("\u001b"));
+    });
+});
+
+describe("quorate doctor, with a worker that has lost power", () => {
+    const terminating = (name, kind, volumes = []) => {
+        const metadata = { deletionTimestamp: "2026-11-21T11:50:00Z", ownerReferences: [{ kind, uid: name }] };
+        const own = pod("shop", name, {}, {}, metadata);
+        return { ...own, spec: { ...own.spec, volumes } };
+    };
+    const DATABASE = terminating("db-0", "StatefulSet");
+    const WEB = terminating("web-a", "ReplicaSet");
+
+    function powerLoss(pods, outOfService = []) {
+        const examined = cluster({ pods });
+        examined.nodes[0].status = { conditions: [{ type: "Ready", status: "Unknown" }] };
+        examined.hosts.w1 = "no route to host";
+        for (const name of outOfService) delete examined.hosts[name];
+        return { ...examined, inventory: { ...examined.inventory, outOfService } };
+    }
+
+    it("advises the out-of-service taint for a StatefulSet's pod, only if the host is off", async () => {
+        const [host, stuck] = await diagnose(powerLoss([DATABASE, WEB]), [], probes);
+        assert.deepEqual([host.rule, host.affects], ["host-unreachable", ["pod shop/web-a"]]);
+        assert.deepEqual([stuck.subject, stuck.rule], ["pod shop/db-0", "node-shutdown"]);
+        assert.match(
+            doctorText([stuck], noColours),
+            /only if w1 is powered off.*`kubectl taint node w1 node.kubernetes.io\/out-of-service=nodeshutdown:NoExecute`.*remove the taint/,
+        );
+    });
+
+    it("advises it for any pod that holds a PersistentVolumeClaim", async () => {
+        const pods = [terminating("pg-1", "Cluster", [{ persistentVolumeClaim: { claimName: "pg-1" } }])];
+        assert.deepEqual(await rules(powerLoss(pods)), ["host-unreachable", "node-shutdown"]);
+    });
+
+    it("advises it for each node of a StatefulSet", async () => {
+        const examined = powerLoss([DATABASE, { ...DATABASE, spec: { nodeName: "w2" } }], ["w1", "w2"]);
+        examined.nodes.push({ ...examined.nodes[0], metadata: { name: "w2" } });
+        assert.deepEqual(await rules(examined), ["node-shutdown", "node-shutdown"]);
+    });
+
+    it("does not advise it while SSH or kubelet responds, or once the node has it", async () => {
+        const lost = powerLoss([DATABASE]);
+        assert.deepEqual(await rules({ ...lost, hosts: cluster().hosts }), ["node-condition"]);
+        assert.deepEqual(await rules({ ...lost, nodes: cluster().nodes }), ["host-unreachable"]);
+        lost.nodes[0].spec = { taints: [{ key: "node.kubernetes.io/out-of-service" }] };
+        assert.deepEqual(await rules(lost), ["host-unreachable"]);
+    });
+
+    it("reports only the stateful pod if the worker is out of service", async () => {
+        assert.deepEqual(await rules(powerLoss([WEB], ["w1"])), []);
+        assert.deepEqual(await rules(powerLoss([WEB, DATABASE], ["w1"])), ["node-shutdown"]);
+    });
+
+    it("explains such a worker or its pod on request", async () => {
+        for (const focus of [
+            { kind: "node", name: "w1" },
+            { kind: "pod", name: "web-a" },
+        ])
+            assert.deepEqual(await rules(powerLoss([WEB], ["w1"]), focus), ["out-of-service"]);
+    });
+
+    it("still examines the pods of such a worker while its node is ready", async () => {
+        const examined = { ...powerLoss([crashed({ exitCode: 1 })], ["w1"]), nodes: cluster().nodes };
+        assert.deepEqual(await rules(examined), ["crash"]);
+    });
+
+    it("does not connect to such a worker, and names it", async () => {
+        const remote = new FakeRemote({ "": {} });
+        await examine(powerLoss([], ["w1"]).inventory, remote, { call: async () => Buffer.from("{}") });
+        const workers = remote.asked.map(({ host }) => host).filter((host) => host.startsWith("w"));
+        assert.deepEqual(new Set(workers), new Set(["w2", "w3"]));
+        assert.equal(doctorText([], noColours, ["w1"]), "Skipped, out of service: w1\n\nNo problem found.");
+    });
+});
+
+describe("the annotation quorate.dev/doctor-ignore", () => {
+    function annotated(value) {
+        const annotations = { "quorate.dev/doctor-ignore": value };
+        const readOnly = service("shop", "db-ro", { role: "replica" });
+        Object.assign(readOnly.metadata, { annotations });
+        return cluster({ services: [readOnly], pods: [crashed({ exitCode: 1 }, "web-0", { annotations })] });
+    }
+
+    it("silences the rules that it lists, and no others", async () => {
+        assert.deepEqual(await rules(annotated("selector")), ["crash"]);
+        assert.deepEqual(await rules(annotated("selector, crash")), []);
+        assert.deepEqual(await rules(annotated("node-selector")), ["crash", "selector"]);
+    });
+
+    it("does not apply to an object that is named", async () => {
+        assert.deepEqual(await rules(annotated("selector"), { kind: "service", name: "db-ro" }), ["selector"]);
+        assert.deepEqual(await rules(annotated("crash"), { kind: "pod", name: "web-0" }), ["crash"]);
+    });
+
+    it("is advised for a Service without pods", async () => {
+        const [, { next }] = await diagnose(annotated(""), [], probes);
+        assert.match(next, /`kubectl -n shop annotate service db-ro quorate.dev\/doctor-ignore=selector`/);
     });
 });
 
