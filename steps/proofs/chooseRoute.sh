@@ -9,13 +9,13 @@ choose() {
     nobody_url=$2 nobody=$(ask "$2" "$reference")
     shift 2
     for route in "$@"; do
-        [ $(($(date +%s) - began)) -lt "$search_seconds" ] || break
         code=$(ask "$route" "$reference")
         [ "$route" != "$1" ] || expected=$code
         case $code in
             "$nobody" | 404 | 400 | 000) ;;
             *) url=$route expected=$code; return ;;
         esac
+        [ $(($(date +%s) - began)) -lt "$search_seconds" ] || break
     done
     told=no
     case $nobody in

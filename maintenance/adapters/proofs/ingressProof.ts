@@ -4,6 +4,7 @@ import { settableBalancers } from "../../cluster/balancers";
 import type { IngressRoute, Proof } from "../../cluster/hosts";
 import { errorLine } from "../../base/errorLine";
 import type { ApiCaller } from "../kubernetes/apiCaller";
+import { httpRoutes } from "./httpRoutes";
 import { ingressRoutes } from "./ingressRoutes";
 import { ANSWERS, ingressChoiceScript, ingressScript, type IngressTarget } from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -12,6 +13,7 @@ import { execOk, RemoteError, type Remote } from "../ssh/remote";
 const TIMEOUT = Duration.seconds(60);
 /** No zone has it (RFC 6761), and no Ingress by accident. */
 const NOBODY = "nobody.quorate.invalid";
+const ROOT: IngressRoute = { hostHeader: undefined, path: "/" };
 
 /** What the proof needs beside SSH. */
 export interface IngressProofOptions {
@@ -22,7 +24,7 @@ export interface IngressProofOptions {
 
 /**
  * Has a balancer host send real requests to the ingress ports of one host (TRAPS 63), or another node where the balancer is the user's. A route of the user's must answer
- * below 400. Without one, a route of some Ingress is asked for, and must answer as it does through another host: one that
+ * below 400. Without one, a route of some Ingress or HTTPRoute is asked for, and must answer as it does through another host: one that
  * is answered there otherwise than a name that nobody has. Where none is, the proof passes with a doubt.
  */
 export async function ingressProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof> {
@@ -75,21 +77,22 @@ export function ingressTargets(
         const other = servers.find((server) => server.name !== host);
         const scheme = protocol === "tcp" ? "https" : "http";
         const through = `${own.address}:${own.port}`;
-        const asked = routes.length === 0 ? [{ hostHeader: undefined, path: "/" }] : routes;
         return [
             {
                 through,
                 reference: isGiven || other === undefined ? undefined : `${other.address}:${other.port}`,
                 nobody: `${scheme}://${NOBODY}/`,
-                urls: asked.map(({ hostHeader, path }) => `${scheme}://${hostHeader ?? through}${path}`),
+                urls: routes.map(({ hostHeader, path }) => `${scheme}://${hostHeader ?? through}${path}`),
             },
         ];
     });
 }
 
 async function targetsOf({ inventory, route, api }: IngressProofOptions, host: string): Promise<IngressTarget[]> {
-    const routes = route === undefined ? await ingressRoutes(api) : [route];
-    return ingressTargets(inventory, host, routes, route !== undefined);
+    if (route !== undefined) return ingressTargets(inventory, host, [route], true);
+    const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
+    // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
+    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false);
 }
 
 function ingressBackends(inventory: ClusterInventory) {
@@ -100,7 +103,7 @@ function ingressBackends(inventory: ClusterInventory) {
 function doubtOf(targets: readonly IngressTarget[]): string {
     const asked = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
     return (
-        `cannot verify that the ingress controller has loaded its routes: through ${asked}, every Ingress route ` +
+        `cannot verify that the ingress controller has loaded its routes: through ${asked}, every Ingress and HTTPRoute ` +
         "returns 400, 404 or the same response as an unknown host name; set --ingress-path and --ingress-host to " +
         "an application that returns a status below 400"
     );

@@ -182,7 +182,7 @@ describe("what a host is asked to prove", () => {
             },
         ]);
         assert.equal(ingressTargets(inventory, "cp2", [route], true)[0]?.reference, undefined);
-        assert.deepEqual(ingressTargets(inventory, "cp2", [], false)[0]?.urls, ["http://10.89.0.22:80/"]);
+        assert.deepEqual(ingressTargets(inventory, "cp2", [{ path: "/" }], false)[0]?.urls, ["http://10.89.0.22:80/"]);
         assert.deepEqual(ingressTargets(inventory, "w1", [route], true), []);
     });
 

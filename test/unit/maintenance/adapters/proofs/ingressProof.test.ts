@@ -178,6 +178,74 @@ describe("the proof of a host's ingress without a given route", () => {
         );
     });
 
+    it("compares with the other host even when slow routes of another port have used up the search time", async () => {
+        const inventory = await between({ cp1: EMPTY, cp2: EMPTY }).inventory();
+        const exec = (host, script) => LOCAL_SHELL.exec(host, script.replace(/search_seconds=\d+/, "search_seconds=0"));
+        const { passed, seen } = await ingressProof({ exec }, { inventory, api: apiWith(WEB) }, "cp2");
+        assert.ok(passed, seen);
+    });
+
+    describe("with HTTPRoutes", () => {
+        const match = (value, more = {}) => ({ path: { type: "PathPrefix", value }, ...more });
+        const httpRoute = (hostnames, matches, parentRefs = []) => ({
+            metadata: { namespace: "shop" },
+            spec: { hostnames, parentRefs, rules: [{ matches }] },
+        });
+        const SHOP = { httproutes: [httpRoute(["shop.test"], [match("/api")])] };
+        const FOREIGN = {
+            httproutes: Array.from({ length: 25 }, (_, index) => httpRoute([`${index}.foreign.test`], [match("/")])),
+        };
+        const prove = async (both: Proxies, api, hosts?) =>
+            ingressProof(LOCAL_SHELL, { inventory: await both.inventory(hosts), api }, "cp2");
+
+        it("passes only once the controller has loaded them", async () => {
+            assert.equal((await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith([], SHOP))).passed, false);
+            assert.deepEqual(await prove(between({ cp1: LOADED, cp2: LOADED }), apiWith([], SHOP)), {
+                passed: true,
+                seen: "http://shop.test/api responded 20 times in a row",
+            });
+        });
+
+        it("takes the host name from the Gateway's listener if the route has none", async () => {
+            const listeners = ["other", "web"].map((name) => ({ name, hostname: `*.${name}.test` }));
+            const api = apiWith([], {
+                gateways: [{ metadata: { namespace: "edge", name: "public" }, spec: { listeners } }],
+                httproutes: [
+                    httpRoute(undefined, [match("/api")], [{ namespace: "edge", name: "public", sectionName: "web" }]),
+                ],
+            });
+            assert.match((await prove(between({ cp1: LOADED, cp2: LOADED }), api)).seen, /^http:..any.web.test.api /);
+        });
+
+        it("requests only what a plain GET matches", async () => {
+            const matches = [
+                match("/post", { method: "POST" }),
+                match("/header", { headers: [{ name: "a", value: "b" }] }),
+                match("/query", { queryParams: [{ name: "a", value: "b" }] }),
+                { path: { type: "RegularExpression", value: "/a.*" } },
+                match("/api", { method: "GET" }),
+            ];
+            const both = between({ cp1: LOADED, cp2: LOADED });
+            await prove(both, apiWith([], { httproutes: [httpRoute(["shop.test"], matches)] }));
+            assert.deepEqual(new Set(both.asked), new Set(["cp1 /", "cp1 /api", "cp2 /api"]));
+        });
+
+        it("is not failed or weakened by those of a Gateway that is not behind the load balancers", async () => {
+            const own: Routes = (host) => (host.endsWith("foreign.test") ? 404 : 200);
+            const api = apiWith([], FOREIGN);
+            assert.ok((await prove(between({ cp1: EMPTY, cp2: EMPTY }), api)).passed);
+            assert.ok((await prove(between({ cp1: () => SILENCE, cp2: own }), api)).passed);
+            assert.ok((await prove(between({ cp1: own, cp2: own }), api, ["cp2"])).passed);
+            assert.ok(!(await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith(WEB, FOREIGN))).passed);
+        });
+
+        it("does without them if it may not list them, but not if the API fails", async () => {
+            const both = between({ cp1: LOADED, cp2: LOADED });
+            assert.ok((await prove(both, apiWith(WEB, 403))).passed);
+            await assert.rejects(prove(both, apiWith([], 503)), /503/);
+        });
+    });
+
     it("is not asked for where there is no ingress behind balancers", async () => {
         const inventory = { ...sampleInventory(), loadBalancers: [] };
         assert.equal(await ingressDoubt(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }), "");

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../../../../maintenance/cluster/hosts";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { ingressDoubt, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../../../model/inventory";
@@ -84,6 +84,15 @@ export const LOCAL_SHELL: Remote = {
     close: () => undefined,
 };
 
-/** An API whose only answer is the list of these Ingresses. */
-export const apiWith = (items: readonly V1Ingress[]) =>
-    ({ call: () => Promise.resolve({ items }) }) as unknown as ApiCaller;
+/** An API with these Ingresses. @param gatewayApi the Gateway API's objects by resource, or the status that lists of them get */
+export function apiWith(items: readonly V1Ingress[], gatewayApi: Record<string, object[]> | number = 404) {
+    const client = {
+        listIngressForAllNamespaces: async () => ({ items }),
+        async read({ path }) {
+            if (typeof gatewayApi === "number") throw new ApiError(gatewayApi, "refused", []);
+            const resource = path.replace("/apis/gateway.networking.k8s.io/v1/", "");
+            return Buffer.from(JSON.stringify({ items: gatewayApi[resource] }));
+        },
+    };
+    return { call: (_, request) => request(client, {}) } as unknown as ApiCaller;
+}
