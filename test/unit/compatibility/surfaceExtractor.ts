@@ -11,12 +11,14 @@ type Location = string | readonly [file: string, callee: string, index?: number]
 
 /** Where each JSON document gets its type. Update an entry when its code is renamed. */
 const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
+    "bundle list": ["runBundle.ts", "dataText"],
     "certs list": ["runCertsList.ts", "dataText"],
     "certs renew --dry-run, expired": "RunPlan",
     diff: ["runDiff.ts", "dataText"],
     doctor: ["runDoctor.ts", "dataText"],
     drill: "DrillReport",
     "drill --dry-run": "DrillPlan",
+    "drill --list": ["runDrill.ts", "dataText", 2],
     "etcd check": ["runEtcdCheck.ts", "dataText"],
     "etcd compact": "CompactResult",
     "etcd defrag --dry-run": "DefragPlan",
@@ -41,6 +43,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "snapshot verify": ["runSnapshotVerify.ts", "dataText"],
     status: ["runStatus.ts", "dataText"],
     "upgrade --dry-run": "UpgradePlan",
+    version: ["versionCommand.ts", "dataText"],
 };
 
 /** The program of each stack. */
