@@ -15,6 +15,9 @@ import { END_SESSIONS, endSessionsLines } from "./endSessions";
 
 export const ADMIN_SOCKET = "/run/haproxy/admin.sock";
 
+/** Holds the PID of a HAProxy that still runs without `idle-close-on-response` (loadBalancer.sh, endConnections.sh). */
+export const RELOAD_DEFERRED = "/run/haproxy/reload-deferred";
+
 /** An empty directory. It has no /dev/log, so HAProxy logs to the journal through standard error. */
 export const CHROOT = "/etc/haproxy/quorate/empty";
 
@@ -223,6 +226,9 @@ function httpFrontend({ responseTimeout, resetsForwardedFor }: Backend): string[
         ...(resetsForwardedFor ? ["    http-request del-header X-Forwarded-For"] : []),
         "    option forwardfor",
         "    http-request set-header X-Forwarded-Proto http",
+        // After a reload, an idle connection stays open until a response can say `Connection: close`: no client retries a POST.
+        "    option idle-close-on-response",
+        // Also the idle timeout, so it bounds that wait.
         "    timeout http-request 10s",
         `    timeout client ${responseTimeout}`,
         "    acl reads method GET HEAD OPTIONS",

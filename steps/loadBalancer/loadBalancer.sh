@@ -21,13 +21,22 @@ mkdir -p "$chroot"
 said=$(limited 30 haproxy -c -f /etc/haproxy/quorate/haproxy.cfg 2>&1) || refuse "HAProxy refuses the configuration: $said"
 said=$(limited 30 keepalived -t -f /etc/haproxy/quorate/keepalived.filled.conf 2>&1) || refuse "keepalived refuses its configuration: $said"
 
+# Reloading a HAProxy that lacks idle-close-on-response fails requests on its keep-alive connections. If that option is all that is
+# new, the VIP's owner reloads when the VIP next moves (endConnections.sh).
+deferred=
+if ! is_changed /etc/haproxy/haproxy.cfg && ! cmp -s /etc/haproxy/{quorate/,}haproxy.cfg &&
+    grep -vx ' *option idle-close-on-response' /etc/haproxy/quorate/haproxy.cfg | cmp -s - /etc/haproxy/haproxy.cfg &&
+    [ -n "$(limited 10 ip -o -4 addr show to "$vip")" ]; then
+    deferred=$(serving_process)
+    [ -z "$deferred" ] || echo "$deferred" >"$reload_deferred"
+fi
 put_file 0644 /etc/haproxy/haproxy.cfg </etc/haproxy/quorate/haproxy.cfg
 put_file 0640 /etc/keepalived/keepalived.conf </etc/haproxy/quorate/keepalived.filled.conf
 
 if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi
 # A reload keeps established connections on the old process.
 action=
-if is_changed /etc/haproxy/haproxy.cfg || is_changed "$end_sessions"; then action=reload; fi
+if { [ -z "$deferred" ] && is_changed /etc/haproxy/haproxy.cfg; } || is_changed "$end_sessions"; then action=reload; fi
 ensure_haproxy haproxy.service "$action"
 wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-time 1 --output /dev/null "http://127.0.0.1:$status_port/healthz"
 # keepalived reads all of it anew, and an owner of the address keeps it meanwhile.

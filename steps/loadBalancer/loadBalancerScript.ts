@@ -6,7 +6,7 @@ import { type HostFile, type HostScript, loadScript } from "../hostScript";
 import { balancerRules, balancingNodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { CERTIFICATE_USER } from "./behindPound";
 import { END_SESSIONS, endSessionsFile } from "./endSessions";
-import { ADMIN_SOCKET, CHROOT, renderHaproxyConfig } from "./haproxyConfig";
+import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "./haproxyConfig";
 import { renderKeepalivedConfig } from "./keepalivedConfig";
 import { renderPoundConfig, THREADS } from "./poundConfig";
 import { restartDropIns } from "./restartDropIns";
@@ -49,6 +49,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             end_sessions: END_SESSIONS,
             chroot: CHROOT,
             admin_socket: ADMIN_SOCKET,
+            reload_deferred: RELOAD_DEFERRED,
             ...(hasPound && { oldest_pound: OLDEST_POUND, preference_file: PREFERENCE_FILE }),
         },
         files: [

@@ -1,6 +1,7 @@
 import { PREFERENCE_FILE } from "../../model/preferenceFile";
 import { atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
+import { RELOAD_DEFERRED } from "../loadBalancer/haproxyConfig";
 import { maintenanceScript } from "../maintenanceScript";
 
 /**
@@ -84,6 +85,7 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         behind_pound: moving.behindPound === true ? "yes" : "",
         ingress_seconds: ingressSeconds,
         ingress_sockets: from(ingressPorts),
+        reload_deferred: RELOAD_DEFERRED,
     };
     return maintenanceScript("end-connections", settings, END_QUIETLY, load("endConnections.sh"));
 }

@@ -6,9 +6,18 @@ set -e
 # First: the socket that knows them belongs to the new process after a reload.
 [ -n "$behind_pound" ] || end_quietly "$api_seconds" "$api_sockets" ""
 
-# A reload leaves the old HAProxy process with its connections: idle ones are closed, answers say `Connection: close` (HAProxy
-# management guide, "Stopping and restarting"). Behind Pound the API is HTTP too, and each client that sends a request in time leaves.
 has_ended() { [ -z "$1" ] || [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
+
+# This process would close idle connections at a reload (loadBalancer.sh). A frontend that is shut down keeps them until their next
+# response or their idle timeout of 10 s, and keeps its listening socket for the reload.
+if [ -s "$reload_deferred" ] && echo "show info" | admin | grep -qxF "Pid: $(<"$reload_deferred")"; then
+    awk '$1 == "frontend" { name = $2 } /idle-close-on-response/ { printf "shutdown frontend %s;", name } END { print "" }' \
+        /etc/haproxy/haproxy.cfg | admin >/dev/null || true
+    retry 11 0.2 has_ended "$ingress_sockets" || true
+fi
+
+# A reload leaves the old HAProxy process with its connections, and the next response on each says `Connection: close` (`option
+# idle-close-on-response`). Behind Pound the API is HTTP too, and each client that sends a request in time leaves.
 [ -z "$ingress_sockets$behind_pound" ] || timeout 120 systemctl reload haproxy
 [ -z "$behind_pound" ] || retry "$api_seconds" 0.2 has_ended "$api_sockets" || true
 retry "$ingress_seconds" 0.2 has_ended "$ingress_sockets" || true

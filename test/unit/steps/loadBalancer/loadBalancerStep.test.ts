@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { Duration } from "../../../../model/duration";
+import { RELOAD_DEFERRED } from "../../../../steps/loadBalancer/haproxyConfig";
 import { renderLoadBalancer } from "../../../../steps/loadBalancer/loadBalancerScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
@@ -105,6 +107,34 @@ describe("the step of a load balancer", () => {
         assert.match(stderr, /HAProxy to run with its new configuration.*Address already in use/);
         host().fake("socat", 'echo "Pid: $$"');
         assert.match(host().changes(slower).join(), /service reload/);
+    });
+
+    describe("whose HAProxy runs without idle-close-on-response", () => {
+        const option = "    option idle-close-on-response\n";
+        const hasLoadedOption = () => loaded(host(), "haproxy.service").includes(option);
+        beforeEach(() => {
+            const files = step().files!.map((file) => ({ ...file, content: file.content.replace(option, "") }));
+            host().changes({ ...step(), files });
+            mkdirSync(host().at("/run/haproxy"), { recursive: true });
+        });
+
+        it("defers the reload while it has the VIP", () => {
+            host().changes(step());
+            assert.deepEqual([host().read(HAPROXY).includes(option), hasLoadedOption()], [true, false]);
+            assert.match(host().read(RELOAD_DEFERRED), /^\d+\n$/);
+            assert.deepEqual(host().changes(step()), []);
+        });
+
+        it("reloads without the VIP", () => {
+            host().fake("ip", '[[ $* == *10.89.0.10 ]] || echo "2: eth0    inet 10.89.0.11/24 scope global eth0"');
+            host().changes(step());
+            assert.ok(hasLoadedOption());
+        });
+
+        it("reloads for any other change", () => {
+            host().changes(slower);
+            assert.ok(hasLoadedOption());
+        });
     });
 
     it("refuses a Pound that is too old", () => {
