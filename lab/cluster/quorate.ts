@@ -11,6 +11,15 @@ import { applicationHost, probeOptions } from "./workloadsConfig";
 
 const PAUSE_MS = 1_000;
 
+/** The body of the lab's POSTs. Without one, Skipper would retry a POST that finds no pod. */
+export const PROBE_BODY_FILE: string = path.join(projectDirectory, "lab/cluster/probeBody.json");
+
+/** Options of a run that make half of its prober's ingress requests POSTs. */
+export const GETS_AND_POSTS: readonly string[] = [
+    ...["--probe-method", "GET,POST", "--probe-content-type", "application/json"],
+    ...["--probe-body-file", PROBE_BODY_FILE],
+];
+
 /** Whether an `up` of the lab has ended once, so that there is a cluster to ask. */
 export function hasCluster(): boolean {
     return existsSync(outputsPath());
@@ -36,7 +45,7 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
 }
 
 /**
- * `quorate reboot` of the lab's hosts under 100 ingress requests a second to the reference application, beside reads, writes
+ * `quorate reboot` of the lab's hosts under 50 GETs and 50 POSTs a second to the reference application, beside reads, writes
  * and a watch of the API. @param options more of its options @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
@@ -62,7 +71,8 @@ export function withSnapshotOption(options: readonly string[], outputs: string):
 
 async function underLoad(command: string, options: readonly string[]): Promise<number> {
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
-    const probe = options.includes("--no-probe") ? [] : probeOptions(100);
+    const methods = options.some((option) => option.startsWith("--probe-method")) ? [] : GETS_AND_POSTS;
+    const probe = options.includes("--no-probe") ? [] : [...probeOptions(100), ...methods];
     return quorate(command, "--yes", ...route, ...probe, ...options);
 }
 

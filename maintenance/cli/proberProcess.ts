@@ -16,7 +16,7 @@ import type { RunOptions } from "./options/runOptions";
 export function startProber(folder: string, options: RunOptions, write: (text: string) => unknown): Promise<Prober> {
     const out = availabilityFolder(folder);
     // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
-    const piped = (["outputs", "kubeconfig"] as const).flatMap((name) => {
+    const piped = (["outputs", "kubeconfig", "probeBodyFile"] as const).flatMap((name) => {
         const bytes = streamedBytes(options[name] ?? "");
         return bytes === undefined ? [] : [{ name, bytes }];
     });
@@ -79,6 +79,9 @@ export function commandLine(folder: string, out: string, options: RunOptions): s
         ["--context", options.context],
         ["--ingress-url", options.probeIngress],
         ["--ingress-host-header", options.probeIngressHost],
+        ["--method", options.probeMethod?.join(",")],
+        ["--body-file", options.probeBodyFile],
+        ["--content-type", options.probeContentType],
         ["--expect-status", options.probeExpectStatus],
         ["--timeout", options.probeTimeout],
         ["--rate", options.probeRate],

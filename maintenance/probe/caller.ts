@@ -1,6 +1,7 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import { exchange, type Ask, type Exchange } from "./httpExchange";
+import { NaiveClient } from "./naiveClient";
 import type { Moment } from "./standstill";
 import type { Target } from "./target";
 
@@ -21,8 +22,9 @@ export interface Caller {
  * New connections are closed after one answer. Kept ones are held by one agent each: a request whose connection is busy
  * gets another, as in any client's pool, so that no request waits for the one before.
  */
-export function openCaller({ connection, channels }: Target, secure: boolean, moment: () => Moment): Caller {
+export function openCaller({ connection, channels, naive }: Target, secure: boolean, moment: () => Moment): Caller {
     const Agent = secure ? https.Agent : http.Agent;
+    if (naive) return naiveCaller(() => new NaiveClient(() => keepOne(Agent), moment));
     const kept = connection === "new" ? [] : Array.from({ length: channels }, () => keepOne(Agent));
     return {
         async call(ask, channel, patience) {
@@ -33,6 +35,17 @@ export function openCaller({ connection, channels }: Target, secure: boolean, mo
             return { ...second, start: first.start, retriedOnFreshConnection: true };
         },
         close: () => kept.forEach((agent) => agent.destroy()),
+    };
+}
+
+function naiveCaller(newClient: () => NaiveClient): Caller {
+    const clients: NaiveClient[] = [];
+    return {
+        async call(ask, channel, timeout) {
+            const client = (clients[channel] ??= newClient());
+            return { ...(await client.send(ask, timeout)), retriedOnFreshConnection: false };
+        },
+        close: () => clients.forEach((client) => client.close()),
     };
 }
 

@@ -1,5 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
+import type { IngressRequests, Method } from "./ingressRequests";
 import type { ServedStatuses } from "./servedStatuses";
 import type { HttpTarget, Question, Target } from "./target";
 
@@ -11,7 +12,9 @@ export interface ProbePlan {
     readonly ingressHost: string | undefined;
     /** Answers of the application that count as served. */
     readonly ingressServed: ServedStatuses;
-    /** Over the endpoint: half on new connections, half on kept ones. */
+    /** GETs when left out. */
+    readonly ingressRequests?: IngressRequests;
+    /** Over the endpoint, in equal shares for the methods: half on new connections, half on kept ones. */
     readonly ingressRate: number;
     /** Reads and writes, new and kept connections: a quarter each; 0 leaves the API out. */
     readonly apiRate: number;
@@ -26,16 +29,25 @@ const API_KEPT = 3;
 /** Ingress through the endpoint, and each of its servers directly. @throws ConfigError when the address is no HTTP URL */
 export function ingressTargets(inventory: ClusterInventory, plan: ProbePlan): HttpTarget[] {
     if (plan.ingressUrl === undefined) return [];
-    const question = questionOf(plan.ingressUrl, plan.ingressHost);
-    const served = plan.ingressServed;
-    const half = { kind: "ingress", rate: plan.ingressRate / 2, counted: true, question, served } as const;
+    const url = questionOf(plan.ingressUrl, plan.ingressHost);
+    const methods = plan.ingressRequests?.methods ?? ["GET"];
+    const rate = plan.ingressRate / methods.length / 2;
+    const { question, ...direct } = requestOf(methods.includes("GET") ? "GET" : (methods[0] ?? "GET"), url, plan);
     return [
-        { ...half, name: "ingress/new", connection: "new", channels: 1 },
-        { ...half, name: "ingress/reused", connection: "reused", channels: KEPT },
+        ...methods.flatMap((method): HttpTarget[] => {
+            const half = { ...requestOf(method, url, plan), rate, counted: true };
+            const naive = method !== "GET";
+            const prefix = naive ? `ingress/${method.toLowerCase()}-` : "ingress/";
+            // At a low rate, more connections would be idle for longer than a naive client keeps them.
+            const channels = naive ? Math.min(KEPT, Math.ceil(rate)) : KEPT;
+            return [
+                { ...half, name: `${prefix}new`, connection: "new", channels: 1 },
+                { ...half, name: `${prefix}reused`, connection: "reused", channels, naive },
+            ];
+        }),
         ...serversBehind(inventory, question.port).map(({ name, address, port }) => ({
             ...directly(`backend/${name}`, plan),
-            kind: "ingress" as const,
-            served,
+            ...direct,
             question: {
                 ...question,
                 host: address,
@@ -45,6 +57,16 @@ export function ingressTargets(inventory: ClusterInventory, plan: ProbePlan): Ht
             },
         })),
     ];
+}
+
+type IngressRequest = Pick<HttpTarget, "kind" | "served" | "question" | "confidential">;
+
+function requestOf(method: Method, url: Question, plan: ProbePlan): IngressRequest {
+    const get = { kind: "ingress", served: plan.ingressServed, question: url } as const;
+    if (method === "GET") return get;
+    const { body, contentType } = plan.ingressRequests ?? {};
+    const headers = { ...url.headers, ...(contentType !== undefined && { "content-type": contentType }) };
+    return { ...get, question: { ...url, method, headers, body }, confidential: body !== undefined };
 }
 
 /** Reads and writes through the endpoint. The watch has no rate: it expects one event for each write. */

@@ -19,7 +19,7 @@ export async function firstLook(target: HttpTarget, patience: number): Promise<s
     const caller = openCaller(target, target.question.secure, unwatched);
     for (let looks = 1; ; looks++) {
         const request = { channel: 0, planned: preciseNow(), patience };
-        const sample = toSample(target, request, await caller.call({ ...target.question, method: "GET" }, 0, patience));
+        const sample = toSample(target, request, await caller.call({ method: "GET", ...target.question }, 0, patience));
         if (sample.ok) return undefined;
         if (sample.status === null || sample.status >= 500) {
             return `${target.name} fails before the measurement starts: ${words(sample)}`;
@@ -29,8 +29,9 @@ export async function firstLook(target: HttpTarget, patience: number): Promise<s
 }
 
 function refusal({ question, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
+    const to = question.method === undefined ? "" : ` to ${question.method}`;
     const message =
-        `${question.host} responds with ${words(sample)}, which does not count as success; expected ` +
+        `${question.host} responds${to} with ${words(sample)}, which does not count as success; expected ` +
         `${served.text}: use a URL that the application serves, or list the expected statuses with ` +
         "--expect-status (during a run: --probe-expect-status)";
     return new ConfigError("command line", [{ path: "--ingress-url", message }]);

@@ -4,14 +4,14 @@ import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { errorLine } from "../base/errorLine";
 import { failureClass, type FailureClass } from "./failureClass";
+import type { Method } from "./ingressRequests";
 import { unwatched } from "./stallWatch";
 import type { Moment } from "./standstill";
 import type { Question } from "./target";
 
 /** A request as it goes out. */
 export interface Ask extends Question {
-    readonly method: "GET" | "PATCH" | "POST" | "DELETE";
-    readonly body?: string | undefined;
+    readonly method: Method;
     /** Trust and client certificate, made once: making them for each connection costs more than the handshake. */
     readonly secureContext?: SecureContext | undefined;
     /** Only for a kubeconfig that asks for no verification. */

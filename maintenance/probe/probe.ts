@@ -11,7 +11,7 @@ import type { Dispatch, Measurement } from "./measurement";
 import { openLoop } from "./openLoop";
 import { watchCost } from "./ownCost";
 import { preciseNow } from "./preciseClock";
-import { getLane, readLane, writeLane, type Api, type OpenLane, type Recorder } from "./runLanes";
+import { httpLane, readLane, writeLane, type Api, type OpenLane, type Recorder } from "./runLanes";
 import type { SampleLog } from "./sampleLog";
 import { watchStalls } from "./stallWatch";
 import type { HttpTarget, Target } from "./target";
@@ -97,9 +97,10 @@ async function askedBefore({ inventory, plan, deadline, warn }: ProbeRun): Promi
             return { ...target, question: { ...target.question, lookup: await fixedLookup(target.question.host) } };
         }),
     );
-    const [first] = targets;
-    const warning = first === undefined ? undefined : await firstLook(first, deadline.milliseconds);
-    if (warning !== undefined) warn(warning);
+    for (const target of targets.filter(({ counted, connection }) => counted && connection === "new")) {
+        const warning = await firstLook(target, deadline.milliseconds);
+        if (warning !== undefined) warn(warning);
+    }
     return targets;
 }
 
@@ -153,8 +154,8 @@ function openLanes(
             ? undefined
             : openWatchCanary(watched, api, deadline.milliseconds, recorder);
     const lanes = [
-        ...ingress.map((target) => getLane(target, recorder)),
-        ...readiness.map((target) => getLane(target, recorder, api?.session)),
+        ...ingress.map((target) => httpLane(target, recorder)),
+        ...readiness.map((target) => httpLane(target, recorder, api?.session)),
         ...(api === undefined ? [] : onApi.flatMap((target) => apiLane(target, api, recorder, watch))),
     ];
     return { targets: [...ingress, ...onApi, ...readiness], lanes, watch };

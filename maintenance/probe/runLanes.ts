@@ -29,9 +29,9 @@ export interface Api {
     nextSequence(): number;
 }
 
-/** Plain GETs. @param session trust for servers with the cluster's own certificates */
-export function getLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
-    const ask: Ask = { ...target.question, method: "GET", secureContext: session?.secureContext };
+/** The same request every time. @param session trust for servers with the cluster's own certificates */
+export function httpLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
+    const ask: Ask = { method: "GET", ...target.question, secureContext: session?.secureContext };
     return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
 }
 

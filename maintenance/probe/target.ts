@@ -1,4 +1,5 @@
 import type { LookupFunction } from "node:net";
+import type { Method } from "./ingressRequests";
 import type { ServedStatuses } from "./servedStatuses";
 
 /** What a request asks for: a page, an object read, an object written, the news of a write, or readiness. */
@@ -19,6 +20,10 @@ export interface Target {
     readonly counted: boolean;
     /** Answers that count as served; 200 to 299 when left out. */
     readonly served?: ServedStatuses;
+    /** Its keep-alive connections are those of a `NaiveClient`. */
+    readonly naive?: boolean;
+    /** Its requests may contain a secret that a response repeats, so samples quote nothing of a response. */
+    readonly confidential?: boolean;
 }
 
 /** Where and what to ask over HTTP. */
@@ -27,6 +32,9 @@ export interface Question {
     readonly host: string;
     readonly port: number;
     readonly path: string;
+    /** GET when left out. */
+    readonly method?: Method;
+    readonly body?: string | Buffer | undefined;
     readonly headers: Readonly<Record<string, string>>;
     /** Name that the certificate must carry; the host itself when left out. */
     readonly servername?: string;

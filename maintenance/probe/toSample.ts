@@ -14,7 +14,9 @@ export interface Planned {
 }
 
 /** Judges what came back for a request of a target. */
-export function toSample({ name, kind, served = SUCCESS }: Target, request: Planned, call: Call): Sample {
+export function toSample(target: Target, request: Planned, result: Call): Sample {
+    const { name, kind, served = SUCCESS, confidential } = target;
+    const call = confidential ? { ...result, headers: {}, body: "" } : result;
     const { channel, planned, patience } = request;
     const ok = call.error === null && call.status !== null && served.has(call.status);
     const outcome = {

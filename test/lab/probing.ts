@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { GETS_AND_POSTS } from "../../lab/cluster/quorate";
 import { applicationHost, probeOptions } from "../../lab/cluster/workloadsConfig";
 import { labNetwork } from "../../lab/topology";
 import { type ProbeReport, probeReportSchema } from "../../maintenance/probe/reportShape";
@@ -26,9 +27,9 @@ export const RATE = { light: 20, full: 100 } as const;
 /** The route that a run checks through each host's ingress. */
 export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
-/** Options of a run whose prober asks the application so many times a second, and the API. */
+/** Options of a run whose prober sends the application so many requests a second, half of them POSTs, and probes the API. */
 export function underLoad(rate: number): string[] {
-    return [...probeOptions(rate), ...PATIENT_RUN];
+    return [...probeOptions(rate), ...GETS_AND_POSTS, ...PATIENT_RUN];
 }
 
 /** 50 requests a second to the application, on new and kept connections, and the API. */

@@ -5,12 +5,17 @@ import { addClusterOptions, inGroup, type ClusterOptions } from "../options/comm
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
+import { requestOptions } from "../options/requestOptions";
+import type { Method } from "../../probe/ingressRequests";
 import { type ServedStatuses, servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 
 /** Options of `quorate probe`. Rates are requests a second. */
 export interface ProbeOptions extends ClusterOptions, BudgetOptions {
     readonly ingressUrl?: string;
     readonly ingressHostHeader?: string;
+    readonly method?: readonly Method[];
+    readonly bodyFile?: string;
+    readonly contentType?: string;
     readonly expectStatus: ServedStatuses;
     readonly rate: number;
     readonly api: boolean;
@@ -60,6 +65,7 @@ const OPTIONS: readonly Option[] = [
         "URL of an application behind the ingress, at the endpoint, e.g. http://10.89.0.10/",
     ),
     new Option("--ingress-host-header <name>", "Host header to send, if it differs from the URL's host"),
+    ...requestOptions("--"),
     new Option("--expect-status <list>", "HTTP status codes that count as success, e.g. 200,308")
         .argParser((text) => orUsageError(() => servedStatuses(text)))
         .default(SUCCESS, SUCCESS.text),

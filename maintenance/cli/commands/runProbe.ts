@@ -8,6 +8,7 @@ import { dataFormat } from "../options/commonOptions";
 import { messageOf } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
+import { type IngressRequests, readBody } from "../../probe/ingressRequests";
 import { parseEvents, type MaintenanceEvents } from "../../probe/maintenanceEvents";
 import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
@@ -92,6 +93,7 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
         ingressUrl: options.ingressUrl,
         ingressHost: options.ingressHostHeader,
         ingressServed: options.expectStatus,
+        ingressRequests: requestsOf(options),
         ingressRate: options.rate,
         apiRate: options.api ? options.apiRate : 0,
         backendRate: options.backendRate,
@@ -105,6 +107,20 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
         ]);
     }
     return plan;
+}
+
+/** @throws ConfigError for options that would have no effect */
+function requestsOf({ ingressUrl, method, bodyFile, contentType }: ProbeOptions): IngressRequests {
+    const methods = method ?? ["GET"];
+    if ((bodyFile ?? contentType) !== undefined && methods.every((name) => name === "GET")) {
+        const message = "a GET has no body or content type; add --method POST (during a run: --probe-method)";
+        throw new ConfigError("command line", [{ path: "--method", message }]);
+    }
+    if (method !== undefined && ingressUrl === undefined) {
+        const message = "applies only to an application; add --ingress-url (during a run: --probe-ingress)";
+        throw new ConfigError("command line", [{ path: "--method", message }]);
+    }
+    return { methods, contentType, body: bodyFile === undefined ? undefined : readBody(bodyFile, "--body-file") };
 }
 
 function budgetOf({ budgetFailed, budgetOutage, minRate, maxStall }: ProbeOptions) {

@@ -1,10 +1,12 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { Duration } from "../../../model/duration";
 import { parseNewWindow } from "../../base/window";
+import type { Method } from "../../probe/ingressRequests";
 import { servedStatuses } from "../../probe/servedStatuses";
 import { type BudgetOptions, budgetOptions } from "./budgetOptions";
 import { type ClusterOptions, inGroup } from "./commonOptions";
 import { addNames, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
+import { requestOptions } from "./requestOptions";
 
 /** Options of every command that changes a cluster. */
 export interface ChangeOptions extends ClusterOptions {
@@ -22,6 +24,9 @@ export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly probe: boolean;
     readonly probeIngress?: string;
     readonly probeIngressHost?: string;
+    readonly probeMethod?: readonly Method[];
+    readonly probeBodyFile?: string;
+    readonly probeContentType?: string;
     readonly probeExpectStatus?: string;
     readonly probeTimeout?: Duration;
     readonly probeRate?: number;
@@ -73,6 +78,7 @@ export function ingressOptions(): Option[] {
             "application behind the ingress controller to measure, e.g. http://10.89.0.10/",
         ),
         new Option("--probe-ingress-host <name>", "Host header for that application"),
+        ...requestOptions("--probe-"),
         new Option(
             "--probe-expect-status <list>",
             "HTTP statuses that count as success (default: the prober's)",

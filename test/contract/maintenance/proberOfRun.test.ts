@@ -2,6 +2,9 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { Command } from "commander";
+import { ingressOptions } from "../../../maintenance/cli/options/runOptions";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { startProber } from "../../../maintenance/cli/proberProcess";
 import type { Prober } from "../../../maintenance/engine/session";
@@ -57,6 +60,26 @@ describe("the prober beside a run", function () {
         const given = { outputs: pipe, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
         const prober = await startProber(folder, given, () => undefined);
         assert.match((await prober.stop()).summary, /requests failed/);
+    });
+
+    it("sends the method, the content type and a body that the run has read from a pipe", async () => {
+        const { folder, outputs, web } = cluster;
+        const pipe = join(folder, "body.pipe");
+        execFileSync("mkfifo", [pipe]);
+        spawn("sh", ["-c", 'printf order >"$0"', pipe]);
+        const command = new Command();
+        ingressOptions().forEach((option) => command.addOption(option));
+        const flags = ["--probe-method", "put", "--probe-body-file", pipe, "--probe-content-type", "text/plain"];
+        const parsed = command.parse([...flags, "--probe-ingress", web.url], { from: "user" }).opts();
+        rmSync(pipe);
+        const seen = new Set<string>();
+        web.manner = async ({ request, response }) => {
+            seen.add(`${request.method} ${request.headers["content-type"]} ${await text(request)}`);
+            response.end();
+        };
+        const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
+        await (await startProber(folder, { ...given, ...parsed }, () => undefined)).stop();
+        assert.deepEqual([...seen], ["PUT text/plain order"]);
     });
 
     it("ends with 1 over it", async () => {
