@@ -15,7 +15,7 @@ import { repeated } from "./repeated";
 import { type Rule, problem } from "./rule";
 import { type ConfigProblem, pathsDownTo } from "./configError";
 import { noticesWithin } from "./healthCheck";
-import { nodeHosts } from "./hosts";
+import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import { hookOfOwnBalancer, oddVoters, placementOfPound, rolesInUse, twoLoadBalancers } from "./topologyRules";
@@ -61,6 +61,8 @@ const RULES: readonly Rule[] = [
     uniqueTaints,
     knownPools,
     knownIngressHosts,
+    onlyWorkersOutOfService,
+    ingressInService,
     shutdownOutlastsChecks,
     streamsOutlastPings,
     leaseTimes,
@@ -113,6 +115,23 @@ function knownIngressHosts({ endpoint, hosts }: ClusterConfig): ConfigProblem[] 
             ? []
             : [problem(`endpoint.ingressHosts[${index}]`, `"${name}" is not a node; choose from ${nodes.join(", ")}`)],
     );
+}
+
+function onlyWorkersOutOfService({ hosts }: ClusterConfig): ConfigProblem[] {
+    return hosts.flatMap((host, index) => {
+        if (isInService(host) || host.role === "worker") return [];
+        const message =
+            `only workers can be out of service; ${host.name} has role ${host.role}, and maintenance without it ` +
+            "could lose etcd's quorum, the API or the virtual IP. Repair or replace the host";
+        return [problem(`hosts[${index}].outOfService`, message)];
+    });
+}
+
+function ingressInService(config: ClusterConfig): ConfigProblem[] {
+    const hosts = ingressHosts(config);
+    const isServed = hosts.length === 0 || hosts.some((host) => isInService(host) || host.role !== "worker");
+    if (isServed || config.endpoint.ingress.length === 0) return [];
+    return [problem("endpoint.ingressHosts", "all of these hosts are out of service; add a node that is in service")];
 }
 
 /** TRAPS 18: the balancer must have seen `/readyz` fail before the API server stops accepting. */

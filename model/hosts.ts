@@ -16,6 +16,21 @@ export function nodeHosts({ hosts }: Pick<ClusterConfig, "hosts">): readonly Hos
     return hosts.filter(isNode);
 }
 
+/** Whether `pulumi up` may connect to a host, and count on it. */
+export function isInService({ outOfService }: Pick<HostConfig, "outOfService">): boolean {
+    return outOfService !== true;
+}
+
+/** Nodes that are in service, in the order of the configuration. */
+export function nodesInService(config: Pick<ClusterConfig, "hosts">): readonly HostConfig[] {
+    return nodeHosts(config).filter(isInService);
+}
+
+/** Names of the workers that are out of service. */
+export function outOfServiceNames({ hosts }: Pick<ClusterConfig, "hosts">): string[] {
+    return hosts.filter((host) => !isInService(host)).map(({ name }) => name);
+}
+
 /** The role of the hosts that run a load balancer of the cluster. */
 export function balancerRole({ endpoint: { kind, placement } }: ClusterConfig): Role {
     return kind === "haproxy" && placement === "control-planes" ? "control-plane" : "load-balancer";

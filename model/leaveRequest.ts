@@ -44,6 +44,8 @@ const leaveSchema = z.object({
     controlPlanes: z.array(hostSchema).min(1),
     /** True when the host is known to be gone for good: it is not dialled. */
     gone: z.boolean().default(false),
+    /** True for a worker that is out of service: it is not dialled, but may be running. */
+    outOfService: z.boolean().optional(),
 });
 
 const destroySchema = z.object({
@@ -51,6 +53,8 @@ const destroySchema = z.object({
     /** The whole cluster goes: no drain, no gates. */
     purpose: z.literal("destroy"),
     hosts: z.array(hostSchema).min(1),
+    /** Names of workers that are not among the hosts, and stay as they are. */
+    outOfService: z.array(nameSchema).optional(),
 });
 
 const changeSchema = z.object({

@@ -1,11 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
+import { isInService } from "../model/hosts";
 import { formedCluster } from "../steps/machines";
 import { requireCliLogin } from "./cliLogin";
 import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
-import { identityHolder, joiningHosts, recordedOutputs, refuseUnsafeChanges, stagingNotice } from "./recorded";
+import {
+    identityHolder,
+    joiningHosts,
+    recordedOutputs,
+    refuseUnsafeChanges,
+    serviceNotices,
+    stagingNotice,
+} from "./recorded";
 
 /**
  * What HaCluster needs, from the stack's configuration and from what its last `up` has recorded. That is read from the
@@ -20,9 +28,11 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const { config, access } = readClusterSettings(recorded, cluster);
     refuseUnsafeChanges(config, recorded);
     const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
-    if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun()) await requireCliLogin(config, agent);
+    if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun())
+        await requireCliLogin({ ssh: config.ssh, hosts: config.hosts.filter(isInService) }, agent);
     const notice = stagingNotice(config, recorded);
     if (notice !== undefined) await pulumi.log.warn(notice);
+    for (const line of serviceNotices(config, recorded)) await pulumi.log.warn(line);
     return {
         config,
         access,

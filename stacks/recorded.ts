@@ -6,6 +6,7 @@ import { type ClusterConfig, type HostConfig, hostsWithRole, ingressHosts } from
 import { ConfigError, type ConfigProblem } from "../model/configError";
 import { Duration } from "../model/duration";
 import { tooLongFor } from "../model/failureRules";
+import { isInService, outOfServiceNames } from "../model/hosts";
 import { type ClusterInventory, inventoryBalancers, inventoryHosts, parseInventory } from "../model/inventory";
 import { changedKeys, STAGED_KEYS } from "../model/release";
 import { Version } from "../model/version";
@@ -46,6 +47,7 @@ export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInve
         ...movedIngress(config, recorded),
         ...slowerKubelets(config, recorded),
         ...newcomersWithoutBalancer(config, recorded),
+        ...unreachableLocalBalancers(config, recorded),
     ];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
 }
@@ -74,6 +76,19 @@ export function stagingNotice(config: ClusterConfig, recorded: ClusterInventory 
     const changed = recorded?.release ? changedKeys(recorded.release, declaredRelease(config)) : [];
     if (!changed.some((key) => STAGED_KEYS.includes(key))) return undefined;
     return `\`pulumi up\` only stages the changed release (${changed.join(", ")}); run \`quorate upgrade\` afterwards to activate it`;
+}
+
+/** What an `up` tells its operator about workers that are out of service, or return. */
+export function serviceNotices(config: ClusterConfig, recorded: ClusterInventory | undefined): string[] {
+    return config.hosts.flatMap((host) => {
+        const wasOut = recorded?.outOfService?.includes(host.name) === true;
+        if (isInService(host))
+            return wasOut
+                ? `${host.name} returns to service; run \`quorate upgrade\` afterwards if it has missed a release`
+                : [];
+        const hasSteps = !wasOut && isRecordedMachine(recorded, host);
+        return `${host.name} is out of service and is skipped${hasSteps ? "; its steps are deleted from the Pulumi state only, and nothing changes on the host" : ""}`;
+    });
 }
 
 function changedFoundations(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
@@ -153,7 +168,7 @@ function changedHosts(config: ClusterConfig, recorded: ClusterInventory): Config
 
 /** Balancers send to the new hosts before the proxy runs there, so one that has it must stay until then. */
 function movedIngress(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
-    const there = config.hosts.map(({ name }) => name);
+    const there = config.hosts.filter(isInService).map(({ name }) => name);
     const before = recorded.hosts
         .filter(({ name, ingress }) => ingress && there.includes(name))
         .map(({ name }) => name);
@@ -198,14 +213,24 @@ function newcomersWithoutBalancer(config: ClusterConfig, recorded: ClusterInvent
     return [{ path: "endpoint.localBalancer", message }];
 }
 
+/** Disabling them runs a step on every node. */
+function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
+    const names = outOfServiceNames(config).join(", ");
+    if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined || names === "") return [];
+    const message =
+        `false, but the node-local load balancer cannot be removed from a worker that is out of service (${names}). ` +
+        "Revert to true until the worker is back or removed";
+    return [{ path: "endpoint.localBalancer", message }];
+}
+
 /**
  * Names of the nodes, and of the hosts of etcd, that no finished `up` has recorded, or that are another machine since then:
- * installed anew, they have another host key.
+ * installed anew, they have another host key. A worker that is out of service joins when it returns.
  */
 export function joiningHosts(config: ClusterConfig, recorded: ClusterInventory | undefined): ReadonlySet<string> {
     const formed = formedCluster(recorded);
     const joining = config.hosts.filter((host) => host.role !== "load-balancer" && !isRecordedMachine(formed, host));
-    return new Set(joining.map((host) => host.name));
+    return new Set(joining.filter(isInService).map((host) => host.name));
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import type { HostConfig } from "../../model/clusterConfig";
+import { isInService, outOfServiceNames } from "../../model/hosts";
 import type { ClusterAccess } from "../command/hostCommand";
 import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
 
@@ -22,6 +23,7 @@ export function departure(name: string, args: DepartureArgs, options: pulumi.Cus
         purpose: "leave",
         host: reachable(host, access),
         controlPlanes: controlPlanes.map((other) => reachable(other, access)),
+        ...(!isInService(host) && { outOfService: true }),
     };
     return quorateCommand(name, { on: "delete", request, cluster, access }, options);
 }
@@ -37,6 +39,11 @@ export function clusterDeparture(
     access: ClusterAccess,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
-    const request = { purpose: "destroy", hosts: hosts.map((host) => reachable(host, access)) };
+    const outOfService = outOfServiceNames({ hosts: [...hosts] });
+    const request = {
+        purpose: "destroy",
+        hosts: hosts.filter(isInService).map((host) => reachable(host, access)),
+        ...(outOfService.length > 0 && { outOfService }),
+    };
     return quorateCommand(name, { on: "delete", request, cluster, access }, options);
 }

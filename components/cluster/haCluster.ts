@@ -1,12 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-    type ClusterConfig,
-    type HostConfig,
-    balancerHosts,
-    hostsWithRole,
-    nodeHosts,
-} from "../../model/clusterConfig";
-import { isNode } from "../../model/hosts";
+import { type ClusterConfig, type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
+import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
 import type { RegistryPasswords } from "../../model/cluster/registries";
 import { withPresetOf } from "../../model/cluster/security";
@@ -59,6 +53,9 @@ export interface HaClusterArgs {
  * together, workers joined once the cluster is formed, add-ons, and a verification before `up` ends. In a cluster that
  * stands already, load balancers come after the control planes that join and before those that were there; on control planes
  * always after those that join.
+ *
+ * A worker that is out of service keeps only the resources that act when they are deleted. Its other steps leave the state, which
+ * does nothing on the host, and all run again when it returns. `ignoreChanges` would not stop a step that is new, or has failed.
  */
 export class HaCluster extends pulumi.ComponentResource {
     /**
@@ -86,7 +83,7 @@ export class HaCluster extends pulumi.ComponentResource {
         const admitted = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, below);
         const serves = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
         const hosts = new Map(
-            config.hosts.map((host) => {
+            config.hosts.filter(isInService).map((host) => {
                 const after = serves(host) ? [admitted] : [];
                 const hostArgs = { host, access, config, founding: foundingId, recorded, after };
                 return [host.name, new Host(host.name, hostArgs, below)];
@@ -173,17 +170,20 @@ export class HaCluster extends pulumi.ComponentResource {
         );
         const verified = hostCommand(
             `${name}-verify`,
-            { host: first, access, script: renderVerify(config) },
+            { host: first, access, script: renderVerify(config, formed) },
             { ...below, dependsOn: [nodes, network, ...dialled] },
         );
-        for (const host of nodeHosts(config)) {
+        for (const host of nodesInService(config)) {
             const script = renderVerifyNode(config);
             hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
         }
+        const outOfService = outOfServiceNames(config);
         const inventory = pulumi
             .all([controlPlane.caHash, foundingId, answer(verified)])
             .apply(([caHash, id, said]) => ({
                 ...clusterInventory(verifiedConfig(config, said), caHash, id),
+                // Also those that have not finished joining: they may have a Node.
+                ...(outOfService.length > 0 && { outOfService }),
                 ...(kubeconfigEdition > 0 && { kubeconfigEdition }),
             }));
         hostCommand(
@@ -280,7 +280,7 @@ export class HaCluster extends pulumi.ComponentResource {
         { config, access, registryPasswords }: HaClusterArgs,
         hosts: ReadonlyMap<string, Host>,
     ): ReadonlyMap<string, pulumi.Resource> {
-        const nodes = nodeHosts(config);
+        const nodes = nodesInService(config);
         return new Map(
             nodes.map((host) => {
                 const prepared = hosts.get(host.name);

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { securityOf } from "../../model/cluster/security";
-import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { nodesInService } from "../../model/hosts";
 import { renderApprover } from "../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../steps/kubelet/kubeletScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
@@ -35,7 +36,7 @@ export function kubeletsInTurn(args: KubeletsArgs, options: pulumi.CustomResourc
             { ...options, dependsOn: [runtimes.get(host.name)].filter((runtime) => runtime !== undefined) },
         ),
     );
-    const others = nodeHosts(config).filter(({ name }) => name !== first.name);
+    const others = nodesInService(config).filter(({ name }) => name !== first.name);
     const steps = new Map<string, pulumi.Resource>();
     let last = admitted;
     for (const host of [...others, first]) {

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type HostConfig, nodeHosts } from "../../model/clusterConfig";
+import { nodesInService } from "../../model/hosts";
 import {
     renderEndLocalBalancer,
     renderFormerProxyServer,
@@ -43,7 +44,7 @@ export class LocalBalancers {
         private readonly args: LocalBalancersArgs,
         private readonly options: pulumi.CustomResourceOptions,
     ) {
-        this.nodes = args.config.endpoint.localBalancer ? nodeHosts(args.config) : [];
+        this.nodes = args.config.endpoint.localBalancer ? nodesInService(args.config) : [];
         this.ends = this.nodes.length === 0 ? [] : [this.prepareEnds()];
     }
 
@@ -103,7 +104,8 @@ export class LocalBalancers {
      */
     private prepareEnds(): pulumi.Resource {
         const { config, access, first, departures } = this.args;
-        const ends = this.nodes.reduce<pulumi.Resource[]>((later, host) => {
+        // Also for workers that are out of service: without its resource, the step would run.
+        const ends = nodeHosts(config).reduce<pulumi.Resource[]>((later, host) => {
             const deletedWith = departures.hosts.get(host.name) ?? departures.whole;
             const end = hostCommand(
                 `${host.name}-local-balancer-end`,

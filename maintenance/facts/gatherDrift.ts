@@ -31,7 +31,9 @@ export async function gatherDrift(
 const MISSING = "is not registered; run `systemctl restart kubelet` on the host, then `quorate reconcile`";
 
 function nodeDrift(inventory: ClusterInventory, nodes: readonly { readonly name: string }[]): Drift[] {
-    const [declared, live] = [inventoryNodes(inventory), nodes].map((all) => all.map(({ name }) => name));
+    const [declared, live] = [inventoryNodes(inventory), nodes].map((all) =>
+        all.map(({ name }) => name).filter((name) => !inventory.outOfService?.includes(name)),
+    );
     const only = (names: readonly string[] = [], others: readonly string[] = [], summary: string) =>
         names
             .filter((name) => !others.includes(name))

@@ -1,4 +1,5 @@
-import { type ClusterConfig, type HostConfig, ingressHosts, nodeHosts } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, ingressHosts } from "../../model/clusterConfig";
+import { nodesInService, outOfServiceNames } from "../../model/hosts";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { controlPlaneTaints, taintText } from "../controlPlane/kubeadmConfig";
 import { machines } from "../machines";
@@ -9,9 +10,18 @@ import { yamlDocuments } from "../yaml";
 /** Label of nodes that carry the ingress proxy; its DaemonSet selects by it. */
 export const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 
-/** The step that gives every node its labels and taints. */
+const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
+const EXCLUSION_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers";
+const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";
+
+/** `kubeadm join` owns the label, too, so applying without it is not enough. Any other value is a run's or the operator's. */
+const REMOVE_EXCLUSION = `wait_for 60 "the control planes to lose the label ${EXCLUSION_LABEL}" \\
+    kubectl --request-timeout=30s label nodes -l ${CONTROL_PLANE_LABEL},${EXCLUSION_LABEL}= ${EXCLUSION_LABEL}-`;
+
+/** The step that gives every node in service its labels and taints. */
 export function renderNodes(config: ClusterConfig): HostScript {
-    const nodes = nodeHosts(config);
+    const nodes = nodesInService(config);
+    const outOfService = outOfServiceNames(config);
     const labelsFile = `${SETTINGS_DIRECTORY}/nodes.yaml`;
     const taintsFile = `${SETTINGS_DIRECTORY}/taints`;
     const objects = nodes.map((host) => ({
@@ -31,6 +41,10 @@ export function renderNodes(config: ClusterConfig): HostScript {
             machines: machines(nodes),
             labels_file: labelsFile,
             taints_file: taintsFile,
+            ...(outOfService.length > 0 && {
+                out_of_service: outOfService,
+                out_of_service_taint: OUT_OF_SERVICE_TAINT,
+            }),
         },
         files: [
             { path: labelsFile, mode: "0600", content: yamlDocuments(objects) },
@@ -40,7 +54,11 @@ export function renderNodes(config: ClusterConfig): HostScript {
                 content: nodes.map((host) => `${host.name} ${taintsOf(config, host).join(" ")}\n`).join(""),
             },
         ],
-        body: loadScript(__dirname, "nodes.sh"),
+        body: [
+            loadScript(__dirname, "nodes.sh"),
+            ...(config.schedulePodsOnControlPlanes ? [REMOVE_EXCLUSION] : []),
+            ...(outOfService.length > 0 ? [loadScript(__dirname, "outOfService.sh")] : []),
+        ].join("\n"),
     };
 }
 
@@ -48,10 +66,7 @@ function labelsOf(config: ClusterConfig, host: HostConfig): Record<string, strin
     const pool = poolOf(config, host);
     return {
         ...(host.role === "control-plane"
-            ? {
-                  "node-role.kubernetes.io/control-plane": "",
-                  "node.kubernetes.io/exclude-from-external-load-balancers": "",
-              }
+            ? { [CONTROL_PLANE_LABEL]: "", ...(!config.schedulePodsOnControlPlanes && { [EXCLUSION_LABEL]: "" }) }
             : { "node-role.kubernetes.io/worker": "", "quorate.dev/pool": pool.name, ...pool.labels }),
         ...(host.zone !== undefined && { "topology.kubernetes.io/zone": host.zone }),
         ...(ingressHosts(config).includes(host) && { [INGRESS_LABEL]: "" }),

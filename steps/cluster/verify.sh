@@ -1,4 +1,4 @@
-# The end of `up`: what was promised is there. Needs steps.sh and dnsAnswers.sh.
+# The end of `up`: what was promised is there. Needs steps.sh, dnsAnswers.sh and rollout.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 etcd_pki=/etc/kubernetes/pki/etcd
 export ETCDCTL_CACERT=$etcd_pki/ca.crt ETCDCTL_CERT=$etcd_pki/healthcheck-client.crt ETCDCTL_KEY=$etcd_pki/healthcheck-client.key
@@ -25,35 +25,54 @@ balanced() {
     done
 }
 
-nodes_ready() {
-    local ready waiting
-    ready='.status.conditions[?(@.type=="Ready")]'
-    waiting=$(kubectl --request-timeout=10s get "${names[@]/#/node/}" --no-headers -o "custom-columns=NAME:.metadata.name,READY:$ready.status,WHY:$ready.message" |
-        awk '$2 != "True"') || { echo "$waiting"; return 1; }
-    [ -z "$waiting" ] || { echo "$waiting"; return 1; }
+# was_in_service NODE: whether the last `pulumi up` has recorded this machine, and not as out of service. As a setting, that would
+# change this step in the `up` after each join.
+was_in_service() {
+    local record key
+    record=$(in_system get configmap "$inventory_record" -o 'jsonpath={.data.inventory}' 2>/dev/null | tr -d ' \n')
+    key=$(printf '%s\n' "${machines[@]}" | awk -v name="$1" '$1 == name { print $2 $3 }')
+    [[ $(grep -o "{\"name\":\"$1\",[^}]*" <<<"$record") == *"\"hostKey\":\"$key"* &&
+        $(grep -o '"outOfService":[^]]*' <<<"$record") != *"\"$1\""* ]]
 }
 
-# The nodes that are about to leave and do not answer any more: what should run on them cannot be there.
-dead_leavers() {
-    kubectl --request-timeout=10s get nodes --no-headers -o 'custom-columns=NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status' |
-        awk -v configured=" ${names[*]} " '$2 != "True" && index(configured, " " $1 " ") == 0 { print $1 }'
+# The nodes that are not Ready and are not waited for: all but control planes that stay, and workers that join or return.
+excused_nodes() {
+    local unready node
+    unready=$(unready_nodes) || return
+    for node in $unready; do
+        if [[ " ${names[*]} " != *" $node "* ]] || { [[ " ${servers[*]} " != *" $node "* ]] && was_in_service "$node"; }; then echo "$node"; fi
+    done
+}
+
+nodes_ready() {
+    local ready waiting dead
+    dead=$(excused_nodes) || { echo "the API did not list the nodes"; return 1; }
+    ready='.status.conditions[?(@.type=="Ready")]'
+    waiting=$(kubectl --request-timeout=10s get "${names[@]/#/node/}" --no-headers -o "custom-columns=NAME:.metadata.name,READY:$ready.status,WHY:$ready.message" |
+        awk -v dead=" ${dead//$'\n'/ } " '$2 != "True" && index(dead, " " $1 " ") == 0') || { echo "$waiting"; return 1; }
+    [ -z "$waiting" ] || { echo "$waiting"; return 1; }
 }
 
 # Of the newest generation as many as wanted are there and available, and one at least; a field that is not yet there makes
 # a line too short.
 deployed() {
-    local fields dead node optional
-    dead=$(dead_leavers) || { echo "the API did not list the nodes"; return 1; }
-    # They are removed only after this step, and may have had all replicas, whose eviction takes longer than this step waits.
+    local fields dead node optional skipped object lacking=
+    dead=$(excused_nodes) || { echo "the API did not list the nodes"; return 1; }
+    # They may have had all replicas, whose eviction takes longer than this step waits.
     for node in $dead; do
         kubectl --request-timeout=10s -n kube-system delete pod -l 'k8s-app in (kube-dns,metrics-server)' --field-selector "spec.nodeName=$node" --wait=false >/dev/null
     done
     fields='{.metadata.name} {.metadata.generation} {.status.observedGeneration} {.spec.replicas}{.status.desiredNumberScheduled}'
     fields+=' {.status.updatedReplicas}{.status.updatedNumberScheduled} {.status.availableReplicas}{.status.numberAvailable}'
     optional=$(kubectl --request-timeout=10s -n kube-system get deployments,daemonsets -l "$addon_label" -o name) || return
+    skipped=$(printf '%s\n' $dead "${out_of_service[@]}" | sort -u | wc -w)
+    for object in daemonset/kube-proxy daemonset/flannel $optional; do
+        [[ $skipped == 0 || $object != daemonset* ]] || lacking=$(advance_rollout "${object#*/}" "$dead") || return
+        [ -z "$lacking" ] || { echo "$lacking"; return 1; }
+    done
     kubectl --request-timeout=10s -n kube-system get deployment/coredns daemonset/kube-proxy daemonset/flannel $optional \
         -o "jsonpath={range .items[*]}$fields{\"\\n\"}{end}" |
-        awk -v dead="$(wc -w <<<"$dead")" 'NF { lines++ }
+        awk -v dead="$skipped" 'NF { lines++ }
             NF && ($2 != $3 || $4 - $5 > dead || $4 - $6 > dead || $6 < 1) { print "not yet: " $0; waiting = 1 }
             END { exit waiting || lines < 3 }'
 }
@@ -73,5 +92,8 @@ if [ "$pod_network" = true ]; then
     wait_for 240 "CoreDNS and the DaemonSets to be rolled out" deployed
     wait_for 60 "cluster DNS at $dns_address to answer" dns_answers
     [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 120 "the metrics API to respond" serves_metrics
+    for node in $(excused_nodes); do
+        [[ " ${names[*]} " != *" $node "* ]] || echo "$(hostname): warning: $node is not Ready; repair it, or set outOfService: true on its host" >&4
+    done
 fi
 printf 'verified %s\n' "${machines[@]}"

@@ -1,15 +1,23 @@
+import { createHash } from "node:crypto";
 import { optionalAddons, securityOf } from "../../model/cluster/security";
-import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
+import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
+import { isInService, nodesInService, outOfServiceNames } from "../../model/hosts";
+import { type ClusterInventory, INVENTORY_RECORD } from "../../model/inventory";
 import { STATUS_PORT } from "../../model/ports";
-import { machine } from "../machines";
+import { isRecordedMachine, machine } from "../machines";
 import { type HostScript, loadScript, type ShellSettings } from "../hostScript";
 import { ADDON_LABEL } from "../network/addonObjects";
+import { renderAddons } from "../network/addonsScript";
 import { dnsAddress } from "../network/coredns";
 
-/** The last step of `up`: waits, with deadlines, until the cluster is what the configuration says, or says what is not. */
-export function renderVerify(config: ClusterConfig): HostScript {
+/**
+ * The last step of `up`: waits, with deadlines, until the cluster is what the configuration says, or says what is not.
+ * @param recorded by the last `up`; a worker that is out of service counts as verified only if it is recorded there
+ */
+export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory): HostScript {
     const controlPlanes = hostsWithRole(config, "control-plane");
     const members = etcdHosts(config);
+    const outOfService = outOfServiceNames(config);
     return {
         step: "verify",
         settings: {
@@ -18,15 +26,28 @@ export function renderVerify(config: ClusterConfig): HostScript {
             balancers: balancerHosts(config).map((host) => host.address),
             status_port: STATUS_PORT,
             servers: controlPlanes.map((host) => host.name),
-            names: nodeHosts(config).map((host) => host.name),
-            machines: config.hosts.map(machine),
+            names: nodesInService(config).map((host) => host.name),
+            machines: config.hosts
+                .filter((host) => isInService(host) || isRecordedMachine(recorded, host))
+                .map(machine),
+            out_of_service: outOfService,
+            // Their rollouts stall unless this step runs again.
+            ...(outOfService.length > 0 && { daemon_sets: daemonSetsDigest(config) }),
+            inventory_record: INVENTORY_RECORD.name,
             ...dnsSettings(config),
             addons: optionalAddons(config).flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
             addon_label: ADDON_LABEL,
         },
-        body: ["dnsAnswers.sh", "verify.sh"].map((name) => loadScript(__dirname, name)).join("\n"),
+        body: ["dnsAnswers.sh", "../release/rollout.sh", "verify.sh"]
+            .map((name) => loadScript(__dirname, name))
+            .join("\n"),
         output: "own",
     };
+}
+
+function daemonSetsDigest(config: ClusterConfig): string {
+    const inputs = JSON.stringify([renderAddons(config), config.endpoint.localBalancer]);
+    return createHash("sha256").update(inputs).digest("hex").slice(0, 16);
 }
 
 /** Follows {@link renderVerify} on every node, for what only the node can see. */

@@ -6,6 +6,7 @@ import {
     hostsWithRole,
     ingressHosts,
 } from "../../model/clusterConfig";
+import { isInService } from "../../model/hosts";
 import { PORTS, STATUS_PORT, programPorts } from "../../model/ports";
 import { frontends } from "../loadBalancer/haproxyConfig";
 
@@ -61,7 +62,7 @@ export function peers(config: ClusterConfig, host: HostConfig): readonly Peer[] 
         ]),
         ...when(host.role === "worker", () => [...apiServers, ...balancers]),
     ];
-    return joined(others.filter((peer) => peer.host.name !== host.name));
+    return joined(others.filter((peer) => peer.host.name !== host.name && isInService(peer.host)));
 }
 
 function when(applies: boolean, some: () => readonly Peer[]): readonly Peer[] {

@@ -1,4 +1,5 @@
 import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
+import { isInService } from "../../model/hosts";
 import { spreadRules } from "../../model/spread";
 import { poolOf } from "../workers/pools";
 
@@ -75,9 +76,9 @@ export function replicatedObjects(
 
 /** Workers that take pods which tolerate nothing. */
 function openWorkers(config: ClusterConfig): number {
-    return hostsWithRole(config, "worker").filter((host) =>
-        poolOf(config, host).taints.every(({ effect }) => effect === "PreferNoSchedule"),
-    ).length;
+    return hostsWithRole(config, "worker")
+        .filter(isInService)
+        .filter((host) => poolOf(config, host).taints.every(({ effect }) => effect === "PreferNoSchedule")).length;
 }
 
 /**

@@ -175,9 +175,13 @@ export function setImageCommand(addon: Addon, image: string): string {
     return `${KUBECTL} set image ${ADDONS[addon]}/${addon} ${shellQuote(`*=${image}`)}`;
 }
 
-/** Prints kubectl's line about an add-on's rollout. */
-export function rolloutCommand(addon: Addon): string {
-    return `${KUBECTL} rollout status ${ADDONS[addon]}/${addon} --watch=false`;
+/**
+ * Prints what an add-on's rollout lacks; nothing when it is complete. It skips workers that are NotReady or out of service, and
+ * advances a DaemonSet's rollout that they stall by one pod.
+ */
+export function rolloutScript(addon: Addon, outOfService: readonly string[] = []): string {
+    const settings = { kind: ADDONS[addon], name: addon, out_of_service: outOfService };
+    return maintenanceScript("rollout", settings, load("rollout.sh"), load("rolloutStatus.sh"));
 }
 
 /** Prints the samples of a control plane's own API server that name deprecated APIs in use. */

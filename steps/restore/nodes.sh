@@ -11,9 +11,9 @@ node {{.metadata.uid}} {{$node}} {{if $cordon}}cordon{{else}}uncordon{{end}} {{w
 {{- range .spec.taints}}taint {{$node}} {{.key}}={{with .value}}{{.}}{{end}}:{{.effect}}{{"\n"}}{{end}}{{end}}'
 }
 
-# settings_of: filters such lines. It drops what kubelets and controllers manage, and the taint of a quorate run, which nothing would remove.
+# settings_of: filters such lines. It drops what kubelets and controllers manage, and the taint and label of a quorate run, which nothing would remove.
 settings_of() {
     local conditions='not-ready|unreachable|unschedulable|network-unavailable|(memory|disk|pid)-pressure'
     grep -E '^(label|annotate|taint) ' |
-        grep -vE "^taint [^ ]+ (node\.kubernetes\.io/($conditions)|quorate\.dev/reboot-pending)=|^label [^ ]+ (beta\.)?kubernetes\.io/(arch|os|hostname)="
+        grep -vE "^taint [^ ]+ (node\.kubernetes\.io/($conditions)|quorate\.dev/reboot-pending)=|^label [^ ]+ (beta\.)?kubernetes\.io/(arch|os|hostname)=|/exclude-from-external-load-balancers=quorate$"
 }

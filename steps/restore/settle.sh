@@ -25,6 +25,8 @@ while read -r mark node; do
         node.*) ! grep -qx "cordoned $node" <<<"$marked" || api taint node "$node" "$mark-" >/dev/null 2>&1 ;;
     esac
 done <<<"$marked"
+exclusion=node.kubernetes.io/exclude-from-external-load-balancers
+retry "$seconds" 2 api label nodes -l "$exclusion=quorate" "$exclusion-" >/dev/null || exit 1
 
 # What kube-proxy and the pod network dial on every node: the load balancers of then may be there no more.
 if [ -e "$manifest" ]; then

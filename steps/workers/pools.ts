@@ -1,4 +1,5 @@
 import { type ClusterConfig, type HostConfig, type PoolConfig, hostsWithRole } from "../../model/clusterConfig";
+import { isInService } from "../../model/hosts";
 
 const DEFAULT_POOL: PoolConfig = { name: "default", labels: {}, taints: [] };
 
@@ -8,9 +9,9 @@ export function poolOf(config: ClusterConfig, host: HostConfig): PoolConfig {
     return config.pools.find((pool) => pool.name === name) ?? DEFAULT_POOL;
 }
 
-/** Every pool that has workers, with them, in the order in which the configuration first names them. */
+/** Every pool that has workers in service, with them, in the order in which the configuration first names them. */
 export function populatedPools(config: ClusterConfig): readonly { pool: PoolConfig; hosts: readonly HostConfig[] }[] {
-    const workers = hostsWithRole(config, "worker");
+    const workers = hostsWithRole(config, "worker").filter(isInService);
     const names = [...new Set(workers.map((host) => poolOf(config, host).name))];
     return names.map((name) => {
         const hosts = workers.filter((host) => poolOf(config, host).name === name);

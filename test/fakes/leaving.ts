@@ -10,7 +10,12 @@ import { LeaveCluster } from "./leaveCluster";
 export async function leaving(
     cluster: LeaveCluster,
     name: string,
-    change: { readonly gone?: boolean; readonly old?: boolean; readonly controlPlanes?: readonly string[] } = {},
+    change: {
+        readonly gone?: boolean;
+        readonly outOfService?: boolean;
+        readonly old?: boolean;
+        readonly controlPlanes?: readonly string[];
+    } = {},
 ): Promise<string[]> {
     const request = {
         purpose: "leave" as const,
@@ -18,6 +23,7 @@ export async function leaving(
         host: cluster.host(name),
         controlPlanes: (change.controlPlanes ?? ["cp1", "cp2", "cp3"]).map((one) => cluster.host(one)),
         gone: change.gone ?? false,
+        outOfService: change.outOfService,
     };
     const departure = await prepareDeparture(request, cluster.looks, cluster);
     const sequences: readonly Sequence[] = Object.values((await departure?.action())?.sequences ?? {});

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { DestroyRequest, LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 import type { HostTeardown } from "../../adapters/host/hostTeardown";
-import type { HostTraces } from "../../adapters/host/hostTraces";
+import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
 import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
@@ -17,6 +17,7 @@ const PARALLEL_HOSTS = 50;
 interface DestroySettings {
     readonly hosts: readonly LeavingHost[];
     readonly cluster: RequestingCluster | undefined;
+    readonly outOfService: readonly string[];
     readonly teardown: HostTeardown;
     /** Hosts that are this cluster's, once that has been looked at. */
     readonly ours: LeavingHost[];
@@ -39,6 +40,8 @@ const lookAtOwners: Phase<DestroyScope> = {
     async run(scope) {
         const { settings, progress } = scope;
         const { hosts, cluster, teardown } = settings;
+        for (const name of settings.outOfService)
+            progress.warn(`${name}: out of service; skipped; if it comes back, run ${RESET} on it`);
         const traces = new Map<LeavingHost, HostTraces>();
         await onEach(scope, hosts, async (host) => void traces.set(host, await teardown.traces(host)));
         const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
@@ -80,8 +83,12 @@ const resetLoadBalancers: Phase<DestroyScope> = {
  * @throws Error naming every host that answers and could not be reset
  * @throws InterruptedError when it was asked to stop before the first reset
  */
-export function destroy({ hosts, cluster }: DestroyRequest, teardown: HostTeardown, session: Session): Promise<number> {
-    const settings: DestroySettings = { hosts, cluster, teardown, ours: [], failures: [] };
+export function destroy(
+    { hosts, cluster, outOfService = [] }: DestroyRequest,
+    teardown: HostTeardown,
+    session: Session,
+): Promise<number> {
+    const settings: DestroySettings = { hosts, cluster, outOfService, teardown, ours: [], failures: [] };
     const inventory = { clusterName: cluster?.name ?? "unknown", hosts: [] };
     const proposal: Proposal<DestroyContext> = {
         action: DESTROY,

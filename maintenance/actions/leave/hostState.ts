@@ -17,12 +17,15 @@ export type Traces = (host: LeavingHost) => Promise<HostTraces>;
  * @throws HostKeyError when another machine answers at its address
  */
 export async function hostState(
-    { host, gone, cluster, controlPlanes }: HostLeaveRequest,
+    { host, gone, outOfService, cluster, controlPlanes }: HostLeaveRequest,
     serving: LeavingHost | undefined,
     traces: Traces,
     progress: HostProgress,
 ): Promise<HostState> {
-    const own = gone ? `${host.name}: known to be gone` : await tracesOrNone(host, traces);
+    const own =
+        gone || outOfService
+            ? `${host.name}: ${gone ? "known to be gone" : "out of service"}`
+            : await tracesOrNone(host, traces);
     if (typeof own === "string") {
         progress.warn(`${own}; it is removed without drain and reset; if it comes back, run ${RESET} on it`);
         return "unreachable";

@@ -48,7 +48,10 @@ export async function prepareDeparture(
     const { host } = request;
     const { serving, seen } = await servingSoon(request, looks, watch, ({ mayServe }) => mayServe);
     const [first, ...others] = serving;
-    if (first !== undefined && !request.gone && isNode(host) && !(await answers(host, looks.traces))) {
+    if (first !== undefined && request.outOfService) {
+        const { ports } = await looks.reach([first, ...others], false);
+        if ((await ports.nodes.node(host.name))?.ready) throw stillRunning(host);
+    } else if (first !== undefined && !request.gone && isNode(host) && !(await answers(host, looks.traces))) {
         const { ports } = await looks.reach([first, ...others], false);
         await answersOrIsGone(host, looks.traces, ports.nodes, watch);
     }
@@ -109,6 +112,14 @@ async function hasMember(
             "bring the other members back to quorum first, then run again",
         );
     }
+}
+
+function stillRunning({ name }: LeavingHost): RefusedError {
+    return new RefusedError(
+        `removal of ${name}`,
+        [`${name} is out of service, so it would not be drained or reset, but its node is Ready`],
+        "turn it off and run again once it is NotReady; or restore its entry without outOfService, run `pulumi up`, then remove it",
+    );
 }
 
 function noCluster({ name }: LeavingHost, seen: readonly string[]): RefusedError {

@@ -59,8 +59,8 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             ...(await webhooksWithoutBackend(api)),
         ],
         async rollout(host, addon) {
-            const status = (await run(host, scripts.rolloutCommand(addon), `checking the rollout of ${addon}`)).trim();
-            return status.endsWith("successfully rolled out") ? "" : status;
+            const script = scripts.rolloutScript(addon, inventory.outOfService);
+            return (await run(host, script, `checking the rollout of ${addon}`)).trim();
         },
         snapshot: (label, report) => verifiedSnapshot(snapshots, inventory, label, report),
         prepare: (host, release, report) =>

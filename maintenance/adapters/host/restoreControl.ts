@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { Version } from "../../../model/version";
-import { initialCluster, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
+import { initialCluster, inService, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
 import {
@@ -114,7 +114,9 @@ async function restoreNodes(
     id: string,
     unknown: readonly string[],
 ): Promise<void> {
-    const nodes = inventoryNodes(inventory).map(({ name }) => name);
+    for (const name of inventory.outOfService ?? [])
+        report(`${name} is out of service; skipped. When it is back, run \`quorate reconcile\``);
+    const nodes = inventoryNodes(inService(inventory)).map(({ name }) => name);
     const tryOn = (node: string, script: string, what: string) =>
         run(node, script, what, PATIENT).catch((error: unknown) => {
             report(errorLine(error));

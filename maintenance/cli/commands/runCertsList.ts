@@ -9,6 +9,7 @@ import { certificateTable } from "../../report/certificateTable";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { withCluster } from "../session";
+import { skipOutOfService } from "../skippedWorkers";
 
 /** Prints every certificate and returns the exit status: 4 when a host could not be asked. @throws ConfigError */
 export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
@@ -18,7 +19,7 @@ export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
 /** The same on a cluster that is open. */
 export async function listCerts(cluster: MaintenanceCluster, options: ClusterOptions, io: Io): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
-    const names = certifiedHosts(cluster.inventory).map(({ name }) => name);
+    const names = certifiedHosts(skipOutOfService(cluster.inventory, io)).map(({ name }) => name);
     const found = { ...(await readCertificates(names, ports)), [KUBECONFIG]: cluster.ownCertificates() };
     const list = certificateList(cluster.inventory.clusterName, found, ports.clock.now());
     const format = dataFormat(options);

@@ -10,11 +10,12 @@ import { paintFor } from "../../report/paint";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
 import { sessionOf, withCluster } from "../session";
+import { skipOutOfService } from "../skippedWorkers";
 
 /** Prints the drift, and returns the exit status. @throws ConfigError */
 export function runDiff(options: ClusterOptions, io: Io): Promise<number> {
     return withCluster(options, io, async (cluster) => {
-        const { inventory } = cluster;
+        const inventory = skipOutOfService(cluster.inventory, io);
         const ports = { drift: cluster.drift(), nodes: cluster.ports(undefined, () => undefined).nodes };
         const { drift, unknown } = await gatherDrift(inventory, ports);
         const format = dataFormat(options);

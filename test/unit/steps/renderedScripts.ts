@@ -114,6 +114,7 @@ export function steps(): readonly HostScript[] {
         renderWorkerJoin(config, w1, pool.pool),
         renderAddons(config),
         renderNodes(config),
+        renderNodes(configWith((input) => (input.hosts.at(-1)!.outOfService = true))),
         renderVerify(config),
         renderKubelet(
             configWith((input) => (input.failureDetection = { preset: "fast" })),
@@ -196,6 +197,7 @@ export const SENT: readonly string[] = [
     release.canaryScript(controlPlane),
     release.SHOW_ACTIVE,
     release.SHOW_CLUSTER,
+    release.rolloutScript("flannel", ["w3"]),
     release.CONFIGURE_CLUSTER,
     packageScript("install", "security", sampleInventory(), controlPlane),
     restore.stopControlPlaneScript(true),

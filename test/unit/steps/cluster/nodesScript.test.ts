@@ -3,6 +3,7 @@ import { parseAllDocuments } from "yaml";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { renderNodes } from "../../../../steps/cluster/nodesScript";
 import { configWith } from "../../model/sampleConfig";
+import { bashHost } from "../bashHost";
 
 interface NodeObject {
     readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
@@ -66,5 +67,49 @@ describe("labels and taints of nodes", () => {
         assert.equal(labels.get("w1")?.["topology.kubernetes.io/zone"], "a");
         assert.equal(labels.get("w1")?.["node-role.kubernetes.io/ingress"], "");
         assert.equal(labels.get("cp2")?.["node-role.kubernetes.io/ingress"], undefined);
+    });
+});
+
+describe("the step that labels nodes", () => {
+    const host = bashHost();
+    const EXCLUSION = "node.kubernetes.io/exclude-from-external-load-balancers";
+    const outOfService = (input: ClusterConfigInput) => (input.hosts.at(-1)!.outOfService = true);
+
+    function changes(change?: (input: ClusterConfigInput) => void, answers = ""): string[] {
+        host().fake("kubectl", `case "$*" in ${answers} esac`);
+        host().changes(renderNodes(configWith(change)));
+        return (
+            host()
+                .read("/calls")
+                .match(/(label|taint|annotate) node.*/g) ?? []
+        );
+    }
+
+    it("excludes control planes from external load balancers only if they run no pods, and keeps a run's value", () => {
+        const schedulable = (input: ClusterConfigInput) => (input.schedulePodsOnControlPlanes = true);
+        assert.equal(nodes().labels.get("cp1")?.[EXCLUSION], "");
+        assert.deepEqual(changes(), []);
+        assert.ok([...nodes(schedulable).labels.values()].every((labels) => !(EXCLUSION in labels)));
+        assert.deepEqual(changes(schedulable), [
+            `label nodes -l node-role.kubernetes.io/control-plane,${EXCLUSION}= ${EXCLUSION}-`,
+        ]);
+    });
+
+    it("taints a worker until it is back in service", () => {
+        const taint = "quorate.dev/out-of-service=:NoSchedule";
+        assert.deepEqual(changes(outOfService, '*"get node w3"*) echo w3 gpu=:NoSchedule ;;'), [
+            `annotate node w3 --overwrite quorate.dev/taints=gpu=:NoSchedule ${taint}`,
+            `taint node w3 ${taint} --overwrite`,
+        ]);
+        assert.equal(
+            changes(undefined, `*"get node/"*) echo "w3|${taint}|${taint}" ;;`).at(-1),
+            "taint node w3 quorate.dev/out-of-service:NoSchedule-",
+        );
+    });
+
+    it("neither awaits nor creates the Node of a worker that is out of service", () => {
+        assert.deepEqual(changes(outOfService), []);
+        assert.doesNotMatch(host().read("/calls"), /node\/w3/);
+        assert.ok(!nodes(outOfService).labels.has("w3"));
     });
 });

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { parse } from "yaml";
+import { clusterInventory } from "../../../../steps/cluster/inventory";
+import { renderInventoryRecord } from "../../../../steps/cluster/inventoryRecord";
 import { renderVerify } from "../../../../steps/cluster/verifyScript";
-import { configWith } from "../../model/sampleConfig";
+import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
 const whole = renderVerify(configWith());
@@ -14,15 +17,29 @@ describe("the verification of what is rolled out", () => {
     const host = bashHost();
 
     /** Says what `kubectl` tells of nodes and of available pods: of CoreDNS, kube-proxy and flannel. */
-    function cluster(notReady: readonly string[], nodes: readonly string[], coredns: number, onNodes: number): void {
+    function cluster(
+        notReady: readonly string[],
+        nodes: readonly string[],
+        coredns: number,
+        onNodes: number,
+        template = 1,
+    ): void {
         const listed = nodes.map((name) => `${name} ${notReady.includes(name) ? "Unknown" : "True"}`).join("\n");
         const daemons = ["kube-proxy", "flannel"].map(
             (name) => `${name} 1 1 ${nodes.length} ${nodes.length} ${onNodes}`,
+        );
+        const pods = ["kube-proxy", "flannel"].flatMap((name) =>
+            nodes.map((node) => `${name} ${name}-${node} ${node} h 1 True <none> <none>`),
         );
         host().fake(
             "kubectl",
             `case "$*" in
                 *"get nodes"*) echo "${listed}" ;;
+                *"get node/"*) echo "${listed}" ;;
+                *"get configmap"*) cat "${host().at("/record")}" ;;
+                *"get daemonset/"*) echo 1 1 ${nodes.length} ${template} RollingUpdate ;;
+                *"get pods"*) echo "${pods.join("\n")}" ;;
+                *"get controllerrevisions"* | *"-o name") ;;
                 *) echo "${[`coredns 1 1 2 2 ${coredns}`, ...daemons].join("\n")}" ;;
             esac`,
         );
@@ -40,7 +57,7 @@ describe("the verification of what is rolled out", () => {
         assert.equal(host().step(step).code, 0);
     });
 
-    it("waits for a configured node, and for more than what the dead ones miss", () => {
+    it("waits for a node that joins, and for more than what the dead ones miss", () => {
         cluster(["w3"], NODES, 2, 5);
         assert.notEqual(host().step(step).code, 0);
         cluster(["cp9"], [...NODES, "cp9"], 2, 5);
@@ -64,4 +81,31 @@ describe("the verification of what is rolled out", () => {
         cluster(["w8", "w9"], [...NODES, "w8", "w9"], 0, 6);
         assert.notEqual(host().step(step).code, 0);
     });
+
+    it("replaces the pods of a rollout that a dead node stalls", () => {
+        cluster(["w9"], [...NODES, "w9"], 2, 6, 2);
+        assert.notEqual(host().step(step).code, 0);
+        assert.match(host().read("/calls"), / delete pod kube-proxy-cp1 /);
+    });
+
+    it("does not wait for a worker that is out of service, even if it is Ready", () => {
+        cluster([], NODES, 2, 5);
+        const { settings } = renderVerify(configWith((input) => (input.hosts.at(-1)!.outOfService = true)));
+        assert.equal(host().step({ ...step, settings }).code, 0);
+    });
+
+    for (const [waits, node, which, before] of [
+        [false, "w3", "worker that has been in service", undefined],
+        [true, "cp3", "control plane", undefined],
+        [true, "w3", "worker that is new", (input) => input.hosts.pop()],
+        [true, "w3", "worker that was reinstalled", (input) => (input.hosts.at(-1).hostKey = OTHER_HOST_KEY)],
+        [true, "w3", "worker that returns", (input) => (input.hosts.at(-1).outOfService = true)],
+    ] as const)
+        it(`${waits ? "waits" : "does not wait"} for a NotReady ${which}`, () => {
+            const { files } = renderInventoryRecord(clusterInventory(configWith(before), ""));
+            host().write("/record", parse(files![0]!.content).data.inventory);
+            cluster([node], NODES, 2, 5);
+            for (const wait of ["nodes_ready", "deployed"])
+                assert.equal(host().step({ ...step, body: `${functions}\n${wait}` }).code !== 0, waits, wait);
+        });
 });

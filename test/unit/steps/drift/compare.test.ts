@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
 import { gatherDrift } from "../../../../maintenance/facts/gatherDrift";
+import { inService } from "../../../../model/inventory";
 import { renderFinalize } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { COMPARE, reconcileScript } from "../../../../steps/drift/driftScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
@@ -120,6 +121,13 @@ describe("the pod network of a Node that has registered again", () => {
 });
 
 describe("the drift of a cluster", () => {
+    it("has nothing about a worker that is out of service", async () => {
+        const compare = async (host) => ({ drift: [], unknown: host === "w3" ? ["no SSH"] : [] });
+        const list = async () => ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => ({ name }));
+        const found = await gatherDrift(inService(sampleInventory(), ["w3"]), { drift: { compare }, nodes: { list } });
+        assert.deepEqual(found, { drift: [], unknown: [] });
+    });
+
     it("has missing and undeclared nodes, and never lets a repair recreate a Node", async () => {
         const labels = (name) => ({ host: "cp1", kind: "object", name, summary: "", changes: [], step: "nodes" });
         const compare = async (host) => ({

@@ -50,6 +50,7 @@ describe("a restored cluster", () => {
             "taint w1 node.kubernetes.io/unschedulable-",
             "taint w2 quorate.dev/reboot-pending-",
         ]);
+        assert.match(host().read("/calls"), / label nodes -l (\S+external-load-balancers)=quorate \1-$/m);
     });
 
     it("gets the optional add-ons that its snapshot may lack", () => {

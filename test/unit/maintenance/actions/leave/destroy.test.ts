@@ -39,6 +39,13 @@ describe("destroying a cluster", () => {
         ]);
     });
 
+    it("says how to reset a worker that is out of service", async () => {
+        const cluster = new LeaveCluster();
+        const hosts = [cluster.host("cp1")];
+        await destroyed({ purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] }, cluster);
+        assert.match(cluster.warnings.join(), /^w3: out of service; skipped; .*quorate\/reset on it$/);
+    });
+
     it("skips hosts that are gone or other machines by now, with a warning each", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w1");

@@ -130,6 +130,15 @@ describe("a host that leaves", () => {
         assert.deepEqual(await leaving(cluster, "w3", { gone: true }), ["delete-node"]);
     });
 
+    it("is not dialled while it is out of service, and is refused while its node is Ready", async () => {
+        const cluster = new LeaveCluster();
+        cluster.otherKey.add("w3");
+        await assert.rejects(leaving(cluster, "w3", { outOfService: true }), /its node is Ready; turn it off/);
+        cluster.notReady.add("w3");
+        assert.deepEqual(await leaving(cluster, "w3", { outOfService: true }), ["delete-node"]);
+        assert.match(cluster.warnings.join(), /^w3: out of service; it is removed without drain and reset/);
+    });
+
     it("is not touched when another machine answers at its address", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");

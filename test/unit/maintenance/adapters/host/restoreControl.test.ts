@@ -6,9 +6,18 @@ import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("nodes that the snapshot does not know", () => {
-    async function restore(answers: Script, unknown: readonly string[], off: readonly string[] = []) {
+    async function restore(
+        answers: Script,
+        unknown: readonly string[],
+        off: readonly string[] = [],
+        outOfService?: string[],
+    ) {
         const remote = new FakeRemote({ "restart kubelet": {}, "recreate-nodes": {}, ...answers }, off);
-        const options = { inventory: sampleInventory(), clock: systemClock, timeout: Duration.seconds(1) };
+        const options = {
+            inventory: { ...sampleInventory(), outOfService },
+            clock: systemClock,
+            timeout: Duration.seconds(1),
+        };
         const told: string[] = [];
         await openRestoreControl(remote, options).restoreNodes("cp1", "0a", unknown, (line) => told.push(line));
         return { asked: remote.asked, told: told.join("\n") };
@@ -39,5 +48,12 @@ describe("nodes that the snapshot does not know", () => {
             ],
         );
         assert.equal(told, "w1: pod network rebuilt for its new subnet 10.244.7.0/24");
+    });
+
+    it("are not dialled while they are out of service", async () => {
+        const answers = { "restore-nodes": { stdout: "network w1 10.244.7.0/24\n" }, "pod-network": {} };
+        const { asked, told } = await restore(answers, ["w1"], [], ["w1"]);
+        assert.ok(asked.every(({ host }) => host === "cp1"));
+        assert.match(told, /^w1 is out of service; skipped/);
     });
 });
