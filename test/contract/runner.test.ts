@@ -176,6 +176,12 @@ describe("the runner behind npm test", function () {
             }
         });
 
+        it("runs only the tests that --grep selects, and fails if there is none", function () {
+            if (process.getuid?.() !== 0) return this.skip();
+            const { lines } = start(["test/long.ts", "first", "second", "--grep", "in second"]);
+            assert.deepEqual(lines.slice(-2), ["failed: first: no test matches", "2 passed, 1 failed, 0 skipped"]);
+        });
+
         it("runs the named ones, and ends with the counts", function () {
             if (process.getuid?.() !== 0) return this.skip();
             const { status, lines } = start(["test/long.ts", "second"]);

@@ -5,27 +5,27 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
 
-/** The commit whose clusters, journals and snapshots must keep working. */
-const RELEASED = "957e9c5a";
+/** The commits whose clusters, journals and snapshots must keep working. */
+export const RELEASED_COMMITS = ["957e9c5a", "486e21be"];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
 
 /**
- * The released version, built from this repository's history into the cache, with the artifacts of its lab.
+ * A released version, built from this repository's history into the cache, with the artifacts of its lab.
  * @throws LabError in a shallow clone that lacks the commit
  */
-export async function releasedCheckout(): Promise<string> {
+export async function releasedCheckout(commit: string): Promise<string> {
     const progress = new Progress();
-    const checkout = await ensureCached(`release-${RELEASED}`, (directory) =>
-        progress.during(`quorate ${RELEASED}`, async (onLine) => {
+    const checkout = await ensureCached(`release-${commit}`, (directory) =>
+        progress.during(`quorate ${commit}`, async (onLine) => {
             const archive = path.join(directory, "source.tar");
-            await run("git", ["archive", "--output", archive, RELEASED], { cwd: projectDirectory });
+            await run("git", ["archive", "--output", archive, commit], { cwd: projectDirectory });
             await run("tar", ["-xf", archive, "-C", directory]);
             await rm(archive);
             await run("npm", ["ci"], { cwd: directory, onLine });
         }),
     );
-    await progress.during(`the artifacts of ${RELEASED}`, (onLine) =>
+    await progress.during(`the artifacts of ${commit}`, (onLine) =>
         run("node", ["--require", "ts-node/register/transpile-only", "--eval", PREPARE], { cwd: checkout, onLine }),
     );
     return checkout;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { copyFileSync, rmSync } from "node:fs";
+import type { Suite } from "mocha";
 import { projectDirectory, stackConfigFile, workloadsStackName } from "../../../lab/cluster/pulumi";
 import { until } from "../../../lab/wait";
 import { Beside } from "../cluster/beside";
@@ -11,18 +12,24 @@ import { assertNothingToUpgrade, PROCESSES } from "../cluster/upgraded";
 import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { whileProbing, ROUTE } from "../probing";
-import { releasedCheckout } from "../releasedCheckout";
+import { RELEASED_COMMITS, releasedCheckout } from "../releasedCheckout";
+
+for (const commit of RELEASED_COMMITS) {
+    describe(`a cluster of the released commit ${commit}`, function () {
+        updatesFrom(this, commit);
+    });
+}
 
 /** One cluster for all of it, in this order. It follows docs/guide/updating-quorate.md. */
-describe("a cluster of the previous release", function () {
-    this.timeout(30 * 60_000);
-    this.bail(true);
+function updatesFrom(suite: Suite, commit: string): void {
+    suite.timeout(30 * 60_000);
+    suite.bail(true);
     const lab = new ClusterLab();
     let snapshot: MarkedSnapshot;
 
     before(async function () {
         await orSkip(this);
-        lab.checkout = await releasedCheckout();
+        lab.checkout = await releasedCheckout(commit);
         await lab.start();
         await madeCluster(lab);
         await enableSnapshots(lab);
@@ -72,7 +79,7 @@ describe("a cluster of the previous release", function () {
         await restore(lab, snapshot.name);
         await assertRestored(lab, snapshot);
     });
-});
+}
 
 /** Kills `quorate reboot` when the first control plane is drained, out of the load balancers, and told to reboot. */
 async function killDuringReboot(lab: ClusterLab): Promise<void> {
