@@ -1,110 +1,41 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { readFileSync } from "node:fs";
 import { ROLLING_ACTIONS } from "../../../maintenance/actions/actions";
 import { absentWork } from "../../../maintenance/adapters/kubernetes/nodeWork";
-import { machineName } from "../../../maintenance/base/machineName";
-import { workOnRun } from "../../../maintenance/cli/commands/runResume";
 import { carryOut, takeBack } from "../../../maintenance/engine/execution";
 import { findRun } from "../../../maintenance/engine/journal/findRun";
 import { parseJournal } from "../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../maintenance/engine/journal/journalFile";
 import { hasEnded } from "../../../maintenance/engine/journal/runEnded";
-import { makeRunFolder, runsFolder } from "../../../maintenance/engine/journal/runFolder";
-import { plannedHosts, planSchema } from "../../../maintenance/engine/plan";
-import { readSettings, writeSettings } from "../../../maintenance/engine/settings";
-import { Duration } from "../../../model/duration";
-import { parseInventory } from "../../../model/inventory";
+import { runsFolder } from "../../../maintenance/engine/journal/runFolder";
+import { plannedHosts, planSchema, readPlan } from "../../../maintenance/engine/plan";
+import { readSettings } from "../../../maintenance/engine/settings";
 import { fakeClock } from "../../fakes/fakeClock";
-import { fakeIo } from "../../fakes/fakeIo";
-import { simCluster } from "../maintenance/cli/simExecution";
-import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/simulation/invariants";
-import { random } from "../maintenance/engine/simulation/random";
-import { simPorts } from "../maintenance/engine/simulation/simPorts";
-import { quietWorld, type World } from "../maintenance/engine/simulation/world";
-import { leaves, lostFields, releasedJson, releasedNames, releasedText } from "./released";
+import { lostFields, releasedJson, releasedNames } from "./released";
+import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
 
-const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false };
-const SIMULATED = releasedNames("journals").filter((name) => name !== "lab-reboot");
-
-const linesOf = (name: string) => releasedText(`journals/${name}/journal.ndjson`).split(/(?<=\n)/);
-
-/** The simulated cluster as it was when an entry was written. The Lease's holder becomes a dead process of this machine. */
-function worldAt({ inventory, worlds }, entry: number): World {
-    const stored = structuredClone(worlds[entry]);
-    const world = quietWorld(parseInventory(inventory));
-    for (const [name, host] of world.hosts) Object.assign(host, stored.hosts[name]);
-    return {
-        ...world,
-        ...stored,
-        hosts: world.hosts,
-        pods: new Map(Object.entries(stored.pods)),
-        singles: new Set(stored.singles),
-        ingress: new Map(Object.entries(stored.ingress)),
-        apiDrained: new Set(stored.apiDrained),
-        lease: {
-            ...stored.lease,
-            holder: stored.lease.holder.replace(/@\S+ pid \d+/, `@${machineName()} pid ${process.pid}`),
-            acquiredAt: new Date(stored.lease.acquiredAt),
-            renewedAt: new Date(stored.lease.renewedAt),
-        },
-    };
-}
-
-/** The names that a journal uses: phases, states, keys of notes and the fields in their values. */
-function vocabulary(lines: readonly string[]): string[] {
-    return lines.flatMap((line) => {
-        const { kind, phase, state, key, value = "", outcome } = JSON.parse(line);
-        const fields = /^[[{]/.test(value) ? leaves(JSON.parse(value)).map(([at]) => at.replace(/\d+/g, "")) : [""];
-        return fields.map((field) => [kind, phase, state, key, outcome, field].filter(Boolean).join(" "));
-    });
-}
+const SIMULATED = releasedNames("journals").filter((name) => /^(reboot|certs)-/.test(name));
 
 describe("a journal of the released version", () => {
-    let home: string;
-    beforeEach(() => (home = mkdtempSync(path.join(tmpdir(), "quorate-journal-"))));
-    afterEach(() => rmSync(home, { recursive: true }));
-
-    /** Stores a run where the released version does. */
-    function store(lines: readonly string[], { cluster, runId } = JSON.parse(lines[0]!)) {
-        const runs = path.join(home, "quorate", cluster, "runs");
-        const file = path.join(makeRunFolder(runs, runId), "journal.ndjson");
-        writeFileSync(file, lines.join(""));
-        return { runs, runId, file };
-    }
-
-    /** `quorate resume` or `quorate abort`, to the end. Returns the journal. */
-    async function finish(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
-        const { runs, runId, file } = store(lines);
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
-        const ports = simPorts(world, random(1), () => undefined);
-        assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), 0, printed().err);
-        assertNothingBroken(world);
-        assertNothingLeft(world);
-        assert.deepEqual(
-            [...world.hosts.values()].flatMap(({ cordonedBy }) => cordonedBy ?? []),
-            [],
-        );
-        assert.equal(world.lease?.holder, "");
-        assert.ok(hasEnded(runs, runId));
-        return readFileSync(file, "utf8").split(/(?<=\n)/);
-    }
+    const { home, store, finish } = storedRuns();
 
     for (const name of releasedNames("journals")) {
         it(`is read with every field: ${name}`, () => {
             const lines = linesOf(name);
             const stored = lines.map((line) => JSON.parse(line));
             assert.deepEqual(lostFields(stored, parseJournal(lines.join(""))), []);
-            const [{ plan, settings }] = stored;
-            assert.deepEqual(lostFields(plan, planSchema.parse(plan)), []);
-            assert.deepEqual(lostFields(settings, writeSettings(readSettings(settings))), []);
+            const [{ action, plan, settings }] = stored;
+            const { journal } = ROLLING_ACTIONS.find((each) => each.name === action)!;
+            assert.deepEqual(lostFields(plan.steps, readPlan(plan).steps), []);
+            // The rest of an upgrade's plan is only printed.
+            if (action !== "upgrade") assert.deepEqual(lostFields(plan, planSchema.parse(plan)), []);
+            assert.deepEqual(lostFields(settings, journal.write(journal.read(settings))), []);
         });
     }
 
     it("that a killed process left on real hosts is found", () => {
         const { runId } = store(linesOf("lab-reboot"));
-        const found = findRun(runsFolder("lab", { XDG_STATE_HOME: home }), undefined, ROLLING_ACTIONS);
+        const found = findRun(runsFolder("lab", { XDG_STATE_HOME: home() }), undefined, ROLLING_ACTIONS);
         assert.deepEqual([found.runId, found.action.name], [runId, "reboot"]);
     });
 
@@ -127,22 +58,9 @@ describe("a journal of the released version", () => {
         const { action, plan } = JSON.parse(lines[0]!);
         const cluster = releasedJson(`journals/${name}/cluster.json.br`);
 
-        /** A kill in a phase leaves a prefix of the journal, and the cluster as it was before the phase's change or after it. */
-        async function afterEachKill(test: (world: World, prefix: readonly string[]) => Promise<void>) {
-            const state = (entry: number) => JSON.stringify({ ...cluster.worlds[entry], now: 0, mirror: "" });
-            for (let length = 1; length < lines.length; length++) {
-                if (JSON.parse(lines[length - 1]!).state === "finished") continue;
-                for (const entry of state(length - 1) === state(length) ? [length] : [length - 1, length]) {
-                    await test(worldAt(cluster, entry), lines.slice(0, length)).catch((error: Error) => {
-                        throw new Error(`killed after ${lines[length - 1]}${error.message}`, { cause: error });
-                    });
-                }
-            }
-        }
-
         it(`is resumed after a kill in any phase, and changes every host once: ${name}`, async function () {
             this.timeout(0);
-            await afterEachKill(async (world, prefix) => {
+            await afterEachKill(name, async (world, prefix) => {
                 await finish(world, prefix, carryOut);
                 for (const host of plannedHosts(plan)) {
                     const { boots, certificatesEnd } = world.hosts.get(host)!;
@@ -154,7 +72,7 @@ describe("a journal of the released version", () => {
 
         it(`is aborted after a kill in any phase: ${name}`, async function () {
             this.timeout(0);
-            await afterEachKill(async (world, prefix) => {
+            await afterEachKill(name, async (world, prefix) => {
                 await finish(world, prefix, takeBack);
                 for (const [host, { boots }] of world.hosts) {
                     const hasBegun = prefix.some((line) => JSON.parse(line).host === host);

@@ -54,6 +54,11 @@ export class BashHost {
         return path.join(this.root, hostPath);
     }
 
+    /** The text with each of a host's paths replaced by its path on this machine. */
+    moved(text: string): string {
+        return text.replaceAll(HOST_PATHS, `${this.root}/$1`);
+    }
+
     /** Every file with its mode and content, and every folder, by path. */
     tree(): ReadonlyMap<string, string> {
         const found = new Map<string, string>();
@@ -87,10 +92,9 @@ export class BashHost {
     }
 
     private bash(text: string, programs: string, input: string | Buffer = ""): Finished {
-        const moved = text.replaceAll(HOST_PATHS, `${this.root}/$1`);
         mkdirSync(this.at("/run"), { recursive: true });
         const env = { PATH: `${this.at("/fakes")}:${programs}`, LC_ALL: "C.UTF-8" };
-        const { status, stdout, stderr } = spawnSync("/bin/bash", ["--norc", "-c", moved], {
+        const { status, stdout, stderr } = spawnSync("/bin/bash", ["--norc", "-c", this.moved(text)], {
             input,
             env,
             encoding: "utf8",

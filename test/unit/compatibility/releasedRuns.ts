@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { machineName } from "../../../maintenance/base/machineName";
+import { workOnRun } from "../../../maintenance/cli/commands/runResume";
+import { carryOut } from "../../../maintenance/engine/execution";
+import { hasEnded } from "../../../maintenance/engine/journal/runEnded";
+import { makeRunFolder } from "../../../maintenance/engine/journal/runFolder";
+import { Duration } from "../../../model/duration";
+import { parseInventory } from "../../../model/inventory";
+import { fakeIo } from "../../fakes/fakeIo";
+import { simCluster } from "../maintenance/cli/simExecution";
+import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/simulation/invariants";
+import { random } from "../maintenance/engine/simulation/random";
+import { simPorts } from "../maintenance/engine/simulation/simPorts";
+import { quietWorld, type World } from "../maintenance/engine/simulation/world";
+import { leaves, releasedJson, releasedText } from "./released";
+
+const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false };
+
+/** A stored journal, with its line endings. */
+export const linesOf = (name: string) => releasedText(`journals/${name}/journal.ndjson`).split(/(?<=\n)/);
+
+/** The simulated cluster as it was when an entry was written. The Lease's holder becomes a dead process of this machine. */
+export function worldAt({ inventory, worlds }, entry: number): World {
+    const stored = JSON.parse(JSON.stringify(worlds[entry]), (_, value) => {
+        // The simulation compares releases by identity.
+        if (inventory.release && isDeepStrictEqual(value, inventory.release)) return inventory.release;
+        return value === "Infinity" ? Infinity : value;
+    });
+    const world = quietWorld(parseInventory(inventory));
+    for (const [name, host] of world.hosts) Object.assign(host, stored.hosts[name]);
+    return {
+        ...world,
+        ...stored,
+        hosts: world.hosts,
+        pods: new Map(Object.entries(stored.pods)),
+        singles: new Set(stored.singles),
+        ingress: new Map(Object.entries(stored.ingress)),
+        apiDrained: new Set(stored.apiDrained),
+        lease: {
+            ...stored.lease,
+            holder: stored.lease.holder.replace(/@\S+ pid \d+/, `@${machineName()} pid ${process.pid}`),
+            acquiredAt: new Date(stored.lease.acquiredAt),
+            renewedAt: new Date(stored.lease.renewedAt),
+        },
+    };
+}
+
+/** The names that a journal uses: phases, states, keys of notes and the fields in their values. */
+export function vocabulary(lines: readonly string[]): string[] {
+    return lines.flatMap((line) => {
+        const { kind, phase, state, key, value = "", outcome } = JSON.parse(line);
+        const fields = /^[[{]/.test(value) ? leaves(JSON.parse(value)).map(([at]) => at.replace(/\d+/g, "")) : [""];
+        return fields.map((field) => [kind, phase, state, key, outcome, field].filter(Boolean).join(" "));
+    });
+}
+
+/** A kill in a phase leaves a prefix of the journal, and the cluster as it was before the phase's change or after it. */
+export async function afterEachKill(
+    name: string,
+    test: (world: World, prefix: readonly string[]) => Promise<void>,
+    isWanted = (_entry) => true,
+) {
+    const lines = linesOf(name);
+    const cluster = releasedJson(`journals/${name}/cluster.json.br`);
+    const state = (entry: number) => JSON.stringify({ ...cluster.worlds[entry], now: 0, mirror: "" });
+    for (let length = 1; length < lines.length; length++) {
+        const last = JSON.parse(lines[length - 1]!);
+        if (last.state === "finished" || !isWanted(last)) continue;
+        for (const entry of state(length - 1) === state(length) ? [length] : [length - 1, length]) {
+            await test(worldAt(cluster, entry), lines.slice(0, length)).catch((error: Error) => {
+                throw new Error(`killed after ${lines[length - 1]}${error.message}`, { cause: error });
+            });
+        }
+    }
+}
+
+/** A state directory for each test of a suite. */
+export function storedRuns() {
+    let home: string;
+    beforeEach(() => (home = mkdtempSync(path.join(tmpdir(), "quorate-journal-"))));
+    afterEach(() => rmSync(home, { recursive: true }));
+
+    /** Stores a run where the released version does. */
+    function store(lines: readonly string[], { cluster, runId } = JSON.parse(lines[0]!)) {
+        const runs = path.join(home, "quorate", cluster, "runs");
+        const file = path.join(makeRunFolder(runs, runId), "journal.ndjson");
+        writeFileSync(file, lines.join(""));
+        return { runs, runId, file };
+    }
+
+    /** `quorate resume` or `quorate abort`, to the end. Returns the journal. */
+    async function finish(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
+        const { runs, runId, file } = store(lines);
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
+        const ports = simPorts(world, random(1), () => undefined);
+        assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), 0, printed().err);
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assert.deepEqual(
+            [...world.hosts.values()].flatMap(({ cordonedBy }) => cordonedBy ?? []),
+            [],
+        );
+        assert.equal(world.lease?.holder, "");
+        assert.ok(hasEnded(runs, runId));
+        return readFileSync(file, "utf8").split(/(?<=\n)/);
+    }
+
+    return { home: () => home, store, finish };
+}
