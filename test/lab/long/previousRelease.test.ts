@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, rmSync } from "node:fs";
 import type { Suite } from "mocha";
 import { projectDirectory, stackConfigFile, workloadsStackName } from "../../../lab/cluster/pulumi";
+import { PROBE_BODY_FILE } from "../../../lab/cluster/quorate";
 import { until } from "../../../lab/wait";
 import { Beside } from "../cluster/beside";
 import { healthy } from "../cluster/healthy";
@@ -11,7 +12,7 @@ import { bootIds, HOSTS, lockHolder, nothingLeft } from "../cluster/traces";
 import { assertNothingToUpgrade, PROCESSES } from "../cluster/upgraded";
 import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { whileProbing, ROUTE } from "../probing";
+import { APPLICATION, whileProbing, ROUTE } from "../probing";
 import { RELEASED_COMMITS, releasedCheckout } from "../releasedCheckout";
 
 for (const commit of RELEASED_COMMITS) {
@@ -56,7 +57,9 @@ function updatesFrom(suite: Suite, commit: string): void {
         const processes = () => Promise.all(HOSTS.map(async (host) => `${host}\n${await lab.on(host, PROCESSES)}`));
         const before = await processes();
         assert.match(before[HOSTS.indexOf("cp1")]!, /^[0-9a-f]{64} \d+$/m);
-        await whileProbing(lab, "pulumi up", async () => {
+        // The HAProxy of 957e9c5a is reloaded under traffic, and closes idle connections. Clients retry only a GET then.
+        const methods = commit === "957e9c5a" ? [] : ["--method", "GET,POST", "--body-file", PROBE_BODY_FILE];
+        const upBothStacks = async () => {
             const { stdout } = await applied(lab);
             console.log(
                 `      ${/^Resources:([^]*?)^Duration/m
@@ -66,7 +69,8 @@ function updatesFrom(suite: Suite, commit: string): void {
             );
             const workloads = await lab.pulumiWorkloads("up", "--yes", "--skip-preview");
             assert.equal(workloads.status, 0, workloads.stderr + workloads.stdout);
-        });
+        };
+        await whileProbing(lab, "pulumi up", upBothStacks, [...APPLICATION, ...methods]);
         assert.deepEqual(await processes(), before);
         const preview = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(preview.status, 0, preview.stderr + preview.stdout);
