@@ -30,10 +30,11 @@ describe("quorate probe --method", function () {
 
     it("shares the rate among the methods, counts each separately, and sends the body unchanged", async () => {
         const seen = new Set<string>();
-        cluster.web.manner = async ({ request, response }) => {
-            seen.add(`${request.method} ${request.headers["content-type"]} ${(await buffer(request)).toString("hex")}`);
-            response.end();
-        };
+        cluster.web.manner = ({ request, response }) =>
+            void buffer(request).then((body) => {
+                seen.add(`${request.method} ${request.headers["content-type"]} ${body.toString("hex")}`);
+                response.end();
+            });
         const { code, stderr } = await probe(Buffer.from("00ff0d0a", "hex"), "--content-type", "image/png");
         assert.equal(code, 0, stderr);
         assert.deepEqual([...seen], ["GET undefined ", "POST image/png 00ff0d0a"]);

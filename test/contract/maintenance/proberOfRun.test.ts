@@ -73,10 +73,11 @@ describe("the prober beside a run", function () {
         const parsed = command.parse([...flags, "--probe-ingress", web.url], { from: "user" }).opts();
         rmSync(pipe);
         const seen = new Set<string>();
-        web.manner = async ({ request, response }) => {
-            seen.add(`${request.method} ${request.headers["content-type"]} ${await text(request)}`);
-            response.end();
-        };
+        web.manner = ({ request, response }) =>
+            void text(request).then((body) => {
+                seen.add(`${request.method} ${request.headers["content-type"]} ${body}`);
+                response.end();
+            });
         const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
         await (await startProber(folder, { ...given, ...parsed }, () => undefined)).stop();
         assert.deepEqual([...seen], ["PUT text/plain order"]);
