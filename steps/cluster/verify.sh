@@ -38,7 +38,7 @@ was_in_service() {
 # The nodes that are not Ready and are not waited for: all but control planes that stay, and workers that join or return.
 excused_nodes() {
     local unready node
-    unready=$(unready_nodes) || return
+    unready=$(unready_nodes "") || return
     for node in $unready; do
         if [[ " ${names[*]} " != *" $node "* ]] || { [[ " ${servers[*]} " != *" $node "* ]] && was_in_service "$node"; }; then echo "$node"; fi
     done

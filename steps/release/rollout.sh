@@ -5,10 +5,10 @@
 # change to the DaemonSet that an interruption could leave behind.
 in_system() { timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system "$@"; }
 
-# unready_nodes [OPTION...]: prints the nodes that are not Ready.
+# unready_nodes SELECTOR: prints the selected nodes that are not Ready.
 unready_nodes() {
     local nodes
-    nodes=$(in_system get nodes "$@" --no-headers -o 'custom-columns=NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status') || return
+    nodes=$(in_system get nodes --selector="$1" --no-headers -o 'custom-columns=NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status') || return
     awk 'NF && $2 != "True" { print $1 }' <<<"$nodes"
 }
 

@@ -1,6 +1,6 @@
 # Prints what an add-on's rollout lacks; nothing when it is complete. Needs rollout.sh.
 set -euo pipefail
-unready=$(unready_nodes -l '!node-role.kubernetes.io/control-plane')
+unready=$(unready_nodes '!node-role.kubernetes.io/control-plane')
 if [[ $kind == daemonset && -n $unready${out_of_service[*]} ]]; then
     advance_rollout "$name" "$unready"
 else
