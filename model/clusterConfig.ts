@@ -9,6 +9,7 @@ import {
 } from "./cluster/controlPlane";
 import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
+import { healthChecksSchema } from "./cluster/healthChecks";
 import { hostSchema, sshSchema } from "./cluster/hosts";
 import { networkSchema, proxySchema } from "./cluster/network";
 import { registriesSchema } from "./cluster/registries";
@@ -87,6 +88,12 @@ const fields = z.strictObject({
     leaderElection: leaderElectionSchema
         .prefault({})
         .meta({ description: "Leader election of kube-scheduler and kube-controller-manager." }),
+    healthChecks: healthChecksSchema.optional().meta({
+        description:
+            "Conditions on Kubernetes objects that must hold before a node is drained. Checks for Rook-Ceph, " +
+            "Longhorn and CloudNativePG are built in, and apply if their CRD exists.",
+        later: "yes",
+    }),
     protect: z.boolean().default(true).meta({
         description: "Deletion protection: `pulumi destroy` refuses until you set this to `false` and run `pulumi up`.",
         later: "yes",

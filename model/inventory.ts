@@ -5,6 +5,7 @@ import { SECURITY_PRESETS } from "./cluster/security";
 import { ConfigError, keyPath } from "./configError";
 import { isNode } from "./hosts";
 import { releaseSchema } from "./release";
+import { storedResourceCheck } from "./resourceChecks";
 import { refuseNewerFormat, STORED_FORMATS } from "./storedFormat";
 import {
     parses,
@@ -93,6 +94,8 @@ const schema = z.object({
     securityPreset: z.enum(SECURITY_PRESETS).optional(),
     /** Whether `quorate drill` may inject faults. */
     allowDrills: z.boolean().optional(),
+    /** As declared, without the built-in checks. */
+    healthChecks: z.array(storedResourceCheck).optional(),
     endpoint: z.object({
         kind: z.enum(["haproxy", "pound", "external"]),
         address: storedAddress,

@@ -14,6 +14,7 @@ import { PORTS } from "../../model/ports";
 import { ADMIN_SOCKET, frontends } from "../loadBalancer/haproxyConfig";
 import { CONTROL_SOCKET } from "../loadBalancer/poundConfig";
 import { declaredRelease } from "../release/declaredRelease";
+import { storedCheck } from "../../model/cluster/healthChecks";
 
 /** The contract with `quorate`, made from the configuration that made the cluster. Pure; holds no secret. */
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): ClusterInventory {
@@ -35,6 +36,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         },
         securityPreset: securityPreset(config),
         ...(config.allowDrills === true && { allowDrills: true }),
+        ...(config.healthChecks && { healthChecks: config.healthChecks.map(storedCheck) }),
         endpoint: {
             kind: endpoint.kind,
             address: endpoint.address,

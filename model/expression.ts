@@ -1,0 +1,98 @@
+import type { ASTNode, Environment } from "@marcbachmann/cel-js";
+
+/** A Kubernetes object, as the API returns it. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+const VARIABLES = ["object", "metadata", "spec", "status"];
+/** Of a value in a message. */
+const MAX_LENGTH = 200;
+
+let environment: Environment | undefined;
+
+/** Loaded at first use: most commands evaluate nothing. */
+function cel(): Environment {
+    const library = require("@marcbachmann/cel-js") as typeof import("@marcbachmann/cel-js");
+    return (environment ??= VARIABLES.reduce(
+        (known, name) => known.registerVariable(name, "map"),
+        new library.Environment({ enableOptionalTypes: true, homogeneousAggregateLiterals: false }),
+    ));
+}
+
+/** Why a text is not a CEL condition on an object, with the position; undefined if it is. */
+export function expressionProblem(text: string): string | undefined {
+    const { error, type: found } = cel().check(text);
+    if (error === undefined)
+        return found === "bool" || found === "dyn"
+            ? undefined
+            : `has the type ${found}; write a condition, for example status.phase == "Ready"`;
+    const lines = text.slice(0, error.range?.start ?? 0).split("\n");
+    const position = `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`;
+    return `${error.summary} at ${position}; write a CEL expression over ${VARIABLES.join(", ")}`;
+}
+
+/** Compiles a condition into a function that says why an object does not meet it, or returns undefined. @throws ParseError */
+export function compileCondition(text: string): (object: Fields) => string | undefined {
+    const evaluate = cel().parse(text);
+    const fields = [...new Set(fieldsIn(evaluate.ast))];
+    return (object) => {
+        let failure = "";
+        try {
+            const result: unknown = evaluate(variablesOf(withIntegers(object) as Fields));
+            if (result === true) return undefined;
+            if (result !== false) failure = "the expression is neither true nor false";
+        } catch (error) {
+            failure = (error as Error).message.split("\n", 1).join();
+        }
+        const values = fields.flatMap((path) => {
+            const value = fieldText(object, path);
+            return value === undefined ? [] : [`${path} = ${value}`];
+        });
+        const found = values.length === 0 ? "does not meet the expression" : `has ${values.join(", ")}`;
+        return failure === "" ? found : `${found} (${failure})`;
+    };
+}
+
+/**
+ * A field for a message; undefined if it is missing. Of a map it has only the keys: annotations and specs may hold secrets.
+ * @param path for example `status.phase`
+ */
+export function fieldText(object: Fields, path: string): string | undefined {
+    const value = path.split(".").reduce<unknown>((parent, key) => (parent as Fields)?.[key], variablesOf(object));
+    return value === undefined ? undefined : brief(value).slice(0, MAX_LENGTH);
+}
+
+function brief(value: unknown): string {
+    if (Array.isArray(value)) return `[${value.map(brief).join(", ")}]`;
+    if (typeof value !== "object" || value === null) return JSON.stringify(value);
+    const { type, status } = value as Fields;
+    const isCondition = typeof type === "string" && typeof status === "string";
+    return isCondition ? `${type}=${status}` : `{${Object.keys(value).join(", ")}}`;
+}
+
+function variablesOf(object: Fields): Fields {
+    return { object, metadata: object.metadata ?? {}, spec: object.spec ?? {}, status: object.status ?? {} };
+}
+
+/** CEL's int is a BigInt, and does not mix with a double in arithmetic. */
+function withIntegers(value: unknown): unknown {
+    if (Array.isArray(value)) return value.map(withIntegers);
+    if (typeof value === "object" && value !== null)
+        return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withIntegers(each)]));
+    return Number.isSafeInteger(value) ? BigInt(value as number) : value;
+}
+
+/** Paths of the fields that a part of an expression reads. */
+function fieldsIn(part: unknown): string[] {
+    if (Array.isArray(part)) return part.flatMap(fieldsIn);
+    if (typeof part !== "object" || part === null || !("op" in part)) return [];
+    const node = part as ASTNode;
+    const path = pathOf(node);
+    return path === undefined ? fieldsIn(node.args) : [path];
+}
+
+function pathOf(node: ASTNode): string | undefined {
+    if (node.op === "id") return VARIABLES.includes(node.args) ? node.args : undefined;
+    if (node.op !== "." && node.op !== ".?") return undefined;
+    const parent = pathOf(node.args[0]);
+    return parent && `${parent}.${node.args[1]}`;
+}
