@@ -57,6 +57,7 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
             };
         },
         clock: systemClock,
+        health: { results: () => Promise.resolve([]) },
         balancers: { observe: () => Promise.resolve([]) },
         virtualAddress: { owners: () => Promise.resolve([]) },
         etcd: { view: () => Promise.resolve({ members, leader: CONTROL_PLANES[0], alarms: [] }) },

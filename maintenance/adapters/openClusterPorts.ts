@@ -10,6 +10,7 @@ import { openHostControl } from "./host/hostControl";
 import { openReleaseControl } from "./host/releaseControl";
 import { openSnapshots } from "./host/snapshotProgram";
 import { freshReads } from "./kubernetes/clusterReads";
+import { healthResults } from "./kubernetes/healthResults";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { openLeaders } from "./kubernetes/leaderLeases";
 import { openNodeControl } from "./kubernetes/nodeControl";
@@ -47,6 +48,7 @@ export function openClusterPorts(
         nodes: openNodeControl(api),
         pods: openPodControl(api),
         rollouts: openRolloutControl(api),
+        health: { results: () => healthResults(api, inventory.healthChecks) },
         leaders: openLeaders(api),
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,

@@ -18,14 +18,25 @@ import { etcdDisks } from "./etcdDisks";
 import { etcdHealth } from "./etcdHealth";
 import { etcdMembers } from "./etcdMembers";
 import { etcdQuorum } from "./etcdQuorum";
+import { healthChecks, healthChecksRead } from "./healthChecks";
 import { hostServices } from "./hostServices";
 import { hostsReachable } from "./hostsReachable";
 import { leases } from "./leases";
 import { goingNodes, nodes } from "./nodesReady";
+import { outOfService } from "./outOfService";
 import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
-import { evictionsPermitted, podsAreLost, podsCanMove, waitsCanEnd } from "./takeOut/evictions";
+import {
+    boundPods,
+    evictionsAfterCordon,
+    evictionsPermitted,
+    knownFaults,
+    oneStatefulHost,
+    podsAreLost,
+    podsCanMove,
+    waitsCanEnd,
+} from "./takeOut/evictions";
 import { ingressProof, oneIngress } from "./takeOut/ingress";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
 import { singlePods } from "./takeOut/singlePods";
@@ -62,8 +73,11 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     certificates,
     daemonSets,
     deployments,
+    healthChecks,
+    healthChecksRead,
     snapshots,
     backups,
+    outOfService,
 ];
 
 /** What must hold after a run, whoever else works on the cluster. */
@@ -94,15 +108,24 @@ export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [
     goingNodes,
     goingServers,
     evictionsPermitted,
+    healthChecks,
     ...PODS,
     budgetsTogether,
 ];
 
 /** What may speak against going together, and not against going one after the other. */
-export const TOGETHER: readonly Check<TakeOutFacts>[] = [oneIngress, budgetsTogether, capacity];
+export const TOGETHER: readonly Check<TakeOutFacts>[] = [oneIngress, oneStatefulHost, budgetsTogether, capacity];
 
 /** What the run does all the same, and somebody should know before. */
-export const WARNINGS: readonly Check<TakeOutFacts>[] = [podsAreLost, ingressProof, unawaitedPods, singlePods];
+export const WARNINGS: readonly Check<TakeOutFacts>[] = [
+    knownFaults,
+    evictionsAfterCordon,
+    boundPods,
+    podsAreLost,
+    ingressProof,
+    unawaitedPods,
+    singlePods,
+];
 
 /** What must hold before a member leaves etcd for good. */
 export const MEMBERSHIP: readonly Check<MemberFacts>[] = [etcdMembers, etcdHealth, etcdAlarms];

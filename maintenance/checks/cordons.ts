@@ -10,6 +10,7 @@ export const cordons: Check<SharedFacts> = {
     findings: (view) =>
         (typeof view.nodes === "string" ? [] : view.nodes)
             .filter(({ name, cordoned }) => cordoned && stays(view, name))
+            .filter(({ name }) => !view.baseline?.cordoned.includes(name))
             .filter(({ cordonedByRun }) => cordonedByRun === undefined || cordonedByRun !== view.runId)
             .map(({ name, cordonedByRun }) =>
                 warning({
@@ -25,5 +26,5 @@ function nextFor(node: string, run: string | undefined): string {
     const uncordon = `run \`kubectl uncordon ${node}\``;
     if (!run) return `wait for its maintenance to finish, or ${uncordon}`;
     if (isUpRun(run)) return `run \`pulumi up\` if the host is being removed, otherwise ${uncordon}`;
-    return "run `quorate resume` or `quorate abort` on the machine that started the run";
+    return `run \`quorate resume\` or \`quorate abort\` on the machine that started the run; if that run is over, ${uncordon}`;
 }

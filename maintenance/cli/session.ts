@@ -43,8 +43,8 @@ export async function withCluster<T>(
         return await work({
             inventory,
             recovery: openRecoveryPorts(remote, inventory, timeout),
-            ports: (route, warn) =>
-                openClusterPorts(remote, access(), { inventory, route, clock: systemClock, timeout, warn }),
+            ports: (route, warn, used = inventory) =>
+                openClusterPorts(remote, access(), { inventory: used, route, clock: systemClock, timeout, warn }),
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             nodeEvents: () => openNodeEvents(access(), inventory),
             faults: () => openFaultControl(remote, access(), inventory, timeout),

@@ -14,3 +14,8 @@ export function kindToAwait(owner: string): AwaitedKind | undefined {
 export function ownerLabel({ namespace, owner }: Pick<EvictablePod, "namespace" | "owner">): string {
     return owner.replace("/", ` ${namespace}/`);
 }
+
+/** Whether an owner is expected to replace an evicted pod so that it serves again. A Job's work is only done later. */
+export function isServingOwner(owner: string): boolean {
+    return owner !== "" && !owner.startsWith("Job/");
+}

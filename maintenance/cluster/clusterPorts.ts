@@ -5,6 +5,7 @@ import type { AddressControl } from "./address";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
 import type { EtcdControl } from "./etcd";
+import type { HealthReadings } from "./health";
 import type { HostControl, IngressRoute } from "./hosts";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
@@ -23,6 +24,7 @@ export interface ClusterPorts {
     readonly nodes: NodeControl;
     readonly pods: PodControl;
     readonly rollouts: RolloutControl;
+    readonly health: HealthReadings;
     readonly leaders: LeaderReadings;
     readonly etcd: EtcdControl;
     readonly hosts: HostControl;

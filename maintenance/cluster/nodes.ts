@@ -2,6 +2,8 @@
 export interface Resources {
     readonly cpu: number;
     readonly memory: number;
+    /** Extended resources, such as `nvidia.com/gpu`, and huge pages. */
+    readonly extended?: Readonly<Record<string, number>>;
 }
 
 export interface NodeView {
@@ -60,17 +62,21 @@ export interface NodeReadings {
     /**
      * What of the node's own pods is not ready: DaemonSet pods, mirror pods, their endpoints. Empty: all is well.
      * @param before what ran before a reboot: nothing that is seen of it may be a memory of then
+     * @param excused keys of the pods that need not be ready, as in a run's baseline
      */
-    unreadyWork(name: string, before?: OwnWork): Promise<readonly string[]>;
+    unreadyWork(name: string, before?: OwnWork, excused?: readonly string[]): Promise<readonly string[]>;
     /** What ran before a reboot and does not now. Its DaemonSet may be about to make it, or not want the node any more. */
     absentWork(name: string, before: OwnWork): Promise<readonly string[]>;
 }
 
 /** What a run does with them. */
 export interface NodeChanges {
-    /** Remembers the run and the state before. A node that someone else has cordoned stays theirs. */
-    cordon(name: string, runId: string): Promise<void>;
-    /** Only when this run has cordoned it; otherwise nothing happens. */
+    /**
+     * Remembers the run and the state before. A node that someone else has cordoned stays theirs.
+     * @param options whether the node is also excluded from the load balancers of Services
+     */
+    cordon(name: string, runId: string, options?: { readonly exclude: boolean }): Promise<void>;
+    /** Reverts that exclusion, and the cordon if it is this run's. */
     uncordon(name: string, runId: string): Promise<void>;
     /** Sets or removes our PreferNoSchedule taint, so that evicted pods move once (TRAPS 34). */
     setAvoided(names: readonly string[], avoided: boolean): Promise<void>;

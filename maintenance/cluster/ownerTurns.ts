@@ -1,5 +1,5 @@
 import pLimit, { type LimitFunction } from "p-limit";
-import type { EvictablePod } from "./pods";
+import type { EvictablePod, Workload } from "./pods";
 
 /**
  * Whose turn it is to lose a pod: shared by hosts that go together, so that no owner loses one on each of them at once.
@@ -31,6 +31,6 @@ export class OwnerTurns {
 }
 
 /** The same for pods of one owner. Bare pods have nothing in common. */
-export function ownerKey({ namespace, owner, uid }: EvictablePod): string {
+export function ownerKey({ namespace, owner, uid = "" }: Workload & { readonly uid?: string }): string {
     return owner === "" ? uid : `${namespace}/${owner}`;
 }

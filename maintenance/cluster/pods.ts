@@ -25,8 +25,34 @@ export interface EvictablePod {
     readonly requests: Resources;
 }
 
+/** An owner of pods, and how many of them have to be ready: by default all that it wants. */
+export interface Workload extends Pick<EvictablePod, "namespace" | "owner"> {
+    /** No more than these were ready before. */
+    readonly readyBefore?: number | undefined;
+    /** So many wait for their node. */
+    readonly waiting?: number;
+}
+
+/** Tells a pod from a later one of the same name. */
+export type PodIdentity = Pick<EvictablePod, "namespace" | "name" | "uid">;
+
+/** A workload with a pod on a node, or a DaemonSet or static pod of the node, that is not healthy. */
+export interface PodFault {
+    readonly node: string;
+    /** `namespace/Kind/name` of the owner, or of the static pod. */
+    readonly key: string;
+    /** How many pods of the workload are ready; undefined for a DaemonSet or static pod. */
+    readonly ready?: number;
+    readonly text: string;
+    /** It may only be a pod that is starting. */
+    readonly isRecent: boolean;
+}
+
 /** What is known of an evicted pod after it is gone. */
-export interface EvictedPod extends Pick<EvictablePod, "namespace" | "name" | "owner"> {
+export interface EvictedPod extends Workload {
+    readonly name: string;
+    /** It had come to the cordoned node in place of an evicted pod. */
+    readonly isReplacement?: true;
     /** Missing in the notes of a run that an earlier version began; its endpoints then count as gone. */
     readonly uid?: string;
     /** Missing there, too. */
@@ -37,6 +63,8 @@ export interface BudgetView {
     readonly namespace: string;
     readonly name: string;
     readonly disruptionsAllowed: number;
+    /** It has an owner, whose operator may change it during a drain. */
+    readonly isManaged?: true;
     /** Uids of the pods that it selects. */
     readonly pods: readonly string[];
 }
@@ -58,6 +86,10 @@ export interface PodObstacle {
     readonly node: string;
     /** A drain would wait in vain. Otherwise the pod goes, and somebody should know what comes of it. */
     readonly isLasting: boolean;
+    /** The pod can run only on its node, and returns there after the uncordon. */
+    readonly isBound?: true;
+    /** It has a volume that no other node can reach. */
+    readonly hasLocalData?: true;
     /** As the end of a sentence about the pod. */
     readonly why: string;
     /** What to do. */
@@ -75,13 +107,19 @@ export interface PodReadings {
     evictionsAreWatched(): Promise<boolean>;
     /** What pods of these nodes cannot be moved for, or would be lost by. */
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
+    /** What is not healthy on these nodes. A pod that has only just restarted counts as not ready. */
+    faults(nodes: readonly string[]): Promise<readonly PodFault[]>;
+    /** Whether the pod exists, and has neither finished nor started to terminate. */
+    isPresent(pod: PodIdentity): Promise<boolean>;
+    /** Counts the pods that an owner controls directly, for a kind that does not say how many it wants. */
+    replicas(workload: Workload): Promise<{ readonly ready: number; readonly unready: number }>;
     /**
      * What the pod's owner lacks of the pods that it wants, in words: it loses none while it is short. A pod that was
      * evicted a moment ago is missing already. Empty: nothing, or nobody can say.
      */
-    lacking(pod: Pick<EvictablePod, "namespace" | "owner">): Promise<readonly string[]>;
+    lacking(workload: Workload): Promise<readonly string[]>;
     /** Of these evicted pods: endpoints that still name one, owners with fewer ready pods than wanted; in words. Empty: none. */
-    unsettled(evicted: readonly EvictedPod[]): Promise<readonly string[]>;
+    unsettled(evicted: readonly (Workload & Pick<EvictedPod, "uid">)[]): Promise<readonly string[]>;
 }
 
 /** Moves them. */

@@ -52,8 +52,6 @@ export interface ReleaseReadings {
     updates(host: string, scope: PackageScope): Promise<readonly string[]>;
     /** Why workloads would break: webhooks without a backend and, before a new minor version, removed APIs in use. */
     apiObstacles(newMinor: string | undefined): Promise<readonly string[]>;
-    /** The progress of an add-on's rollout; empty when it is complete. */
-    rollout(controlPlane: string, addon: Addon): Promise<string>;
 }
 
 /** What an upgrade changes. */
@@ -75,6 +73,8 @@ export interface ReleaseChanges {
     /** Writes kubeadm's configuration and RBAC rules. */
     configureCluster(controlPlane: string, report: Report): Promise<void>;
     setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
+    /** The progress of an add-on's rollout; empty when it is complete. Replaces outdated pods if a node that is down stalls it. */
+    rollout(controlPlane: string, addon: Addon): Promise<string>;
 }
 
 /** Releases and OS packages. */

@@ -30,6 +30,10 @@ export interface Action<C extends Context = RollingContext> {
     markPending?(run: PlanRun<C>, hosts: readonly string[], isPending: boolean): Promise<void>;
     /** Removes all those marks at the end of a run. */
     cleanUp?(run: PlanRun<C>): Promise<void>;
+    /** Waits until the cluster is ready for the next of these hosts, or a signal comes. Returns why it is not; empty when it is. */
+    awaitNext?(run: PlanRun<C>, next: readonly string[]): Promise<string>;
+    /** Whether a resumed run rolls back the hosts that it still can, so that it waits for the cluster before them again. */
+    startsOver?(run: PlanRun<C>): Promise<boolean>;
     /** Which of a step's remaining hosts are changed next, concurrently. By default all of them. */
     nextBatch?(run: PlanRun<C>, left: readonly string[]): Promise<readonly string[]>;
     /** Whether the run continues without a host that was rolled back for this reason. */

@@ -1,5 +1,4 @@
 import { Duration } from "../../model/duration";
-import { isNode } from "../../model/hosts";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
@@ -11,22 +10,28 @@ import { batches } from "../checks/takeOut/batches";
 import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../phases/hostScope";
-import { cordon } from "../phases/node/cordon";
+import { cordonForDrain } from "../phases/node/cordon";
 import { evictRest } from "../phases/pods/evictRest";
 import { evictStorage } from "../phases/pods/evictStorage";
 import { surge } from "../phases/pods/surge";
 import { volumesDetached } from "../phases/pods/volumesDetached";
 import { withdrawIngress } from "../phases/traffic/withdrawIngress";
 import type { Action, Steps } from "./action";
-import { plannedHosts, type Step } from "./plan";
+import { drainedHosts, plannedHosts, type Step } from "./plan";
 import type { PlanRun } from "./runPlan";
 import type { RunSettings } from "./settings";
+import { overriddenBudgets } from "../checks/takeOut/evictions";
+import { healthFailures } from "../cluster/health";
+import { summary } from "../phases/awaitNothingLeft";
+import { awaitWorkloads } from "./awaitWorkloads";
+import type { Tolerance } from "./outOfService";
+import { settleAfter } from "./settle";
 
 /** What the operator asks of an action that drains nodes. */
-export interface DrainRequest extends Pick<
-    RunSettings,
-    "policy" | "takeAddressBack" | "surge" | "window" | "hookBefore" | "hookAfter"
-> {
+export interface DrainRequest
+    extends
+        Tolerance,
+        Pick<RunSettings, "policy" | "takeAddressBack" | "surge" | "window" | "hookBefore" | "hookAfter"> {
     readonly host: readonly string[];
     readonly role: readonly InventoryHost["role"][];
     readonly maxParallelWorkers: number;
@@ -37,6 +42,7 @@ export interface DrainRequest extends Pick<
     readonly volumesTimeout: Duration;
     readonly bootTimeout: Duration;
     readonly readyTimeout: Duration;
+    readonly healthTimeout?: Duration;
 }
 
 /** The hosts that `--host` and `--role` select; an empty list means all. */
@@ -51,11 +57,32 @@ export function selectedHosts(
     );
 }
 
+/** Tells the workers that `--host` and `--role` select. */
+export function isSelectedWorker({ host, role }: DrainRequest): (worker: { readonly name: string }) => boolean {
+    return ({ name }) => (host.length === 0 || host.includes(name)) && (role.length === 0 || role.includes("worker"));
+}
+
 /** Takes a node out of ingress rotation and drains it. */
-export const DRAIN: Steps = [[withdrawIngress], [cordon], [surge], [evictStorage], [evictRest], [volumesDetached]];
+export const DRAIN: Steps = [
+    [withdrawIngress],
+    [cordonForDrain],
+    [surge],
+    [evictStorage],
+    [evictRest],
+    [volumesDetached],
+];
 
 /** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
-export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch"> = {
+export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"> = {
+    awaitNext: awaitWorkloads,
+    // A check may fail because of the interrupted drain, or of anything that has happened since.
+    async startsOver({ plan, ports, reporter }) {
+        if (drainedHosts(plan).length === 0) return false;
+        const failures = await ports.health.results().then(healthFailures, (error: unknown) => [errorLine(error)]);
+        if (failures.length > 0) reporter.line(`rolling back the hosts in progress first: ${summary(failures)}`);
+        return failures.length > 0;
+    },
+    verify: async (run, hosts) => (await settleAfter(run, hosts)) || awaitWorkloads(run, []),
     // The taint keeps pods off nodes that are still to be drained, so that they move only once (TRAPS 34).
     async markPending(run, hosts, isPending) {
         const refusal = await setTaints(run, hosts, isPending);
@@ -88,8 +115,7 @@ export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch"> = {
 
 /** Returns why the API refused; empty on success. The plan also knows nodes that have left the configuration. @throws LockLostError */
 async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isPending: boolean): Promise<string> {
-    const steps = plan.steps.filter(({ role, sequence = role }) => role && sequence === role && isNode({ role }));
-    const nodes = plannedHosts({ steps }).filter((name) => hosts.includes(name));
+    const nodes = drainedHosts(plan).filter((name) => hosts.includes(name));
     try {
         if (nodes.length > 0) await ports.nodes.setAvoided(nodes, isPending);
         return "";
@@ -107,14 +133,18 @@ export function judgeDrains(
 ): { readonly objections: readonly string[]; readonly warnings: readonly string[] } {
     // Blocked pods are deleted in the end then, those without capacity wait, and the run may be meant to fix what is unhealthy.
     const isForced = policy === "force";
+    const health = drainedHosts({ steps }).length === 0 ? [] : facts.health;
     // Hosts of one step are away together, and those of the others are there.
     const against = (checks: readonly Check<TakeOutFacts>[]): string[] => [
-        ...new Set(steps.flatMap(({ hosts }) => reasons(checks, { ...facts, runId, going: hosts }))),
+        ...new Set(steps.flatMap(({ hosts }) => reasons(checks, { ...facts, health, runId, going: hosts }))),
     ];
     const going = plannedHosts({ steps });
     return {
         objections: against(isForced ? TAKE_OUT.filter((check) => !PODS.includes(check)) : TAKE_OUT),
-        warnings: [...(isForced ? against(PODS) : []), ...reasons(WARNINGS, { ...facts, runId, going })],
+        warnings: [
+            ...(isForced ? against(PODS) : []),
+            ...reasons([...WARNINGS, ...(isForced ? [overriddenBudgets] : [])], { ...facts, runId, going }),
+        ],
     };
 }
 
@@ -135,6 +165,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
             volumes: request.volumesTimeout,
             boot: request.bootTimeout,
             ready: request.readyTimeout,
+            ...(request.healthTimeout && { health: request.healthTimeout }),
         },
     };
 }

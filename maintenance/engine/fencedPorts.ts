@@ -3,6 +3,7 @@ import type { BalancerReadings } from "../cluster/balancers";
 import type { CertificateReadings } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { EtcdReadings } from "../cluster/etcd";
+import type { HealthReadings } from "../cluster/health";
 import type { HostReadings } from "../cluster/hosts";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
@@ -19,6 +20,7 @@ interface Readings {
     readonly nodes: Names<NodeReadings>;
     readonly pods: Names<PodReadings>;
     readonly rollouts: Names<RolloutReadings>;
+    readonly health: Names<HealthReadings>;
     readonly leaders: Names<LeaderReadings>;
     readonly etcd: Names<EtcdReadings>;
     readonly hosts: Names<HostReadings>;
@@ -38,10 +40,14 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         budgets: true,
         evictionsAreWatched: true,
         obstacles: true,
+        faults: true,
+        isPresent: true,
+        replicas: true,
         lacking: true,
         unsettled: true,
     },
     rollouts: { singles: true, unfinished: true },
+    health: { results: true },
     leaders: { leases: true },
     etcd: { view: true },
     hosts: {
@@ -56,7 +62,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         ingressDoubt: true,
     },
     certificates: { onHost: true },
-    releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true, rollout: true },
+    releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true },
     mirror: { read: true },
 };
 

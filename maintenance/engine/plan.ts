@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { ROLES } from "../../model/cluster/hosts";
+import { isNode } from "../../model/hosts";
 
 const role = z.enum(ROLES);
 
@@ -66,4 +67,11 @@ export function withLast(names: readonly string[], last: string | undefined): st
 /** All hosts of a plan, in their order. */
 export function plannedHosts({ steps }: Plan): string[] {
     return steps.flatMap(({ hosts }) => hosts);
+}
+
+/** The nodes that a plan of a draining action drains: those that run the sequence of their role. */
+export function drainedHosts({ steps }: Plan): string[] {
+    return plannedHosts({
+        steps: steps.filter(({ role, sequence = role }) => role && sequence === role && isNode({ role })),
+    });
 }

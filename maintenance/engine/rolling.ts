@@ -21,6 +21,15 @@ import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "./journal/mirroredJournal";
 import { leaseRequest } from "./lock/clusterLock";
+import {
+    type DownWorker,
+    downWorkers,
+    skipAdvice,
+    skipWarnings,
+    type Tolerance,
+    withoutDeclared,
+    withoutWorkers,
+} from "./outOfService";
 import { type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
@@ -79,7 +88,8 @@ export function equipRolling(run: PlanRun, guard: Guard): PlanRun {
 }
 
 /** What new and resumed rolling runs need of the cluster. @throws RefusedError when this machine lacks the load balancer hook */
-export function openRolling(cluster: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
+export function openRolling(whole: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
+    const cluster = withoutWorkers(whole, settings.outOfService);
     const { inventory } = cluster;
     const warn = (line: string) => void stderr.write(`quorate: warning: ${line}\n`);
     const ports = cluster.ports(settings.route, warn);
@@ -121,11 +131,18 @@ export function transientJob<C extends Context>(
 interface NewRun {
     readonly action: RollingAction;
     readonly settings: RunSettings;
-    /** Those that the operator has named. */
-    readonly hosts: readonly string[];
+    /** `host` has those that the operator has named. */
+    readonly request: Tolerance & { readonly host: readonly string[] };
+    /** Whether the run is meant to change this worker. Any other that is already down is skipped with a warning. */
+    needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
 }
 
-type Planner<Result> = (ports: ClusterPorts, runId: string, report: Report) => Promise<Result>;
+/** Plans for the hosts that are in service, and returns the baseline of its facts with the plan. */
+type Planner<Result> = (
+    context: RollingContext,
+    runId: string,
+    report: Report,
+) => Promise<Result & Pick<RunSettings, "baseline">>;
 
 /** A plan of any shape, with its text and the settings that it has completed. */
 interface Described {
@@ -143,22 +160,25 @@ export function rollingJob(
     io: Io,
     makePlan: Planner<Planned>,
 ): Job<RollingContext> {
-    return leaseJob(cluster, wanted, io, async (...given) => {
-        const planned = await makePlan(...given);
+    return leaseJob(cluster, wanted, io, async (context, runId, report) => {
+        const planned = await makePlan(context, runId, report);
         if (planned.kind === "refused") return planned;
-        return { ...planned, text: planText(planned.plan, wanted.action), settings: wanted.settings };
+        const out = (context.inventory.outOfService ?? []).map((host) => ({ host, why: "out of service" }));
+        const plan = { ...planned.plan, skipped: [...planned.plan.skipped, ...out] };
+        return { ...planned, plan, text: planText(plan, wanted.action), settings: wanted.settings };
     });
 }
 
 /** A new rolling run. @throws ConfigError for an unknown host */
 export function leaseJob(
-    cluster: MaintenanceCluster,
-    { action, settings, hosts }: NewRun,
+    whole: MaintenanceCluster,
+    { action, settings, request, needs }: NewRun,
     io: Io,
     makePlan: Planner<Described | Extract<Planned, { kind: "refused" }>>,
 ): Job<RollingContext> {
+    const cluster = withoutDeclared(whole, request);
     const { inventory } = cluster;
-    refuseUnknownHosts(hosts, inventory);
+    refuseUnknownHosts(request.host, inventory);
     const { lock, warn, ...opened } = openRolling(cluster, action.command, settings, io);
     const { ports } = opened.context;
     return {
@@ -167,14 +187,34 @@ export function leaseJob(
         lock,
         checkLocked: () => refuseDuringUp(opened.context),
         async plan(_, runId) {
-            const planned = await makePlan(ports, runId, (line) => io.stderr.write(`quorate: waiting: ${line}\n`));
-            if (planned.kind === "refused")
-                throw new RefusedError(action.noun, planned.objections, "nothing was changed; fix this and run again");
+            const down = await downWorkers(inventory, ports);
+            const needed = await Promise.all(down.map(async (worker) => request.strict || needs(worker, ports)));
+            const excused = down.filter((_, index) => !needed[index]);
+            const rest = withoutWorkers(
+                cluster,
+                excused.map(({ name }) => name),
+            );
+            const context = {
+                inventory: rest.inventory,
+                ports: excused.length === 0 ? ports : rest.ports(settings.route, warn),
+                settings,
+            };
+            const planned = await makePlan(context, runId, (line) => io.stderr.write(`quorate: waiting: ${line}\n`));
+            skipWarnings(rest.inventory, excused).forEach((warning) => warn(warning));
+            if (planned.kind === "refused") {
+                const advice = skipAdvice(down.filter((worker) => !excused.includes(worker)));
+                throw new RefusedError(
+                    action.noun,
+                    planned.objections,
+                    `nothing was changed; fix this and run again${advice}`,
+                );
+            }
             planned.warnings.forEach((warning) => warn(warning));
-            const { plan, text } = planned;
+            const { plan, text, baseline } = planned;
+            const stored: RunSettings = { ...planned.settings, baseline, outOfService: rest.inventory.outOfService };
             return {
                 ...opened,
-                context: { ...opened.context, settings: planned.settings },
+                context: { ...context, settings: stored },
                 action,
                 plan,
                 text,
@@ -185,12 +225,16 @@ export function leaseJob(
 }
 
 /** @throws ConfigError naming every argument of `--host` that is no host */
-export function refuseUnknownHosts(wanted: readonly string[], { hosts, clusterName }: ClusterInventory): void {
+export function refuseUnknownHosts(
+    wanted: readonly string[],
+    { hosts, clusterName, outOfService }: ClusterInventory,
+): void {
     const names = hosts.map(({ name }) => name);
-    const message = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
+    const skipped = "is out of service; return it to service first, or name another host";
+    const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
     const problems = wanted
         .filter((name) => !names.includes(name))
-        .map((name) => ({ path: `--host ${name}`, message }));
+        .map((name) => ({ path: `--host ${name}`, message: outOfService?.includes(name) ? skipped : unknown }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
 }
 

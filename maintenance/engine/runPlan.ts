@@ -103,7 +103,11 @@ async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise
 }
 
 async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<Stopped | undefined> {
-    for (let batch = await nextBatch(run, step); batch.length > 0; batch = await nextBatch(run, step)) {
+    await startOver(run, step);
+    for (let left = leftOf(run, [step]); left.length > 0; left = leftOf(run, [step])) {
+        const notReady = isBegun(run, left) ? undefined : await awaitNext(run, left);
+        if (notReady !== undefined) return notReady;
+        const batch = await nextBatch(run, left);
         const stopped =
             (isBegun(run, batch) ? undefined : reasonNotToBegin(run)) ??
             (await judge(run, await runBatch(run, step, batch)));
@@ -113,9 +117,20 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
     return undefined;
 }
 
+async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promise<void> {
+    const hosts = hostsIn(run.journal.entries, ["away"]).filter((key) => step.hosts.includes(key));
+    if (hosts.length > 0 && (await run.action.startsOver?.(run))) await undoStep(run, { ...step, hosts });
+}
+
+async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
+    const stopped = reasonNotToBegin(run);
+    if (stopped !== undefined) return stopped;
+    const why = await run.action.awaitNext?.(run, next);
+    return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
+}
+
 /** Hosts in progress come first. */
-async function nextBatch<C extends Context>(run: PlanRun<C>, step: Step): Promise<readonly string[]> {
-    const left = leftOf(run, [step]);
+async function nextBatch<C extends Context>(run: PlanRun<C>, left: readonly string[]): Promise<readonly string[]> {
     const begun = left.filter((key) => isBegun(run, [key]));
     if (begun.length > 0) return begun;
     return left.length < 2 ? left : (run.action.nextBatch?.(run, left) ?? left);
@@ -197,11 +212,15 @@ export async function leaveNothing<C extends Context>(
     await run.journal.append({ kind: "end", outcome, ...(detail === undefined ? {} : { detail }) });
 }
 
-/** Hosts that were removed from the configuration since the plan was made have nothing to change or roll back. */
+/** Hosts that were removed from the configuration or taken out of service since the plan was made are neither changed nor rolled back. */
 async function skipAbsentHosts<C extends Context>(run: PlanRun<C>): Promise<void> {
     const present = run.inventory.hosts.map(({ name }) => name);
     for (const key of leftOf(run).filter((each) => subjectOf(each) === each && !present.includes(each)))
-        await skip(run, key, "it is no longer in the configuration");
+        await skip(
+            run,
+            key,
+            run.inventory.outOfService?.includes(key) ? "it is out of service" : "it is no longer in the configuration",
+        );
 }
 
 async function skip<C extends Context>({ journal, reporter }: PlanRun<C>, host: string, detail: string): Promise<void> {

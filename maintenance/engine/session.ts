@@ -51,8 +51,12 @@ export interface SshCluster {
 
 /** A cluster with its API. The methods throw ConfigError when there is no kubeconfig. */
 export interface MaintenanceCluster extends SshCluster {
-    /** Not fenced. @param warn told what makes a step less than seamless */
-    ports(route: IngressRoute | undefined, warn: (line: string) => void): ClusterPorts;
+    /**
+     * Not fenced.
+     * @param warn told what makes a step less than seamless
+     * @param inventory in place of the cluster's, for a run that skips hosts
+     */
+    ports(route: IngressRoute | undefined, warn: (line: string) => void, inventory?: ClusterInventory): ClusterPorts;
     /** What is observed during a run. */
     laneSources(): LaneSources;
     /** Records runs as Kubernetes Events. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { storedDuration } from "../../model/storedValues";
+import { runBaselineSchema } from "../cluster/runBaseline";
 import type { TakeOutSettings } from "../phases/hostScope";
 
 const written = z.object({
@@ -14,7 +15,10 @@ const written = z.object({
         volumes: storedDuration,
         boot: storedDuration,
         ready: storedDuration,
+        health: storedDuration.optional(),
     }),
+    baseline: runBaselineSchema.optional(),
+    outOfService: z.array(z.string()).optional(),
     window: z.string().optional(),
     hookBefore: z.string().optional(),
     hookAfter: z.string().optional(),
@@ -23,6 +27,8 @@ const written = z.object({
 
 /** What a run keeps to from its first start on, however often it is resumed. */
 export interface RunSettings extends TakeOutSettings {
+    /** Workers that the run skips. */
+    readonly outOfService?: readonly string[] | undefined;
     /** In the notation of windows. */
     readonly window?: string | undefined;
     readonly hookBefore?: string | undefined;

@@ -12,6 +12,7 @@ import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
 import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
 import type { UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";
+import type { HealthResult } from "../cluster/health";
 
 /** By the host's name in the inventory. */
 export type ByHost<T> = Readonly<Record<string, Answer<T>>>;
@@ -32,6 +33,7 @@ export interface ClusterFacts {
     /** IPv4 addresses of each load-balancer host. */
     readonly balancerAddresses: ByHost<readonly string[]>;
     readonly kubernetes: Answer<KubernetesFacts>;
+    readonly health: Answer<readonly HealthResult[]>;
     /** Of every control plane; undefined where it has not looked yet. Empty without a policy. */
     readonly snapshots: ByHost<SnapshotLook | undefined>;
     /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */

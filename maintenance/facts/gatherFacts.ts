@@ -58,6 +58,7 @@ export async function gatherFacts(
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
         balancerAddresses: askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),
         kubernetes: fromApi((server) => ports.kubernetes.facts(server)),
+        health: fromApi((server) => ports.kubernetes.health(server, inventory.healthChecks)),
         lease: fromApi((server) => ports.api.lease(server)),
         sandboxFailures: fromApi((server) => ports.api.sandboxFailures(server)),
     };

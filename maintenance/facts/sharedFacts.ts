@@ -24,7 +24,15 @@ export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "co
 /** What is known of a cluster whoever asks: `quorate status`, a plan or a gate. `TakeOutFacts` are such facts, too. */
 export interface SharedFacts extends Pick<
     TakeOutFacts,
-    "inventory" | "unreachable" | "bootIds" | "etcd" | "apiServers" | "balancers" | "addressOwners"
+    | "inventory"
+    | "unreachable"
+    | "bootIds"
+    | "etcd"
+    | "apiServers"
+    | "balancers"
+    | "addressOwners"
+    | "baseline"
+    | "health"
 > {
     /** A text says why no API server tells them. */
     readonly nodes: readonly NodeFacts[] | string;
@@ -39,6 +47,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
         inventory,
         unreachable: unanswered(facts.units),
         bootIds: {},
+        health: valueOf(facts.health),
         nodes: facts.kubernetes.answered ? facts.kubernetes.value.nodes : facts.kubernetes.why,
         etcd: etcdView(inventory, facts),
         apiServers: Object.fromEntries(

@@ -37,7 +37,8 @@ export async function awaitNothingLeft({ ports, progress }: HostScope, wait: Wai
 
 const SHOWN = 5;
 
-function summary(missing: readonly string[]): string {
+/** The first few of these, as one line. */
+export function summary(missing: readonly string[]): string {
     const rest = missing.length - SHOWN;
     return missing.slice(0, SHOWN).join("; ") + (rest > 0 ? `; and ${rest} more` : "");
 }

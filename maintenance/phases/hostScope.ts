@@ -5,6 +5,7 @@ import type { ClockReading } from "../base/clockReading";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
+import type { RunBaseline } from "../cluster/runBaseline";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);
@@ -22,6 +23,8 @@ export interface TakeOutDeadlines {
     readonly boot: Duration;
     /** From then until node, pods, pod network and ingress are ready, each. */
     readonly ready: Duration;
+    /** Between hosts, for bound pods and each health check; by default the check's own. */
+    readonly health?: Duration | undefined;
 }
 
 export interface TakeOutSettings {
@@ -31,6 +34,7 @@ export interface TakeOutSettings {
     /** Whether the only pod of a Deployment is moved by making the new one first. */
     readonly surge: boolean;
     readonly deadlines: TakeOutDeadlines;
+    readonly baseline?: RunBaseline | undefined;
 }
 
 /**
@@ -61,7 +65,7 @@ export type Scope<C extends Context> = C & TurnScope;
 
 /** What an action brings to the engine. */
 export interface Context {
-    readonly inventory: Pick<ClusterInventory, "clusterName" | "hosts">;
+    readonly inventory: Pick<ClusterInventory, "clusterName" | "hosts" | "outOfService">;
     readonly settings: unknown;
     readonly ports: { readonly clock: Clock };
 }

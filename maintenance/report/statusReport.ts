@@ -1,7 +1,7 @@
 import { STATUS } from "../checks/checks";
 import { judge, sentence } from "../checks/judge";
 import { holderHost, leaseAge } from "../checks/leases";
-import { observedInService, outOfService } from "../checks/outOfService";
+import { observedInService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
 import { valueOf } from "../facts/answer";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
@@ -63,5 +63,5 @@ export function statusReport(observation: Observation): StatusReport {
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
     const judged = observedInService(observation);
     const view = { ...sharedFacts(judged), ...judged, going: [], runId: "" };
-    return diagnose(judge([...STATUS, outOfService], view), view);
+    return diagnose(judge(STATUS, view), view);
 }

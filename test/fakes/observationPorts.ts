@@ -38,6 +38,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
         },
         ownBalancer: { servers: async () => [...given(facts.balancers[OWN_BALANCER])] },
         kubernetes: {
+            health: async () => given(facts.health),
             facts: async () => given(facts.kubernetes),
             version: async (server) => given(facts.apiServers.versions[hostOfServer(server)]),
         },

@@ -144,6 +144,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`10.244.${index}.1`])])),
         lease: answered(undefined),
+        health: answered([]),
         sandboxFailures: answered([]),
         units: Object.fromEntries(
             inventory.hosts.map((host) => [

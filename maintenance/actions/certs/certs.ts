@@ -1,14 +1,15 @@
 import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
-import { certifiedHosts } from "../../cluster/certificates";
+import { certifiedHosts, endsBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Sequence } from "../../engine/action";
+import type { DownWorker, Tolerance } from "../../engine/outOfService";
 import { rollingAction, type RollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import type { RunSettings } from "../../engine/settings";
 import { settleBefore } from "../../engine/settle";
-import { gatherTakeOutFacts, lasting, unreadyNodes } from "../../facts/takeOut/gatherTakeOutFacts";
+import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
@@ -103,7 +104,7 @@ export const CERTS_IN_PLACE: RollingAction = {
 };
 
 /** What the operator asks of `quorate certs renew`. */
-export interface CertsRequest extends Pick<RunSettings, "window" | "hookBefore" | "hookAfter"> {
+export interface CertsRequest extends Tolerance, Pick<RunSettings, "window" | "hookBefore" | "hookAfter"> {
     readonly host: readonly string[];
     readonly within?: Duration;
     readonly readyTimeout: Duration;
@@ -124,16 +125,22 @@ export function certsJob(cluster: MaintenanceCluster, request: CertsRequest, io:
         hookAfter,
         deadlines,
     } as const;
-    return rollingJob(cluster, { action, settings, hosts }, io, async (ports, runId, report) => {
-        const facts = await settleBefore(() => gatherCertsFacts(cluster, hosts, ports, report), ports, report);
-        return planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
+    // An expired certificate may be why a worker is not Ready, so that worker is never skipped.
+    const needs = async ({ name, isReachable }: DownWorker, ports: ClusterPorts): Promise<boolean> =>
+        hosts.length > 0 || !isReachable
+            ? hosts.includes(name)
+            : endsBy(await ports.certificates.onHost(name).catch(() => []), ports.clock.now());
+    return rollingJob(cluster, { action, settings, request, needs }, io, async (context, runId, report) => {
+        const { ports } = context;
+        const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);
+        const planned = planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
+        return { ...planned, baseline: facts.baseline };
     });
 }
 
 async function gatherCertsFacts(
-    { inventory }: MaintenanceCluster,
-    hosts: readonly string[],
-    ports: ClusterPorts,
+    { inventory, ports }: RollingContext,
+    { host: hosts, strict }: CertsRequest,
     report: (line: string) => void,
 ): Promise<CertsFacts> {
     const surveyed = { ...ports, ...ports.survey?.() };
@@ -141,11 +148,13 @@ async function gatherCertsFacts(
         .map(({ name }) => name)
         .filter((name) => hosts.length === 0 || hosts.includes(name));
     const [facts, certificates] = await Promise.all([
-        gatherTakeOutFacts(inventory, surveyed, { drained: [], sentinelOf: [], underWay: [] }),
+        gatherTakeOutFacts(inventory, surveyed, {
+            drained: [],
+            sentinelOf: [],
+            underWay: [],
+            beforePlan: { report, strict, restarted: names },
+        }),
         readCertificates(names, ports),
     ]);
-    // Of a node that is not ready nothing is: its certificate may be why.
-    const ready = facts.nodes.filter((node) => node.ready && names.includes(node.name)).map(({ name }) => name);
-    const unwell = await lasting(() => unreadyNodes(ready, surveyed), ports.clock, report);
-    return { ...facts, certificates, unwell };
+    return { ...facts, certificates };
 }

@@ -3,7 +3,7 @@ import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../..
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
-import { waitsCanEnd } from "../../checks/takeOut/evictions";
+import { knownFaults, waitsCanEnd } from "../../checks/takeOut/evictions";
 import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/certificates";
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
@@ -12,8 +12,6 @@ import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 /** What is known before certificates are renewed. */
 export interface CertsFacts extends TakeOutFacts {
     readonly certificates: HostCertificates;
-    /** By host whose node is ready, what its way back would wait for in vain. */
-    readonly unwell: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Whose certificates are meant. */
@@ -66,7 +64,8 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
             (name) =>
                 `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that; pods keep running`,
         );
-    return { kind: "plan", plan: { steps, skipped }, warnings };
+    const known = reasons([knownFaults], { ...facts, runId: options.runId, going: plannedHosts({ steps }) });
+    return { kind: "plan", plan: { steps, skipped }, warnings: [...known, ...warnings] };
 }
 
 /** What has ended on some hosts may be what speaks against the others. */

@@ -5,6 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
+import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
 import { transientJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -17,7 +18,7 @@ import { objections, targetTitle } from "./targets";
 import type { Trial } from "./verdict";
 
 /** What the operator asks of `quorate drill`. */
-export interface DrillRequest {
+export interface DrillRequest extends Pick<Tolerance, "outOfService"> {
     /** Empty for every drill that the cluster can have. */
     readonly names: readonly string[];
     readonly seed: number;
@@ -60,10 +61,11 @@ export function drillsNamed(names: readonly string[]): readonly Drill[] {
  * @throws RefusedError unless the stack allows drills
  */
 export function drillJob(
-    cluster: MaintenanceCluster,
+    whole: MaintenanceCluster,
     request: DrillRequest,
     io: Io,
 ): Job<DrillContext> & { readonly trials: readonly Trial[] } {
+    const cluster = withoutDeclared(whole, request);
     const { inventory } = cluster;
     const { names, seed, repeat, recoverTimeout } = request;
     const drills = drillsNamed(names);
@@ -75,6 +77,7 @@ export function drillJob(
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };
         const context = { inventory, ports, settings: { seed, recoverTimeout, route: routeOf(request) } };
+        skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
         const wanted = { drained: [], sentinelOf: [], underWay: [] };
         await settleBefore(() => gatherTakeOutFacts(inventory, ports, wanted), ports, report);
@@ -113,7 +116,10 @@ function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext
 async function obstacles(drills: readonly Drill[], context: DrillContext, isNamed: boolean) {
     const facts = await gatherDrillFacts(context);
     const unhealthy = objections(facts, []);
-    if (unhealthy.length > 0) throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again`);
+    if (unhealthy.length > 0) {
+        const advice = skipAdvice(await downWorkers(context.inventory, context.ports));
+        throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again${advice}`);
+    }
     const chosen = await Promise.all(
         drills.map(
             async (drill) => [drill, await chooseHosts(drill, facts, context.ports, context.settings.seed)] as const,

@@ -8,6 +8,9 @@ import { DeadlineError, until } from "../../base/until";
 import { isRenewed } from "../../checks/leases";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { FaultControl } from "../../cluster/faults";
+import { requireUpdates } from "../../cluster/health";
+import { ownerKey } from "../../cluster/ownerTurns";
+import { baselineOf } from "../../cluster/runBaseline";
 import type { LockstepSequence } from "../../engine/action";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { SETTLE } from "../../phases/gate/gate";
@@ -44,12 +47,13 @@ const MAX_CANDIDATES = 7;
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
-    const [facts, leases, application] = await Promise.all([
+    const [facts, health, leases, application] = await Promise.all([
         gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }),
+        ports.health.results(),
         ports.leaders.leases(),
         route && ports.faults.application(route.host, route.path),
     ]);
-    return { ...facts, observedAt, leases, application };
+    return { ...facts, health, observedAt, leases, application };
 }
 
 /** The hosts that get a drill's fault, or why none can. */
@@ -131,7 +135,7 @@ function gate(trial: Trial): DrillPhase {
             });
             if (typeof hosts === "string") return;
             trial.hosts = hosts;
-            trial.unreadyBefore = await unreadyPods(hosts, scope);
+            trial.unreadyPods = await watchPods(hosts, scope);
         },
     };
 }
@@ -218,8 +222,10 @@ function recover(trial: Trial): DrillPhase {
             const { clock } = scope.ports;
             let since: number | undefined;
             let first: DrillFacts | undefined;
+            const updated = requireUpdates();
             const problems = async () => {
-                const [facts, pods] = await Promise.all([gatherDrillFacts(scope), unreadyPods(trial.hosts, scope)]);
+                const [seen, pods = []] = await Promise.all([gatherDrillFacts(scope), trial.unreadyPods?.()]);
+                const facts = { ...seen, health: updated(seen.health ?? []) };
                 first ??= facts;
                 // A leader renews every few seconds, which is no part of the recovery time.
                 const isDue = clock.now().getTime() - first.observedAt.getTime() >= STEADY.milliseconds;
@@ -243,9 +249,25 @@ function recover(trial: Trial): DrillPhase {
     };
 }
 
-async function unreadyPods(hosts: readonly string[], { inventory, ports }: DrillContext): Promise<string[]> {
-    const nodes = inventoryNodes(inventory).filter(({ name }) => hosts.includes(name));
-    return (await Promise.all(nodes.map(({ name }) => ports.nodes.unreadyWork(name)))).flat();
+/** Returns a function that names the pods and workloads of these hosts that are less healthy than they are now. */
+async function watchPods(
+    hosts: readonly string[],
+    { inventory, ports }: DrillContext,
+): Promise<() => Promise<string[]>> {
+    const nodes = inventoryNodes(inventory)
+        .map(({ name }) => name)
+        .filter((name) => hosts.includes(name));
+    const [faults, pods] = await Promise.all([ports.pods.faults(nodes), ports.pods.evictable(nodes)]);
+    const { ready, unready } = baselineOf(faults);
+    const workloads = pods.map(({ namespace, owner }) => ({
+        namespace,
+        owner,
+        readyBefore: ready[ownerKey({ namespace, owner })],
+    }));
+    return async () => {
+        const own = nodes.map((name) => ports.nodes.unreadyWork(name, undefined, unready[name]));
+        return (await Promise.all([...own, ports.pods.unsettled(workloads)])).flat();
+    };
 }
 
 /**
@@ -260,10 +282,10 @@ function leaderless({ before }: Trial, first: DrillFacts, now: DrillFacts): stri
         .map(({ name }) => `no ${name} has renewed its Lease yet`);
 }
 
-function unrecovered({ before, unreadyBefore }: Trial, facts: DrillFacts, pods: readonly string[]): string[] {
+function unrecovered({ before }: Trial, facts: DrillFacts, pods: readonly string[]): string[] {
     // An autoscaler may have removed replicas for good, so two are enough.
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];
-    return [...objections(facts, []), ...pods.filter((pod) => !unreadyBefore?.includes(pod)), ...replicas];
+    return [...objections(facts, []), ...pods, ...replicas];
 }

@@ -2,6 +2,7 @@ import { type ClusterInventory, inventoryHosts, inventoryMembers } from "../../.
 import { ETCD_UNIT } from "../../../steps/etcd/etcdUnit";
 import type { Fault } from "../../../steps/drill/faultScripts";
 import { HEALTH } from "../../checks/checks";
+import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/judge";
 import { holderHost } from "../../checks/leases";
 import type { Application } from "../../cluster/faults";
@@ -86,7 +87,7 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
 
 /** Why the cluster could not do without these hosts; with none, why it is unhealthy. */
 export function objections(facts: DrillFacts, going: readonly string[]): string[] {
-    return reasons(HEALTH, { ...facts, going, runId: "" });
+    return reasons([...HEALTH, healthChecks], { ...facts, going, runId: "" });
 }
 
 /** The fault as this host gets it: an external etcd member is a systemd unit. */

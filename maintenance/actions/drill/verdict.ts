@@ -15,8 +15,8 @@ export interface Trial {
     readonly skipped?: string;
     hosts: readonly string[];
     before?: DrillFacts;
-    /** Pods on its hosts that the fault is not to blame for. */
-    unreadyBefore?: readonly string[];
+    /** Names the pods of its hosts that have not recovered from the fault. */
+    unreadyPods?: () => Promise<string[]>;
     injectedAt?: number;
     detectedAt?: number;
     clearedAt?: number;

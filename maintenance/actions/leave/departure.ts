@@ -11,7 +11,7 @@ import { moveLeasesAway } from "../../phases/departure/moveLeasesAway";
 import { removeMember } from "../../phases/departure/removeMember";
 import { deleteNode, reset, stopKubelet } from "../../phases/departure/takeDown";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
-import { cordon } from "../../phases/node/cordon";
+import { cordonForDrain } from "../../phases/node/cordon";
 import { evictRest } from "../../phases/pods/evictRest";
 import { evictStorage } from "../../phases/pods/evictStorage";
 import { surge } from "../../phases/pods/surge";
@@ -55,7 +55,7 @@ export const LEAVE: Action = {
             : `${outcome.why}; ${outcome.left.join(", ")} is still in the cluster, as it was`,
 };
 
-const emptied: Steps = [[cordon], [surge], [evictStorage], [evictRest], [volumesDetached]];
+const emptied: Steps = [[cordonForDrain], [surge], [evictStorage], [evictRest], [volumesDetached]];
 
 function sequenceOf(remains: Remains): Sequence | undefined {
     const [change, ...back] = takenDown(remains);

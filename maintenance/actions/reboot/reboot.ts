@@ -1,8 +1,15 @@
-import { inventoryNodes } from "../../../model/inventory";
+import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
 import type { Sequences } from "../../engine/action";
-import { DRAIN, DRAINING, type DrainRequest, drainSettings } from "../../engine/draining";
+import {
+    DRAIN,
+    DRAINING,
+    type DrainRequest,
+    drainSettings,
+    isSelectedWorker,
+    selectedHosts,
+} from "../../engine/draining";
 import { rollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -91,24 +98,25 @@ export const REBOOT = rollingAction({
 
 /** @throws ConfigError for an unknown host */
 export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, io: Io): Job<RollingContext> {
-    const { inventory } = cluster;
     const { host: hosts, role: roles, onlyRequired, maxParallelWorkers, policy, surge: withSurge } = request;
     return rollingJob(
         cluster,
-        { action: REBOOT, settings: drainSettings(request), hosts },
+        { action: REBOOT, settings: drainSettings(request), request, needs: isSelectedWorker(request) },
         io,
-        async (ports, runId, report) => {
-            const nodes = inventoryNodes(inventory).map(({ name }) => name);
+        async ({ inventory, ports }, runId, report) => {
             const wanted = {
-                drained: hosts.length === 0 ? nodes : nodes.filter((name) => hosts.includes(name)),
+                drained: selectedHosts(inventory, hosts, roles)
+                    .filter(isNode)
+                    .map(({ name }) => name),
                 sentinelOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
                 underWay: [],
-                beforePlan: { report },
+                beforePlan: { report, strict: request.strict },
             };
             const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
             const facts = await settleBefore(gather, ports, report);
             const selection = { hosts, roles, onlyRequired };
-            return planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
+            const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
+            return { ...planned, baseline: facts.baseline };
         },
     );
 }

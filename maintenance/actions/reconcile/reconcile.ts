@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
+import { type ClusterInventory, hasApiServer, inService } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import type { Phase } from "../../base/phase";
@@ -13,6 +13,7 @@ import type { ServerView } from "../../cluster/balancers";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Drift, DriftControl } from "../../cluster/drift";
 import type { Action } from "../../engine/action";
+import { downWorkers, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
 import { transientJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -167,11 +168,21 @@ export const RECONCILE: Action<ReconcileContext> = {
 };
 
 /** One host at a time: those that are out of service first, and control planes last. */
-export function reconcileJob(cluster: MaintenanceCluster, io: Io): Job<ReconcileContext> {
-    const { inventory } = cluster;
+export function reconcileJob(whole: MaintenanceCluster, io: Io, request: Tolerance = {}): Job<ReconcileContext> {
+    const cluster = withoutDeclared(whole, request);
     return transientJob(cluster, COMMAND, io, async (clusterPorts) => {
         const ports = { ...clusterPorts, drift: cluster.drift() };
-        const found = await gatherDrift(inventory, ports);
+        const failed = request.strict ? [] : await downWorkers(cluster.inventory, ports).catch(() => []);
+        const unreachable = failed.filter(({ isReachable }) => !isReachable).map(({ name }) => name);
+        const found = await gatherDrift(inService(cluster.inventory, unreachable), ports);
+        // Drift may be why a worker is down. Any other worker that is down must not hold up the repairs.
+        const isRepaired = (name: string): boolean =>
+            found.drift.some(({ host, step }) => host === name && step !== null);
+        const inventory = inService(
+            cluster.inventory,
+            failed.map(({ name }) => name).filter((name) => !isRepaired(name)),
+        );
+        skipWarnings(inventory, failed).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const problems = await problemsOf({ inventory, ports });
         const drift = found.drift.filter(({ step }) => step !== null);
         const manual = found.drift.filter(({ step }) => step === null).map(({ name, summary }) => `${name} ${summary}`);

@@ -1,6 +1,7 @@
 import { inventoryHosts, type InventoryHost } from "../../../model/inventory";
 import { type Addon, addonImage } from "../../../steps/release/releaseScripts";
 import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { until } from "../../base/until";
 import type { Scope as AnyScope } from "../../phases/hostScope";
@@ -56,7 +57,10 @@ export function rollOut(addon: Addon): Phase<Scope> {
                     deadline: settings.deadlines.ready,
                     clock: ports.clock,
                     observe: () =>
-                        ports.releases.rollout(host.name, addon).catch((error: unknown) => new Error(errorLine(error))),
+                        ports.releases.rollout(host.name, addon).catch((error: unknown) => {
+                            if (error instanceof LockLostError) throw error;
+                            return new Error(errorLine(error));
+                        }),
                     satisfied: (found) => typeof found === "string" && !seen.has(found),
                     describe: String,
                     report: (line) => progress.report(line),

@@ -5,6 +5,7 @@ import { type Addon, addonImage, type Service, SERVICES } from "../../../steps/r
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
+import { knownFaults } from "../../checks/takeOut/evictions";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
 import { judgeDrains } from "../../engine/draining";
 import { plannedHosts, type Step } from "../../engine/plan";
@@ -161,6 +162,7 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
     const work = inOrder.map(
         ({ host, work: each }) => [host.name, { ...each, isIrreversible: host === last }] as const,
     );
+    const known = reasons([knownFaults], { ...judged, runId: options.runId, going: plannedHosts({ steps }) });
     const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
     return {
         kind: "plan",
@@ -172,7 +174,7 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
             surged,
         },
         upgrade: { to, hosts: Object.fromEntries(work) },
-        warnings: steps.length === 0 ? [] : [...versionWarnings(to), ...drains.warnings],
+        warnings: steps.length === 0 ? [] : [...new Set([...versionWarnings(to), ...known, ...drains.warnings])],
     };
 }
 

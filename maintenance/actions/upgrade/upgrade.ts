@@ -3,7 +3,14 @@ import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Sequences } from "../../engine/action";
-import { DRAIN, DRAINING, type DrainRequest, drainSettings, selectedHosts } from "../../engine/draining";
+import {
+    DRAIN,
+    DRAINING,
+    type DrainRequest,
+    drainSettings,
+    isSelectedWorker,
+    selectedHosts,
+} from "../../engine/draining";
 import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -138,23 +145,25 @@ export const UPGRADE: RollingAction = {
 
 /** @throws ConfigError for an unknown host */
 export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {
-    const { inventory } = cluster;
-    const { host: hosts, role: roles } = request;
-    const selected = selectedHosts(inventory, hosts, roles).map(({ name }) => name);
     const asked = drainSettings(request);
-    return leaseJob(cluster, { action: UPGRADE, settings: asked, hosts }, io, async (ports, runId, report) => {
+    const run = { action: UPGRADE, settings: asked, request, needs: isSelectedWorker(request) };
+    return leaseJob(cluster, run, io, async ({ inventory, ports }, runId, report) => {
         if (inventory.release === undefined) {
             const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
             throw new RefusedError("upgrade", ["the hosts have not recorded their active release"], next);
         }
+        const selected = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
         const options = { ...request, selected, runId };
         const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports);
-        const drained = drainedBy(turnsOf(inventory, facts, options));
-        const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report } };
+        const turns = turnsOf(inventory, facts, options);
+        const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
+        const beforePlan = { report, strict: request.strict, restarted };
+        const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
         const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
-        const planned = planUpgrade(await settleBefore(gather, ports, report), facts, options);
+        const found = await settleBefore(gather, ports, report);
+        const planned = planUpgrade(found, facts, options);
         if (planned.kind === "refused") return planned;
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
-        return { ...planned, settings, text: upgradeText(planned.plan) };
+        return { ...planned, settings, baseline: found.baseline, text: upgradeText(planned.plan) };
     });
 }

@@ -35,7 +35,7 @@ export function versionObjections(
         .filter(({ version }) => Math.abs(minorDistance(version, facts.to.containerd)) > 1)
         .map(
             ({ text }) =>
-                `containerd ${facts.to.containerd} skips a minor version (${text}): declare one minor version at a time`,
+                `containerd ${facts.to.containerd} skips a minor version (${text}): ${skipAdvice(facts, "containerd")}`,
         );
     return [
         ...kubernetesObjections(facts, nodes),
@@ -45,7 +45,18 @@ export function versionObjections(
     ];
 }
 
-function kubernetesObjections({ to, cluster }: UpgradeFacts, nodes: readonly HostFacts[]): string[] {
+/** Once the control planes run the declared version, none in between can be declared for a worker that fell behind. */
+function skipAdvice({ to, hosts }: UpgradeFacts, key: ReportedKey): string {
+    const isReached = hosts.every(
+        ({ host, from = to }) => host.role !== "control-plane" || minorDistance(from[key], to[key]) === 0,
+    );
+    return isReached
+        ? "remove each such worker from `hosts`, run `pulumi up`, and add it again; or skip it with --out-of-service"
+        : "declare one minor version at a time";
+}
+
+function kubernetesObjections(facts: UpgradeFacts, nodes: readonly HostFacts[]): string[] {
+    const { to, cluster } = facts;
     const recorded = cluster && {
         version: cluster.recorded.kubernetes,
         text: `the cluster is at ${cluster.recorded.kubernetes}`,
@@ -54,7 +65,7 @@ function kubernetesObjections({ to, cluster }: UpgradeFacts, nodes: readonly Hos
     const skipping = all.filter(({ version }) => Math.abs(minorDistance(version, to.kubernetes)) > 1);
     if (skipping.length > 0)
         return [
-            `Kubernetes ${to.kubernetes} skips a minor version (${skipping.map(({ text }) => text).join(", ")}): declare one minor version at a time`,
+            `Kubernetes ${to.kubernetes} skips a minor version (${skipping.map(({ text }) => text).join(", ")}): ${skipAdvice(facts, "kubernetes")}`,
         ];
     if (recorded === undefined || minorDistance(recorded.version, to.kubernetes) >= 0) return [];
     return [

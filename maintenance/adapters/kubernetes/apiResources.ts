@@ -86,7 +86,8 @@ export async function orSilent<T extends object>(what: string, read: () => Promi
     }
 }
 
-async function resourcesOf(api: ApiCaller, apiVersion: string): Promise<readonly ApiResource[]> {
+/** The kinds of one API version. @throws ApiError, with 404 if it is not served */
+export async function resourcesOf(api: ApiCaller, apiVersion: string): Promise<readonly ApiResource[]> {
     const path = `${apiVersion.includes("/") ? "/apis" : "/api"}/${apiVersion}`;
     const { resources } = await readJson<{ readonly resources: readonly Omit<ApiResource, "apiVersion">[] }>(api, path);
     return resources

@@ -1,12 +1,15 @@
 import type { V1DaemonSet, V1Lease, VersionInfo } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
 import { FLANNEL_ANNOTATION } from "../../../steps/network/podNetworkFiles";
+import type { HealthResult } from "../../cluster/health";
 import type { LeaseFacts } from "../../cluster/leaders";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules, type BackupSchedule } from "./backupSchedules";
 import { freshReads, readEach } from "./clusterReads";
 import type { Deployment } from "./deployment";
+import { healthResults } from "./healthResults";
 import type { ClusterAccess } from "./kubeconfig";
 import type { Node } from "./node";
 import type { Pod } from "./pod";
@@ -56,6 +59,7 @@ export interface KubernetesFacts {
 /** The Kubernetes API, at the server of one's choice. */
 export interface Kubernetes {
     facts(server: string): Promise<KubernetesFacts>;
+    health(server: string, declared: ClusterInventory["healthChecks"]): Promise<readonly HealthResult[]>;
     /** Version of the API server itself, for example `v1.36.3`. */
     version(server: string): Promise<string>;
 }
@@ -80,6 +84,7 @@ export function openKubernetes(
     };
     return {
         facts: (server) => clusterFacts(at(server), outOfService),
+        health: (server, declared) => healthResults(at(server), declared),
         version: async (server) => (await readJson<VersionInfo>(at(server), "/version")).gitVersion,
     };
 }

@@ -19,3 +19,14 @@ const OPERATORS: Readonly<Record<string, Operator>> = {
     Exists: (value) => value !== undefined,
     DoesNotExist: (value) => value === undefined,
 };
+
+/** As the API takes it in a query (kubernetes.io/docs/concepts/overview/working-with-objects/labels, API). */
+export function selectorText({ matchLabels = {}, matchExpressions = [] }: V1LabelSelector = {}): string {
+    const equal = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
+    const others = matchExpressions.map(({ key, operator, values = [] }) => {
+        if (operator === "Exists") return key;
+        if (operator === "DoesNotExist") return `!${key}`;
+        return `${key} ${operator.toLowerCase()} (${values.join()})`;
+    });
+    return [...equal, ...others].join();
+}

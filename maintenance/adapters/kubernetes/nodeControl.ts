@@ -5,7 +5,7 @@ import { attachedVolumes } from "./attachedVolumes";
 import { changeInTurn } from "./changeInTurn";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { nodeFacts } from "./kubernetes";
-import { absentWork, ownWork, unreadyWork } from "./nodeWork";
+import { absentWork, ownWork, unreadyWork, workKey } from "./nodeWork";
 import type { Node } from "./node";
 import { podsOnNodes } from "./podsOnNodes";
 import type { Pod } from "./pod";
@@ -27,6 +27,10 @@ export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 
 /** On nodes whose reboot is still to come, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
+
+/** MetalLB and cloud controllers ignore a cordon, and obey this label whatever its value. Ours tells it from a user's. */
+const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+const BY_RUN = "quorate";
 
 /** On control planes, unless they take pods (kubernetes.io/docs/reference/labels-annotations-taints). */
 const CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane";
@@ -81,23 +85,8 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             const node = await reads.read("v1/nodes", name);
             return node && nodeView(node);
         },
-        cordon: (name, runId) =>
-            patch(name, (node) =>
-                node.spec?.unschedulable === true
-                    ? undefined
-                    : { metadata: { annotations: { [CORDONED_BY]: runId } }, spec: { unschedulable: true } },
-            ),
-        // The node lifecycle controller takes the taint off after the cordon, once, and not again when another write to the node
-        // was faster; a node is open at once when both go together.
-        uncordon: (name, runId) =>
-            patchIfThere(name, (node) =>
-                node.metadata?.annotations?.[CORDONED_BY] === runId
-                    ? {
-                          metadata: { annotations: { [CORDONED_BY]: null } },
-                          spec: { unschedulable: false, taints: taintsBut(node, CORDON_TAINT.key) },
-                      }
-                    : undefined,
-            ),
+        cordon: (name, runId, options) => patch(name, (node) => cordonPatch(node, runId, options?.exclude ?? false)),
+        uncordon: (name, runId) => patchIfThere(name, (node) => uncordonPatch(node, runId)),
         async setAvoided(names, avoided) {
             const patches = names.map((name) => patchIfThere(name, (node) => taintPatch(node, avoided)));
             // None may still be on its way when a failure is told: it could come after the one that takes it back.
@@ -122,7 +111,10 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
         volumesAttached: (name, claims) => attachedVolumes(reads, name, claims),
         ownWork: async (name) => ownWork(reads, await podsOnNodes(reads, [name])),
         absentWork: async (name, before) => absentWork(reads, await podsOnNodes(reads, [name]), before),
-        unreadyWork: async (name, before) => unreadyWork(reads, await podsOnNodes(reads, [name]), before),
+        unreadyWork: async (name, before, excused = []) => {
+            const required = (await podsOnNodes(reads, [name])).filter((pod) => !excused.includes(workKey(pod)));
+            return unreadyWork(reads, required, before);
+        },
     };
 }
 
@@ -154,6 +146,26 @@ function loadByNode(pods: readonly Pod[]): ReadonlyMap<string, Load> {
         loads.set(node, { requested: sum(requested, requestsOf(pod)), pods: count + 1 });
     }
     return loads;
+}
+
+function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean): object | undefined {
+    const label =
+        exclude && metadata?.labels?.[EXCLUDED] === undefined ? { labels: { [EXCLUDED]: BY_RUN } } : undefined;
+    if (spec?.unschedulable === true) return label && { metadata: label };
+    return { metadata: { ...label, annotations: { [CORDONED_BY]: runId } }, spec: { unschedulable: true } };
+}
+
+/**
+ * The node lifecycle controller takes the taint off after the cordon, once, and not again when another write to the node
+ * was faster; a node is open at once when both go together.
+ */
+function uncordonPatch(node: V1Node, runId: string): object | undefined {
+    const label = node.metadata?.labels?.[EXCLUDED] === BY_RUN ? { labels: { [EXCLUDED]: null } } : undefined;
+    if (node.metadata?.annotations?.[CORDONED_BY] !== runId) return label && { metadata: label };
+    return {
+        metadata: { ...label, annotations: { [CORDONED_BY]: null } },
+        spec: { unschedulable: false, taints: taintsBut(node, CORDON_TAINT.key) },
+    };
 }
 
 function taintPatch(node: V1Node, avoided: boolean): object | undefined {

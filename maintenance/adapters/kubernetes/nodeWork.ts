@@ -22,14 +22,20 @@ export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promis
  */
 export async function unreadyWork(reads: ClusterReads, pods: readonly Pod[], before?: OwnWork): Promise<string[]> {
     const own = livingOwn(pods);
-    const memories = new Set(before?.containers);
-    const unready = [...endedWithoutSuccessor(pods, own), ...own.flatMap((pod) => whyUnready(pod, memories))];
+    const unready = unreadyPods(pods, before);
     if (unready.length > 0) return unready;
     const slices = await endpointSlices(
         reads,
         own.map(({ metadata }) => metadata?.namespace ?? ""),
     );
     return unreadyEndpoints(slices, own);
+}
+
+/** The same without endpoints. */
+export function unreadyPods(pods: readonly Pod[], before?: OwnWork): string[] {
+    const own = livingOwn(pods);
+    const memories = new Set(before?.containers);
+    return [...endedWithoutSuccessor(pods, own), ...own.flatMap((pod) => whyUnready(pod, memories))];
 }
 
 /**
@@ -87,6 +93,12 @@ function version({ uid, generation }: OwnDaemonSet): string {
 /** Equal for the pods of a DaemonSet on a node; static pods have their names for themselves. */
 function sameWork(pod: Pod): string | undefined {
     return isMirror(pod) ? nameOf(pod) : controllerOf(pod)?.uid;
+}
+
+/** Names a DaemonSet or static pod so that its replacement has the same key. */
+export function workKey(pod: Pod): string {
+    const { namespace, name } = pod.metadata ?? {};
+    return isMirror(pod) ? `${namespace}/Pod/${name}` : `${namespace}/DaemonSet/${controllerOf(pod)?.name}`;
 }
 
 function nameOf({ metadata }: Pod | V1DaemonSet): string {

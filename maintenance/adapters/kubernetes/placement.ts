@@ -4,18 +4,22 @@ import type {
     V1PersistentVolume,
     V1Toleration,
 } from "@kubernetes/client-node";
+import type { PodObstacle } from "../../cluster/pods";
 import type { Node, Taint } from "./node";
 import type { Pod } from "./pod";
 
 /** What keeps a pod's replacement from every other node, as the scheduler would judge it, and what to do. */
-export interface Misfit {
-    /** As the end of a sentence about the pod. */
-    readonly why: string;
-    readonly next: string;
-}
+export type Misfit = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
 
-/** Of nodes that are down or cordoned; they come and go, and are told as such. */
+/** Of node conditions, which come and go. */
 const PASSING_TAINTS = "node.kubernetes.io/";
+
+const DOWN_TAINTS = ["not-ready", "unreachable", "out-of-service"].map((name) => `${PASSING_TAINTS}${name}`);
+
+/** Whether a node is neither cordoned nor down. */
+export function isSchedulable({ spec }: Node): boolean {
+    return spec?.unschedulable !== true && !spec?.taints?.some(({ key }) => DOWN_TAINTS.includes(key));
+}
 
 /**
  * Why a pod could run on none of these nodes but its own, by its volumes, its node selector and affinity, and their taints;
@@ -45,7 +49,9 @@ export function misfit(
     if (bound !== undefined) {
         return {
             why: `has the volume ${bound.name}, which no other node can reach`,
-            next: "move its data, or accept downtime while its node reboots with `--policy force`",
+            next: "move its data to another node",
+            isBound: true,
+            hasLocalData: true,
         };
     }
     const withVolumes = others.filter((node) => reached.every(({ nodes }) => nodes.includes(node)));
@@ -54,6 +60,7 @@ export function misfit(
         return {
             why: "may run on no other node by its node selector or affinity",
             next: "add those labels to another node, or relax the selector or affinity",
+            isBound: true,
         };
     }
     const taints = new Set(
@@ -62,6 +69,8 @@ export function misfit(
     return {
         why: `does not tolerate the taints of the other nodes (${[...taints].join(", ")})`,
         next: "add a worker, or tolerations",
+        // If it tolerates no other node at all, the cluster lacks capacity.
+        ...(others.some((node) => taintsAgainst(pod, node).length === 0) && { isBound: true }),
     };
 }
 

@@ -64,7 +64,7 @@ export type PodAffinityTerm = Pick<
 >;
 export type SpreadConstraint = Pick<
     V1TopologySpreadConstraint,
-    "maxSkew" | "topologyKey" | "whenUnsatisfiable" | "labelSelector" | "nodeTaintsPolicy"
+    "maxSkew" | "topologyKey" | "whenUnsatisfiable" | "labelSelector" | "nodeTaintsPolicy" | "minDomains"
 >;
 
 interface ResourceRequests {
@@ -86,6 +86,7 @@ export interface Volume {
 export interface PodCondition {
     readonly type: string;
     readonly status: string;
+    readonly lastTransitionTime?: string | Date;
 }
 
 export interface PodStatus {
@@ -94,5 +95,5 @@ export interface PodStatus {
     /** Set when the kubelet has started the pod. */
     readonly startTime?: string | Date;
     readonly conditions?: readonly PodCondition[];
-    readonly containerStatuses?: readonly { readonly containerID?: string }[];
+    readonly containerStatuses?: readonly { readonly containerID?: string; readonly restartCount?: number }[];
 }

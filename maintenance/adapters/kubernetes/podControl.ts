@@ -9,9 +9,10 @@ import { evictionsAreWatched } from "./evictionWatchers";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
-import { belongsToNode, claimsOf, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
+import { belongsToNode, claimsOf, controllerOf, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
 import { podObstacles } from "./podObstacles";
-import { ownerNames, shortOwners } from "./podOwners";
+import { podFaults } from "./podFaults";
+import { controllerName, ownerNames, shortOwners } from "./podOwners";
 import { lacking } from "./lacking";
 import { podsOnNodes } from "./podsOnNodes";
 
@@ -19,11 +20,6 @@ const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 /** The authorizer's words, which no admission uses. */
 const MAY_NOT = /User ".*" cannot create resource "pods\/eviction"/;
-/**
- * Of a webhook from before v1, whose word only the eviction itself can bring, and of KubeVirt's, which refuses until it has
- * moved the virtual machine ("Handling Eviction Requests" in kubevirt's docs).
- */
-const ONLY_IN_EARNEST = /does not support dry run|Eviction triggered evacuation/;
 /** The API server's default for `terminationGracePeriodSeconds`. */
 const USUAL_GRACE_SECONDS = 30;
 const BUDGET = /disruption ?budget/i;
@@ -41,6 +37,17 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
         obstacles: (nodes) => podObstacles(reads, nodes),
+        faults: (nodes) => podFaults(reads, nodes),
+        async isPresent({ namespace, name, uid }) {
+            const pod = await reads.read("v1/pods", name, namespace);
+            return pod?.metadata?.uid === uid && pod.metadata.deletionTimestamp === undefined && !isFinished(pod);
+        },
+        async replicas({ namespace, owner }) {
+            const all = await reads.list("v1/pods", { namespace });
+            const pods = all.filter((pod) => controllerName(controllerOf(pod)) === owner && !isFinished(pod));
+            const ready = pods.filter(serves).length;
+            return { ready, unready: pods.length - ready };
+        },
         lacking: (pod) => lacking(api, pod),
         async unsettled(evicted) {
             const [named, short] = await Promise.all([endpointsNaming(reads, evicted), shortOwners(reads, evicted)]);
@@ -85,6 +92,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
             namespace,
             name: metadata?.name ?? "",
             disruptionsAllowed: status?.disruptionsAllowed ?? 0,
+            ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
             pods: (podsOf.get(namespace) ?? [])
                 .filter((pod) => isSelected(pod.metadata?.labels ?? {}))
                 .map((pod) => pod.metadata?.uid ?? ""),
@@ -115,7 +123,6 @@ async function evict(api: ApiCaller, pod: EvictablePod, dryRun: boolean): Promis
         if (isGone(error)) return { kind: "gone" };
         const refusal = refusalIn(error);
         if (refusal === undefined) throw error;
-        if (dryRun && ONLY_IN_EARNEST.test(refusal.reason)) return { kind: "evicted" };
         if (refusal.code === FORBIDDEN && MAY_NOT.test(refusal.reason)) {
             return { kind: "forbidden", reason: refusal.reason };
         }
@@ -144,7 +151,10 @@ async function blockingBudgets(api: ApiCaller, { namespace, uid }: EvictablePod,
 }
 
 /** Endpoints that still send traffic to a pod that was evicted (TRAPS 65), and not to a StatefulSet's new one of its name. */
-async function endpointsNaming(reads: ClusterReads, evicted: readonly EvictedPod[]): Promise<string[]> {
+async function endpointsNaming(
+    reads: ClusterReads,
+    evicted: readonly Pick<EvictedPod, "namespace" | "uid">[],
+): Promise<string[]> {
     const known = evicted.filter(({ uid }) => uid !== undefined);
     const slices = await endpointSlices(
         reads,

@@ -1,10 +1,11 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
-import { kindToAwait } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodObstacle } from "../../cluster/pods";
-import type { ClusterReads } from "./clusterReads";
+import { type ClusterReads, readEach } from "./clusterReads";
 import { held, isHeld, mayBeHeld, overdue, type Found } from "./endingPods";
 import type { Node } from "./node";
-import { misfit } from "./placement";
+import { CORDONED_BY } from "./nodeControl";
+import { isSchedulable, misfit } from "./placement";
 import { INDEX_FAILURES, type Pod } from "./pod";
 import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
@@ -22,13 +23,16 @@ import {
 
 /** What the pods are judged by. */
 interface Surroundings {
+    /** Those that take pods. */
     readonly nodes: readonly Node[];
+    /** Names of the nodes that an operator has cordoned. */
+    readonly cordoned: ReadonlySet<string | undefined>;
     /** By claim, as `namespace/name`. */
     readonly volumes: ReadonlyMap<string, V1PersistentVolume>;
     /** Only those of which more is used than they allow. */
     readonly exceeded: readonly V1ResourceQuota[];
-    /** Undefined where no pod minds others of its owner. */
-    readonly replicas: Replicas | undefined;
+    /** Of the namespaces in which a pod minds others of its owner. */
+    readonly replicas: Replicas;
     /** By uid. */
     readonly jobs: ReadonlyMap<string | undefined, V1Job>;
     /** Empty where no pod is held by a finalizer. */
@@ -47,27 +51,33 @@ export async function podObstacles(reads: ClusterReads, nodes: readonly string[]
 
 async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise<PodObstacle[]> {
     if (pods.length === 0) return [];
-    const [owners, others, quotas, volumes, everywhere, jobs, namespaces] = await Promise.all([
+    const limited = new Set(pods.filter((pod) => replicaLimits(pod).length > 0).map((pod) => pod.metadata?.namespace));
+    const [owners, others, quotas, volumes, neighbors, jobs, namespaces] = await Promise.all([
         ownerNames(reads, pods),
         reads.list("v1/nodes"),
         reads.list("v1/resourcequotas"),
         pods.some((pod) => lastingClaimsOf(pod).length > 0) ? reads.list("v1/persistentvolumes") : [],
-        pods.some((pod) => replicaLimits(pod).length > 0) ? reads.list("v1/pods") : undefined,
+        readEach([...limited], (namespace) => reads.list("v1/pods", { namespace })),
         pods.some(isOfJob) ? reads.list("batch/v1/jobs") : [],
         pods.some(isHeld) ? reads.list("v1/namespaces") : [],
     ]);
     const around = {
         // The search for another place ends at the first node that takes a pod.
-        nodes: others.toSorted((a, b) => Number(isTainted(a)) - Number(isTainted(b))),
+        nodes: others.filter(isSchedulable).toSorted((a, b) => Number(isTainted(a)) - Number(isTainted(b))),
+        cordoned: new Set(others.filter(isCordonedByOperator).map(({ metadata }) => metadata?.name)),
         volumes: new Map(volumes.filter(isInUse).map((one) => [claimOf(one), one])),
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
-        replicas: everywhere && replicasOf(everywhere),
+        replicas: replicasOf(neighbors.flat()),
         jobs: new Map(jobs.map((job) => [job.metadata?.uid, job])),
         namespaces,
     };
     return pods.flatMap((pod, index) =>
-        obstaclesOf(pod, kindToAwait(owners[index] ?? "") !== undefined, around).map((found) => about(pod, found)),
+        obstaclesOf(pod, owners[index] ?? "", around).map((found) => about(pod, found)),
     );
+}
+
+function isCordonedByOperator({ metadata, spec }: Node): boolean {
+    return spec?.unschedulable === true && metadata?.annotations?.[CORDONED_BY] === undefined;
 }
 
 function isTainted({ spec }: Node): boolean {
@@ -97,24 +107,30 @@ function isInUse({ status }: V1PersistentVolume): boolean {
     return status?.phase !== "Released" && status?.phase !== "Failed";
 }
 
-/** @param isAwaited whether a drain waits for the pod's replacement */
-function obstaclesOf(pod: Pod, isAwaited: boolean, around: Surroundings): Found[] {
+function obstaclesOf(pod: Pod, owner: string, around: Surroundings): Found[] {
     if (isFinished(pod)) return [held(pod, around.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
     if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
     return [
         ...mayBeHeld(pod),
-        ...(isAwaited ? [...nowhereElse(pod, around), ...beyondQuota(pod, around)] : []),
+        ...nowhereElse(pod, owner, around),
+        ...(kindToAwait(owner) === undefined ? [] : beyondQuota(pod, around)),
         ...lastAttempt(pod, around),
     ];
 }
 
-/** A pod that tolerates the cordon needs no other place: it comes back, and stays through the reboot. */
-function nowhereElse(pod: Pod, { nodes, volumes, replicas }: Surroundings): Found[] {
-    if (toleratesCordon(pod)) return [];
+function nowhereElse(pod: Pod, owner: string, { nodes, cordoned, volumes, replicas }: Surroundings): Found[] {
     const own = lastingClaimsOf(pod).flatMap((claim) => volumes.get(claim) ?? []);
-    const found = misfit(pod, own, nodes) ?? (replicas && crowded(pod, own, nodes, replicas));
-    return found === undefined ? [] : [{ isLasting: true, ...found }];
+    const found = misfit(pod, own, nodes) ?? crowded(pod, own, nodes, replicas);
+    if (found === undefined) return [];
+    // A pod that tolerates the cordon needs no other place: it comes back, and stays through the reboot.
+    const needsPlace = isServingOwner(owner) && !toleratesCordon(pod);
+    const isLasting = needsPlace && kindToAwait(owner) !== undefined;
+    const { isBound, ...reason } = found;
+    if (!(isLasting || (needsPlace && isBound) || found.hasLocalData)) return [];
+    if (!(needsPlace && isBound && cordoned.has(pod.spec?.nodeName))) return [{ isLasting, ...found }];
+    const next = "its node stays cordoned, so it would not return: uncordon the node, or pass it to --out-of-service";
+    return [{ isLasting, ...reason, next }];
 }
 
 /**

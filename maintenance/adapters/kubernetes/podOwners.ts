@@ -1,6 +1,7 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
 import { kindToAwait, ownerLabel, type AwaitedKind } from "../../cluster/awaitedOwners";
-import type { EvictedPod } from "../../cluster/pods";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { Workload } from "../../cluster/pods";
 import { readEach, type ClusterReads, type Resources, type Where } from "./clusterReads";
 import type { Owner, Pod } from "./pod";
 import { controllerOf } from "./podView";
@@ -18,8 +19,8 @@ const HASH = "pod-template-hash";
 export async function ownerNames(reads: ClusterReads, pods: readonly Pod[]): Promise<string[]> {
     const parents = await parentsOf(reads, pods);
     const nameOf = (controller: Owner | undefined): string => {
-        const parent = label(parents.get(controller?.uid));
-        return kindToAwait(parent) === undefined ? label(controller) : parent;
+        const parent = controllerName(parents.get(controller?.uid));
+        return kindToAwait(parent) === undefined ? controllerName(controller) : parent;
     };
     const controllers = pods.map(controllerOf);
     // Each is named once, however many pods it has.
@@ -60,15 +61,12 @@ async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | und
 }
 
 /** As kubectl writes it: with the group where that is a custom resource's, which has a dot (apiextensions' validation of `group`). */
-function label(controller: Owner | undefined): string {
+export function controllerName(controller: Owner | undefined): string {
     if (controller === undefined) return "";
     const { apiVersion, kind, name } = controller;
     const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
     return `${group.includes(".") ? `${kind}.${group}` : kind}/${name}`;
 }
-
-/** As a pod names its owner. */
-type OwnerName = Pick<EvictedPod, "namespace" | "owner">;
 
 /** What owners of the awaited kinds have in common. */
 interface Replicated {
@@ -88,23 +86,23 @@ const RESOURCES = {
 } as const satisfies Partial<Readonly<Record<AwaitedKind, keyof Resources>>>;
 
 /** How many pods an owner wants; none when it is gone, or of a kind that cannot be asked. */
-export async function wantedPods(reads: ClusterReads, owner: OwnerName): Promise<number> {
+export async function wantedPods(reads: ClusterReads, owner: Workload): Promise<number> {
     const found = await readOwner(reads, owner);
     return found === undefined ? 0 : (found.spec?.replicas ?? 1);
 }
 
 /** Owners of evicted pods with fewer available pods than they want, in words (TRAPS 32). One that is gone wants none. */
-export async function shortOwners(reads: ClusterReads, evicted: readonly OwnerName[]): Promise<string[]> {
-    const owners = new Map(evicted.map(({ namespace, owner }) => [`${namespace}/${owner}`, { namespace, owner }]));
+export async function shortOwners(reads: ClusterReads, evicted: readonly Workload[]): Promise<string[]> {
+    const owners = new Map(evicted.map((workload) => [ownerKey(workload), workload]));
     const seen = await readEach([...owners.values()], async (owner) => {
         const found = await readOwner(reads, owner);
-        return found === undefined ? [] : shortage(found, ownerLabel(owner));
+        return found === undefined ? [] : shortage(found, owner);
     });
     return seen.flat();
 }
 
 /** An owner of pods; undefined for one of another kind, and for one that is gone. */
-export async function readOwner(reads: ClusterReads, { namespace, owner }: OwnerName): Promise<Replicated | undefined> {
+export async function readOwner(reads: ClusterReads, { namespace, owner }: Workload): Promise<Replicated | undefined> {
     const kind = kindToAwait(owner);
     if (kind === undefined) return undefined;
     const name = owner.slice(kind.length + 1);
@@ -113,12 +111,16 @@ export async function readOwner(reads: ClusterReads, { namespace, owner }: Owner
     return found && { ...found, spec: { ...found.spec, selector: { matchLabels: found.spec?.selector ?? {} } } };
 }
 
+/** How many of the pods that a workload wants have to be ready. */
+export function requiredPods(wanted: number, { readyBefore = wanted, waiting = 0 }: Workload): number {
+    return Math.min(wanted, readyBefore) - waiting;
+}
+
 /** What an owner says that it has too few of. */
-export function shortage({ spec, status, metadata }: Replicated, label: string): string[] {
+export function shortage({ spec, status, metadata }: Replicated, workload: Workload): string[] {
     const wanted = spec?.replicas ?? 1;
     const available = status?.availableReplicas ?? 0;
-    const node = spec?.template?.spec?.nodeName;
-    if (node !== undefined) return [`${label} binds its pods to ${node} by name (nodeName in its template)`];
-    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${label} is being updated`];
-    return available < wanted ? [`${label} has ${available} of ${wanted} pods available`] : [];
+    const name = ownerLabel(workload);
+    if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being updated`];
+    return available < requiredPods(wanted, workload) ? [`${name} has ${available} of ${wanted} pods available`] : [];
 }

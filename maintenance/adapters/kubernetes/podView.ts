@@ -115,6 +115,7 @@ function withInitContainers(running: Resources, initContainers: readonly Contain
 function asSaid(ofContainers: Resources, said: Readonly<Record<string, string>>): Resources {
     const whole = readResources(said);
     return {
+        ...ofContainers,
         cpu: said["cpu"] === undefined ? ofContainers.cpu : whole.cpu,
         memory: said["memory"] === undefined ? ofContainers.memory : whole.memory,
     };
@@ -122,13 +123,17 @@ function asSaid(ofContainers: Resources, said: Readonly<Record<string, string>>)
 
 /** Adds resources up. */
 export function sum(one: Resources, other: Resources): Resources {
-    return { cpu: one.cpu + other.cpu, memory: one.memory + other.memory };
+    return combine(one, other, (a, b) => a + b);
 }
 
 /** CPU in thousandths, memory in bytes, as `requests`, `allocatable` and `overhead` have them. */
 export function readResources(list: Readonly<Record<string, string>> | undefined): Resources {
     if (list === undefined) return NOTHING;
+    const extended = Object.entries(list)
+        .filter(([name, amount]) => (name.includes("/") || name.startsWith("hugepages-")) && amount !== "0")
+        .map(([name, amount]) => [name, parseQuantity(amount)] as const);
     return {
+        ...(extended.length > 0 && { extended: Object.fromEntries(extended) }),
         cpu: Math.round(parseQuantity(list["cpu"] ?? "0") * 1000),
         memory: Math.round(parseQuantity(list["memory"] ?? "0")),
     };
@@ -138,5 +143,13 @@ export function readResources(list: Readonly<Record<string, string>> | undefined
 export const NOTHING: Resources = { cpu: 0, memory: 0 };
 
 function most(one: Resources, other: Resources): Resources {
-    return { cpu: Math.max(one.cpu, other.cpu), memory: Math.max(one.memory, other.memory) };
+    return combine(one, other, Math.max);
+}
+
+function combine(one: Resources, other: Resources, of: (a: number, b: number) => number): Resources {
+    const basic = { cpu: of(one.cpu, other.cpu), memory: of(one.memory, other.memory) };
+    if (one.extended === undefined && other.extended === undefined) return basic;
+    const extended = { ...one.extended };
+    for (const [name, amount] of Object.entries(other.extended ?? {})) extended[name] = of(extended[name] ?? 0, amount);
+    return { ...basic, extended };
 }

@@ -18,6 +18,8 @@ interface ReplicaLimit {
     readonly most: number;
     /** Which of them count; none when it is left out. */
     readonly labelSelector: V1LabelSelector | undefined;
+    /** It applies only while fewer nodes than this are eligible. */
+    readonly minDomains?: number;
 }
 
 /**
@@ -34,9 +36,16 @@ export function replicaLimits(pod: Pod): ReplicaLimit[] {
         if (topologyKey === HOSTNAME && isOwn) limits.push({ rule: APART, most: 1, labelSelector });
     }
     for (const spread of pod.spec?.topologySpreadConstraints ?? []) {
-        const { topologyKey, whenUnsatisfiable, nodeTaintsPolicy, maxSkew, labelSelector } = spread;
-        const isHard = whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy !== "Honor";
-        if (topologyKey === HOSTNAME && isHard) limits.push({ rule: SPREAD, most: maxSkew, labelSelector });
+        const { topologyKey, whenUnsatisfiable, nodeTaintsPolicy, maxSkew: most, labelSelector, minDomains } = spread;
+        if (topologyKey !== HOSTNAME || whenUnsatisfiable !== "DoNotSchedule") continue;
+        if (nodeTaintsPolicy !== "Honor") limits.push({ rule: SPREAD, most, labelSelector });
+        else if (minDomains)
+            limits.push({
+                rule: `topologySpreadConstraints with \`minDomains: ${minDomains}\``,
+                most,
+                labelSelector,
+                minDomains,
+            });
     }
     for (const port of hostPorts(pod)) limits.push({ rule: `host port ${port}`, most: 1, labelSelector: {} });
     return limits;
@@ -61,7 +70,8 @@ export function crowded(
     nodes: readonly Node[],
     replicas: Replicas,
 ): Misfit | undefined {
-    const limits = replicaLimits(pod);
+    const eligible = (): number => nodes.filter((node) => misfit(pod, [], [node]) === undefined).length;
+    const limits = replicaLimits(pod).filter(({ minDomains }) => minDomains === undefined || eligible() < minDomains);
     const reached = ({ metadata }: Node) => {
         const there = replicas.get(placeOf(pod, metadata?.name)) ?? [];
         return limits.filter((limit) => isReached(limit, there));
@@ -74,6 +84,7 @@ export function crowded(
     return {
         why: `cannot be scheduled next to its other replicas (${[...rules].join(", ")}), which run on every other eligible node`,
         next: "add a worker, run fewer replicas, or relax that rule",
+        isBound: true,
     };
 }
 

@@ -28,7 +28,7 @@ export async function podNetworkProof(
     host: string,
 ): Promise<Proof> {
     const [targets, dns] = await Promise.all([
-        targetsFor(api, host),
+        targetsFor(api, host, inventory.outOfService ?? []),
         orUndefined(
             api.call(CoreV1Api, (core, options) =>
                 core.readNamespacedService({ namespace: "kube-system", name: "kube-dns" }, options),
@@ -59,7 +59,7 @@ function nothingToAsk(host: string): string {
 }
 
 /** Reads no more of the cluster's pods than are needed to find enough targets. A NetworkPolicy may drop the probe. */
-async function targetsFor(api: ApiCaller, host: string): Promise<NetworkTarget[]> {
+async function targetsFor(api: ApiCaller, host: string, outOfService: readonly string[]): Promise<NetworkTarget[]> {
     const policies = await orUndefined(
         api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
     );
@@ -68,7 +68,8 @@ async function targetsFor(api: ApiCaller, host: string): Promise<NetworkTarget[]
     for (let next: string | undefined; ;) {
         const query = { limit: PAGE, ...(next ? { _continue: next } : {}) };
         const page = await api.call(CoreV1Api, (core, options) => core.listPodForAllNamespaces(query, options));
-        pods.push(...page.items.filter(({ metadata }) => !isolated.has(metadata?.namespace)));
+        const inService = page.items.filter(({ spec }) => !outOfService.includes(spec?.nodeName ?? ""));
+        pods.push(...inService.filter(({ metadata }) => !isolated.has(metadata?.namespace)));
         const targets = networkTargets(pods, host);
         next = page.metadata?._continue;
         if (targets.length === MAX_TARGETS || !next) return targets;

@@ -1,10 +1,11 @@
 import type { NodeView, Resources } from "../../cluster/nodes";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import type { PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, stays, type Check, type Finding, type Going } from "../check";
 import { groupedOnce } from "../groupedOnce";
 
 const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
+const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
 /** What fits onto so many nodes fits onto all: a plan need not add hundreds up for each of them. */
 const FEW = 16;
 
@@ -34,7 +35,10 @@ export const capacity: Check<PodFacts> = {
     title: "the nodes that stay have room for the pods that move",
 
     findings(view) {
-        const pods = leavingPods(view).filter(needsRoom);
+        const obstacles = obstaclesByPod(view.obstacles);
+        const pods = leavingPods(view).filter(
+            (pod) => needsRoom(pod) && !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
+        );
         if (pods.length === 0) return [];
         const others = nodesElsewhere(view);
         const isEasy = others.length > FEW && lackOfRoom(view, pods, others.slice(0, FEW)).length === 0;
@@ -42,25 +46,33 @@ export const capacity: Check<PodFacts> = {
     },
 };
 
-function lackOfRoom(view: Going, pods: readonly EvictablePod[], others: readonly NodeView[]): Finding[] {
+function lackOfRoom(view: PodFacts & Going, pods: readonly EvictablePod[], others: readonly NodeView[]): Finding[] {
     const places = others.reduce((total, { podRoom }) => total + podRoom, 0);
     if (others.length > 0 && pods.length > places) {
         const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${places} more (kubelet's maxPods)`;
         return [against(found, "add a worker")];
     }
-    const free = others.map(freeOn);
-    const needed = sum(pods.map(({ requests }) => requests));
-    const total = sum(free);
-    const short = (["cpu", "memory"] as const).filter((kind) => needed[kind] > total[kind]);
+    // An extended resource that no node advertises is handled by a scheduler extender.
+    const extended = [...new Set(pods.flatMap(({ requests }) => Object.keys(requests.extended ?? {})))];
+    const kinds = [
+        "cpu",
+        "memory",
+        ...extended.filter((kind) => view.nodes.some(({ allocatable }) => amount(allocatable, kind) > 0)),
+    ];
+    const needed = (kind: string): number => pods.reduce((sum, { requests }) => sum + amount(requests, kind), 0);
+    const total = (kind: string): number => others.reduce((sum, node) => sum + freeOn(node, kind), 0);
+    const short = kinds.filter((kind) => needed(kind) > total(kind));
     if (short.length > 0) {
         return short.map((kind) =>
             against(
-                `the pods on ${view.going.join(" and ")} request ${inWords(kind, needed[kind])} and the other nodes have ${inWords(kind, total[kind])} free`,
+                `the pods on ${view.going.join(" and ")} request ${inWords(kind, needed(kind))} and the other nodes have ${inWords(kind, total(kind))} free`,
                 "add a worker, or lower requests",
             ),
         );
     }
-    const stuck = pods.find(({ requests }) => !free.some((room) => fits(requests, room)));
+    const stuck = pods.find(
+        ({ requests }) => !others.some((node) => kinds.every((kind) => amount(requests, kind) <= freeOn(node, kind))),
+    );
     if (stuck === undefined) return [];
     const pod = `pod ${stuck.namespace}/${stuck.name} of ${stuck.node}`;
     return [against(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
@@ -87,24 +99,15 @@ function nodesElsewhere(view: PodFacts & Going): readonly NodeView[] {
     return preferred.length > 0 || view.going.length > 1 ? preferred : open;
 }
 
-function freeOn({ allocatable, requested }: NodeView): Resources {
-    return {
-        cpu: Math.max(0, allocatable.cpu - requested.cpu),
-        memory: Math.max(0, allocatable.memory - requested.memory),
-    };
+function freeOn({ allocatable, requested }: NodeView, kind: string): number {
+    return Math.max(0, amount(allocatable, kind) - amount(requested, kind));
 }
 
-function sum(all: readonly Resources[]): Resources {
-    return all.reduce((left, right) => ({ cpu: left.cpu + right.cpu, memory: left.memory + right.memory }), {
-        cpu: 0,
-        memory: 0,
-    });
+function amount(resources: Resources, kind: string): number {
+    return kind === "cpu" || kind === "memory" ? resources[kind] : (resources.extended?.[kind] ?? 0);
 }
 
-function fits(wanted: Resources, room: Resources): boolean {
-    return wanted.cpu <= room.cpu && wanted.memory <= room.memory;
-}
-
-function inWords(kind: keyof Resources, value: number): string {
-    return kind === "cpu" ? `${(value / 1000).toFixed(1)} CPU` : `${(value / 2 ** 30).toFixed(1)} GiB of memory`;
+function inWords(kind: string, value: number): string {
+    if (kind === "cpu") return `${(value / 1000).toFixed(1)} CPU`;
+    return kind.includes("/") ? `${value} ${kind}` : `${(value / 2 ** 30).toFixed(1)} GiB of ${kind}`;
 }

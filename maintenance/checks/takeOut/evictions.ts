@@ -1,7 +1,9 @@
 import { groupBy } from "../../../model/groupBy";
-import type { PodObstacle } from "../../cluster/pods";
+import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import type { BlockedPod, PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { against, stays, type Check, type Finding } from "../check";
+import { against, listed, stays, type Check, type Finding, type Going } from "../check";
 
 /** The run may evict pods at all. */
 export const evictionsPermitted: Check<TakeOutFacts> = {
@@ -19,18 +21,130 @@ export const evictionsPermitted: Check<TakeOutFacts> = {
               ],
 };
 
-/**
- * No eviction would be refused, by the API server's own word (TRAPS 31), and no pod stands in the way by what the API's
- * objects say of it: a drain would wait for it, or for its replacement, in vain.
- */
+/** Nothing stands against a drain that neither the cordon nor the node's return can lift (TRAPS 31). */
 export const podsCanMove: Check<PodFacts> = {
     name: "pods-can-move",
     title: "every pod of the hosts that go can be evicted, and run elsewhere",
 
     findings: (view) => [
-        ...view.blocked.filter(({ pod }) => !stays(view, pod.node)).map(blocked),
-        ...view.obstacles.filter(({ node, isLasting }) => isLasting && !stays(view, node)).map(hindered),
+        ...view.blocked
+            .filter(({ pod }) => !stays(view, pod.node))
+            .filter((each) => isRefused(each, view))
+            .map(blocked),
+        ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)).map(hindered),
+        ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ],
+};
+
+/**
+ * Operators react to the cordon, so a dry run before it says nothing about their pods. A Deployment's pods are
+ * interchangeable: no operator frees one of them, unless it manages the PDB.
+ */
+function isRefused({ pod, budget }: BlockedPod, { baseline, budgets }: PodFacts): boolean {
+    if (baseline === undefined) return true;
+    return (
+        budget !== "" && isStateless(pod) && !budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid))
+    );
+}
+
+function isStateless({ owner }: EvictablePod): boolean {
+    return ![undefined, "StatefulSet"].includes(kindToAwait(owner));
+}
+
+/** Each of these evictions passes its dry run, but none is replaced before the uncordon. */
+function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Finding[] {
+    const bound = obstacles.filter((each) => each.isBound && each.node === node);
+    if (bound.length < 2) return [];
+    const pairs = pods
+        .filter((pod) => pod.node === node && pod.serves && !pod.toleratesCordon && isStateless(pod))
+        .flatMap((pod) =>
+            bound.filter((each) => each.pod === `${pod.namespace}/${pod.name}`).map((each) => ({ ...pod, each })),
+        );
+    return [...groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
+        const budget = first && budgets.find((each) => !each.isManaged && each.pods.includes(first.uid));
+        if (budget === undefined || others.length === 0 || others.length < budget.disruptionsAllowed) return [];
+        const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${budget.disruptionsAllowed} of ${others.length + 1} such pods to wait for ${node}`;
+        return first ? [hindered({ ...first.each, why: `${first.each.why}, and ${limit}` })] : [];
+    });
+}
+
+function isDecisive({ isLasting, isBound, hasLocalData }: PodObstacle, view: PodFacts & Going): boolean {
+    if (view.forGood) return isLasting || hasLocalData === true;
+    return isLasting && !(isBound && view.baseline !== undefined);
+}
+
+/** Evictions that are refused now, and that the run tries after the cordon. */
+export const evictionsAfterCordon: Check<PodFacts> = {
+    name: "evictions-after-cordon",
+    title: "no eviction depends on an operator's reaction to the cordon",
+
+    findings: (view) =>
+        view.blocked
+            .filter((each) => !stays(view, each.pod.node) && !isRefused(each, view))
+            .map((each) =>
+                against(
+                    blocked(each).found,
+                    "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
+                ),
+            ),
+};
+
+/** Workloads that lack a pod while its node is down. */
+export const boundPods: Check<PodFacts> = {
+    name: "bound-pods",
+    title: "no pod has to wait for its node",
+
+    findings(view) {
+        const reasons = new Map(view.obstacles.filter(({ isBound }) => isBound).map(({ pod, why }) => [pod, why]));
+        const bound = view.pods.flatMap((pod) => {
+            const why = reasons.get(`${pod.namespace}/${pod.name}`);
+            return why === undefined || stays(view, pod.node) ? [] : [{ ...pod, why }];
+        });
+        return [...groupBy(bound, ownerKey).values()].flatMap((pods) =>
+            pods.slice(0, 1).map((first) => {
+                const which = listed(pods.map(({ name, node }) => `${name} on ${node}`));
+                const down =
+                    pods.length === 1
+                        ? `pod ${which} is down while its node is`
+                        : `pods ${which} are each down while their node is`;
+                return against(
+                    `${ownerLabel(first) || `namespace ${first.namespace}`}: ${down}`,
+                    `${first.name} ${first.why}`,
+                );
+            }),
+        );
+    },
+};
+
+/** Nodes with such pods may hold copies of the same data, whatever their PDBs say. */
+export const oneStatefulHost: Check<PodFacts> = {
+    name: "one-stateful-host",
+    title: "hosts with bound pods or operator-guarded pods go one at a time",
+
+    findings({ going, obstacles, blocked }) {
+        const hosts = going.filter(
+            (host) =>
+                obstacles.some(({ node, isBound }) => isBound && node === host) ||
+                blocked.some(({ pod }) => pod.node === host),
+        );
+        return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
+    },
+};
+
+/** For `--policy force`. */
+export const overriddenBudgets: Check<PodFacts> = {
+    name: "overridden-budgets",
+    title: "no pod can be deleted against its PDB",
+
+    findings(view) {
+        const leaving = new Set(view.pods.filter(({ node }) => !stays(view, node)).map(({ uid }) => uid));
+        const names = view.budgets
+            .filter(({ pods }) => pods.some((uid) => leaving.has(uid)))
+            .map(({ namespace, name }) => `${namespace}/${name}`);
+        if (names.length === 0) return [];
+        const next = "a pod that is still blocked at --drain-timeout is deleted, which can lose data";
+        return [against(`--policy force may override PodDisruptionBudget ${listed(names)}`, next)];
+    },
 };
 
 /** What comes of pods that can be moved, and somebody should know before. */
@@ -39,28 +153,54 @@ export const podsAreLost: Check<TakeOutFacts> = {
     title: "nothing is lost with a pod that moves",
 
     findings(view) {
-        const told = view.obstacles.filter(({ node, isLasting }) => !isLasting && !stays(view, node));
+        const told = view.obstacles.filter(
+            ({ node, isLasting, isBound }) => !isLasting && !isBound && !stays(view, node),
+        );
         return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
     },
 };
 
-/** What a host's drain or its way back waits for is there before, or the wait would be in vain (TRAPS 32, 64). */
+/** Without a baseline, what a host's drain or its way back waits for is there before, or the wait would be in vain (TRAPS 32, 64). */
 export const waitsCanEnd: Check<TakeOutFacts> = {
     name: "waits-can-end",
     title: "the pods that a host waits for are ready",
 
     findings: (view) =>
-        Object.entries(view.unwell)
-            .filter(([host]) => !stays(view, host))
-            .flatMap(([host, found]) =>
-                found.map((what) => against(`${what}, and ${host} would wait for that`, "fix it first")),
-            ),
+        (view.baseline === undefined ? view.faults : [])
+            .filter(({ node }) => !stays(view, node))
+            .map(({ node, text }) => against(`${text}, and ${node} would wait for that`, "fix it first")),
 };
 
-function blocked({ pod: { namespace, name, node }, budget, reason }: BlockedPod): Finding {
+/** What the run's baseline accepts. */
+export const knownFaults: Check<TakeOutFacts> = {
+    name: "known-faults",
+    title: "nothing is broken before the run",
+
+    findings(view) {
+        if (view.baseline === undefined || view.going.length === 0) return [];
+        const faults = groupBy(
+            view.faults.filter(({ node }) => !stays(view, node)),
+            ({ key }) => key,
+        );
+        return [
+            ...view.baseline.cordoned.map((node) =>
+                against(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
+            ),
+            ...[...faults.values()].map((same) => {
+                const [first, ...others] = new Set(same.map(({ text }) => text));
+                const more = others.length === 0 ? "" : ` (${others.length} more alike)`;
+                return against(`${first}${more}`, "the run requires only what is ready now");
+            }),
+        ];
+    },
+};
+
+function blocked({ pod: { namespace, name, node, serves }, budget, reason }: BlockedPod): Finding {
     const pod = `pod ${namespace}/${name} on ${node}`;
     if (budget === "") return against(`${pod} cannot be evicted (${reason})`, remedy(reason));
-    const next = "run more replicas, or let the PDB allow one disruption";
+    const next = serves
+        ? "run more replicas, or let the PDB allow one disruption"
+        : "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
     return against(`PodDisruptionBudget ${budget} blocks ${pod} (${reason})`, next);
 }
 

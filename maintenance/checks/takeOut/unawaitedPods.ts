@@ -16,11 +16,12 @@ export const unawaitedPods: Check<TakeOutFacts> = {
 
     findings(view) {
         const kept = new Set(view.budgets.flatMap((budget) => budget.pods));
+        const bound = new Set(view.obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
         const unawaited = view.pods.filter(
-            ({ uid, node, owner }) =>
+            ({ namespace, name, uid, node, owner }) =>
                 kindToAwait(owner) === undefined &&
                 !owner.startsWith("Job/") &&
-                (owner === "" || !kept.has(uid)) &&
+                (owner === "" || !(kept.has(uid) || bound.has(`${namespace}/${name}`))) &&
                 !stays(view, node),
         );
         return [...groupBy(unawaited, ownerKey).values()].map(ofOneOwner);

@@ -2,6 +2,7 @@ import { Command } from "commander";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { outOfServiceOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { durationOption, limitOption } from "../options/optionValues";
 import {
@@ -47,13 +48,14 @@ function renewCommand(io: Io): Command {
     [
         ...inGroup("Which hosts:", [
             hostOption(),
+            outOfServiceOption(),
             durationOption(
                 "--within <duration>",
                 "only hosts with a certificate that expires within this time, e.g. 30d",
             ),
         ]),
         ...NEW_RUN_OPTIONS,
-        ...inGroup("The run:", [takeOverOption()]),
+        ...inGroup("The run:", [takeOverOption(), strictOption()]),
         ...inGroup("Verification and timeouts:", [
             limitOption(
                 "--ready-timeout <duration>",

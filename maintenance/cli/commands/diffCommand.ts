@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { outOfServiceOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { dryRunOption, RUN_OPTIONS, type RunOptions, yesOption } from "../options/runOptions";
 
@@ -28,7 +29,10 @@ export function reconcileCommand(io: Io): Command {
             "Repairs what `quorate diff` shows, one host at a time, and checks the cluster's health before and after each host.\nOn a terminal, it shows its plan and asks for confirmation. After an interruption, run it again.",
         );
     addClusterOptions(command, TIMEOUT);
-    [...inGroup("The run:", [dryRunOption(), yesOption()]), ...RUN_OPTIONS].forEach((each) => command.addOption(each));
+    [
+        ...inGroup("The run:", [dryRunOption(), yesOption(), outOfServiceOption(), strictOption()]),
+        ...RUN_OPTIONS,
+    ].forEach((each) => command.addOption(each));
     command.addHelpText("after", examples(command, [["--stack prod", "undo changes that were made by hand"]]));
     return command.action(async (options: RunOptions) => io.exit(await load().runReconcile(options, io)));
 }

@@ -2,12 +2,14 @@ import { Command, Option } from "commander";
 import type { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { outOfServiceOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { addNames, limitOption, numberOption } from "../options/optionValues";
 import { dryRunOption, ingressOptions, notifyOption, type SessionOptions } from "../options/runOptions";
 
 /** Options of `quorate drill`. */
 export interface DrillOptions extends SessionOptions {
+    readonly outOfService?: readonly string[];
     readonly list: boolean;
     readonly seed?: number;
     readonly repeat: number;
@@ -33,6 +35,7 @@ export function drillCommand(io: Io): Command {
             }),
             numberOption("--repeat <count>", "how often each drill runs", { above: 0, upTo: 100, whole: true }, 1),
             limitOption("--recover-timeout <duration>", "timeout for the cluster to be healthy after a fault", "10m"),
+            outOfServiceOption(),
             dryRunOption(),
             new Option("--yes", "do not ask for confirmation; required without a terminal, and with -o").default(false),
             notifyOption(),

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { outOfServiceOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../options/runOptions";
 
@@ -34,8 +35,8 @@ export function abortCommand(io: Io): Command {
 function continuing(command: Command, lines: Parameters<typeof examples>[1]): Command {
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
-    [...inGroup("The run:", [run, yesOption(), takeOverOption()]), ...RUN_OPTIONS].forEach((option) =>
-        command.addOption(option),
+    [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(
+        (option) => command.addOption(option),
     );
     return command.addHelpText("after", examples(command, lines));
 }

@@ -1,6 +1,7 @@
 import { reconcileJob } from "../../actions/reconcile/reconcile";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import type { Tolerance } from "../../engine/outOfService";
 import { run } from "../../engine/run";
 import { gatherDrift } from "../../facts/gatherDrift";
 import { plural } from "../../report/availability/words";
@@ -33,6 +34,6 @@ export function runDiff(options: ClusterOptions, io: Io): Promise<number> {
 }
 
 /** Repairs it, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
-export function runReconcile(options: RunOptions, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => run(reconcileJob(cluster, io), sessionOf(options, io)));
+export function runReconcile(options: RunOptions & Tolerance, io: Io): Promise<number> {
+    return withCluster(options, io, (cluster) => run(reconcileJob(cluster, io, options), sessionOf(options, io)));
 }

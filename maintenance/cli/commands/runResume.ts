@@ -19,6 +19,7 @@ import { ClusterLock } from "../../engine/lock/clusterLock";
 import { firstLock } from "../../engine/lock/hostLock";
 import { isAliveHere, isDeadHere } from "../../engine/lock/lease";
 import { unlock } from "../../engine/lock/unlock";
+import { type Tolerance, withoutDeclared } from "../../engine/outOfService";
 import { readPlan } from "../../engine/plan";
 import { openRolling } from "../../engine/rolling";
 import { run } from "../../engine/run";
@@ -32,16 +33,17 @@ export function runResume(verb: "resume" | "abort", options: ContinueOptions, io
 
 /** The same on a cluster that is open. A host lock comes before any journal: the API that a rolling run needs may be down because of it. */
 export async function continueRun(
-    cluster: MaintenanceCluster,
+    whole: MaintenanceCluster,
     verb: "resume" | "abort",
-    options: ContinueOptions,
+    options: ContinueOptions & Tolerance,
     io: Io,
 ): Promise<number> {
+    const cluster = withoutDeclared(whole, options);
     const identities = options.key === undefined ? undefined : readAgeKeyFile(options.key);
     const survey = await cluster.recovery.survey();
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
     if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? takeBack : carryOut);
-    const job = interruptedJob(cluster, lock, { abort: verb === "abort", identities });
+    const job = interruptedJob(whole, lock, { abort: verb === "abort", identities });
     return run(job, sessionOf({ ...options, probe: false }, io));
 }
 

@@ -7,7 +7,7 @@ import { hostOption } from "./runOptions";
 const PROOFS: readonly Option[] = [
     new Option(
         "--ingress-path <path>",
-        "path that a rebooted host's ingress controller must serve (default: a route of some Ingress)",
+        "path that a rebooted host's ingress controller must serve (default: a route of some Ingress or HTTPRoute)",
     ),
     new Option("--ingress-host <name>", "Host header for that path"),
     durationOption("--sessions-timeout <duration>", "timeout for open connections to an ingress controller", "30s"),
@@ -19,13 +19,35 @@ const PROOFS: readonly Option[] = [
     limitOption("--volumes-timeout <duration>", "timeout for volumes to detach", "2m"),
     limitOption("--boot-timeout <duration>", "timeout for the host to boot", "10m"),
     limitOption("--ready-timeout <duration>", "timeout for each readiness check: node, pods, network", "5m"),
+    limitOption(
+        "--health-timeout <duration>",
+        "timeout between hosts for each health check, and for pods that are bound to their node (default: the check's own, or 30m)",
+    ),
 ];
 
-/** `--host` and `--role` */
+/** `--out-of-service` */
+export function outOfServiceOption(): Option {
+    return listOption(
+        "--out-of-service <worker...>",
+        "also skip these workers, and count on none of their capacity",
+        "none",
+    );
+}
+
+/** `--strict` */
+export function strictOption(): Option {
+    return new Option(
+        "--strict",
+        "refuse instead of warning if a worker or a pod is already unhealthy, or a pod cannot move now",
+    ).default(false);
+}
+
+/** `--host`, `--role` and `--out-of-service` */
 export function selectionOptions(): readonly Option[] {
     return [
         hostOption(),
         listOption("--role <role...>", "only hosts of these roles, separated by commas or spaces", "all", ROLES),
+        outOfServiceOption(),
     ];
 }
 
@@ -41,6 +63,7 @@ export function drainOptions(policy: Option): readonly Option[] {
             .argParser(wholeNumber)
             .default(1),
         policy,
+        strictOption(),
         new Option("--surge", "move a Deployment's only pod with a rollout, which starts the new pod first").default(
             false,
         ),

@@ -1,14 +1,15 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory } from "../../../model/inventory";
-import { groupBy } from "../../../model/groupBy";
-import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
 import type { TakeOutFacts } from "./takeOutFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod, PodFault } from "../../cluster/pods";
+import { baselineOf } from "../../cluster/runBaseline";
+import type { NodeView } from "../../cluster/nodes";
+import type { Report } from "../../cluster/report";
 import { tryEvictions } from "./tryEvictions";
 
 /** Questions under way at once, per kind: hundreds of hosts must not cost the API server or this machine its breath. */
@@ -27,7 +28,13 @@ export interface FactsWanted {
      * Given before a plan: it is asked, too, which pods cannot be moved and what the drained nodes would wait for in
      * vain, and told while that may pass.
      */
-    readonly beforePlan?: { readonly report: (line: string) => void };
+    readonly beforePlan?: {
+        readonly report: Report;
+        /** The facts get no baseline. */
+        readonly strict?: boolean | undefined;
+        /** More nodes whose DaemonSet and static pods the run waits for. */
+        readonly restarted?: readonly string[];
+    };
 }
 
 /**
@@ -41,7 +48,7 @@ export async function gatherTakeOutFacts(
 ): Promise<TakeOutFacts> {
     const asked = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-    const [boots, sentinels, apiServers, nodes, etcd, balancers, addressOwners] = await Promise.all([
+    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners] = await Promise.all([
         askEach(asked, (name) => ports.hosts.bootId(name)),
         askEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
         askEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
@@ -51,11 +58,13 @@ export async function gatherTakeOutFacts(
         ports.balancers.observe(),
         ports.virtualAddress.owners(),
     ]);
-    // What is short where a node is down is its consequence, and the node is told.
-    const settling = nodes.every(({ ready }) => ready) ? beforePlan : undefined;
-    const { pods, unwell } = await settledPods(drained, ports, settling);
+    const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
+    const nodes = listed.filter(({ name }) => isInService(name));
+    const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
+    const pods = drained.length === 0 ? [] : await ports.pods.evictable(drained);
     const podFacts = await askPods(pods, drained, ports, beforePlan !== undefined);
-    const singles = beforePlan ? await ports.rollouts.singles(pods) : [];
+    const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
+    const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
     const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
     const unreachable = { ...sentinels.failed, ...boots.failed };
@@ -70,23 +79,48 @@ export async function gatherTakeOutFacts(
         nodes,
         etcd,
         apiServers: { ...apiServers.answers, ...apiServers.failed },
-        balancers,
+        balancers: balancers.map((view) => ({
+            ...view,
+            servers: view.servers.filter(({ host }) => isInService(host)),
+        })),
         addressOwners,
         ...podFacts,
         singles,
-        unwell,
+        faults,
+        health,
+        baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
         ingressDoubt,
     };
 }
 
-/** The pods that would be evicted, as the last look found them, and what was not ready then. @param wait left out: one look */
-async function settledPods(drained: readonly string[], ports: ClusterPorts, wait: FactsWanted["beforePlan"]) {
-    let pods: readonly EvictablePod[] = [];
-    if (drained.length === 0) return { pods, unwell: {} };
-    if (wait === undefined) return { pods: await ports.pods.evictable(drained), unwell: {} };
-    const look = async () => unwellHosts((pods = await ports.pods.evictable(drained)), drained, ports);
-    const unwell = await lasting(look, ports.clock, wait.report);
-    return { pods, unwell };
+/** A cordon of an unfinished run does not count. */
+function cordonedWorkers(inventory: ClusterInventory, nodes: readonly NodeView[]): string[] {
+    const workers = new Set(inventoryHosts(inventory, "worker").map(({ name }) => name));
+    return nodes
+        .filter(({ name, cordoned, cordonedByRun }) => cordoned && cordonedByRun === undefined && workers.has(name))
+        .map(({ name }) => name);
+}
+
+/** The pods whose replacement can be expected to become ready on another node. */
+function movablePods({ pods, obstacles, faults }: Pick<TakeOutFacts, "pods" | "obstacles" | "faults">): EvictablePod[] {
+    const bound = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+    const broken = new Set(faults.filter(({ ready }) => ready === 0).map(({ key }) => key));
+    return pods.filter((pod) => !bound.has(`${pod.namespace}/${pod.name}`) && !broken.has(ownerKey(pod)));
+}
+
+/** A node that is not Ready has no ready pod, and is reported itself. */
+async function faultsBeforePlan(
+    nodes: readonly NodeView[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    { report, restarted = [] }: NonNullable<FactsWanted["beforePlan"]>,
+): Promise<readonly PodFault[]> {
+    const wanted = new Set([...drained, ...restarted]);
+    const ready = nodes.filter((node) => node.ready && wanted.has(node.name)).map(({ name }) => name);
+    if (ready.length === 0) return [];
+    const observe = async (): Promise<PodFault[]> =>
+        (await ports.pods.faults(ready)).filter((fault) => fault.ready === undefined || drained.includes(fault.node));
+    return nodes.every((node) => node.ready) ? settledFaults(observe, ports, report) : observe();
 }
 
 /**
@@ -113,7 +147,8 @@ interface Answers<T> {
     readonly failed: Readonly<Record<string, string>>;
 }
 
-async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
+/** Queries these hosts concurrently. */
+export async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
     const limit = pLimit(PARALLEL);
     const answers: Record<string, T> = {};
     const failed: Record<string, string> = {};
@@ -130,54 +165,21 @@ async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promi
     return { answers, failed };
 }
 
-/** Own pods of a node that are not ready, and owners of its other pods that are short of some already. */
-async function unwellHosts(
-    pods: readonly EvictablePod[],
-    drained: readonly string[],
-    ports: ClusterPorts,
-): Promise<Unwell> {
-    const owners = [...new Map(pods.map((pod) => [ownerKey(pod), pod])).values()];
-    // Without a uid its endpoints, which it still has, are no matter.
-    const lacks = (asked: readonly EvictablePod[]) =>
-        ports.pods.unsettled(asked.map(({ namespace, name, owner }) => ({ namespace, name, owner })));
-    const [unready, ofAll] = await Promise.all([unreadyNodes(drained, ports), lacks(owners)]);
-    if (ofAll.length === 0) return unready;
-    const limit = pLimit(PARALLEL);
-    const shortages = owners.map((pod) => limit(async () => [ownerKey(pod), await lacks([pod])] as const));
-    const short = new Map(await Promise.all(shortages));
-    const podsOf = groupBy(pods, ({ node }) => node);
-    const hosts = drained.map((host) => {
-        const here = new Set((podsOf.get(host) ?? []).map(ownerKey));
-        return [host, [...(unready[host] ?? []), ...[...here].flatMap((owner) => short.get(owner) ?? [])]] as const;
-    });
-    return Object.fromEntries(hosts.filter(([, found]) => found.length > 0));
-}
-
-/** Own pods of these nodes that are not ready. */
-export async function unreadyNodes(names: readonly string[], { nodes }: Pick<ClusterPorts, "nodes">): Promise<Unwell> {
-    const limit = pLimit(PARALLEL);
-    const asked = names.map((name) => limit(async () => [name, await nodes.unreadyWork(name)] as const));
-    return Object.fromEntries((await Promise.all(asked)).filter(([, found]) => found.length > 0));
-}
-
-/** By host, in words; empty: nothing is wrong. */
-export type Unwell = Readonly<Record<string, readonly string[]>>;
-
-/** What of it does not pass by itself within half a minute. */
-export async function lasting(
-    look: () => Promise<Unwell>,
-    clock: Clock,
-    report: (line: string) => void,
-): Promise<Unwell> {
-    let found: Unwell = {};
+/** The faults that remain after pods that are starting have had half a minute. */
+export async function settledFaults(
+    observe: () => Promise<readonly PodFault[]>,
+    { clock }: Pick<ClusterPorts, "clock">,
+    report: Report,
+): Promise<readonly PodFault[]> {
+    let found: readonly PodFault[] = [];
     try {
         await until({
             what: "all pods to be ready",
             deadline: SETTLING,
             clock,
-            observe: async () => (found = await look()),
-            satisfied: (seen) => Object.keys(seen).length === 0,
-            describe: (seen) => [...new Set(Object.values(seen).flat())].join("; "),
+            observe: async () => (found = await observe()).filter(({ isRecent }) => isRecent),
+            satisfied: (recent) => recent.length === 0,
+            describe: (recent) => [...new Set(recent.map(({ text }) => text))].join("; "),
             report,
         });
     } catch (error) {

@@ -2,8 +2,10 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
 import type { NodeView } from "../../cluster/nodes";
-import type { BudgetView, EvictablePod, PodObstacle } from "../../cluster/pods";
+import type { BudgetView, EvictablePod, PodFault, PodObstacle } from "../../cluster/pods";
 import type { SinglePod } from "../../cluster/rollouts";
+import type { HealthResult } from "../../cluster/health";
+import type { RunBaseline } from "../../cluster/runBaseline";
 
 /** A pod whose eviction the API server would refuse now. */
 export interface BlockedPod {
@@ -43,11 +45,18 @@ export interface TakeOutFacts {
     readonly forbidden: string;
     /** What the API's objects say against moving the pods. */
     readonly obstacles: readonly PodObstacle[];
-    /** By host, what its drain or its way back would wait for in vain; empty when it was not asked for. */
-    readonly unwell: Readonly<Record<string, readonly string[]>>;
+    /** What is already unhealthy on the hosts in question; empty when it was not asked for. */
+    readonly faults: readonly PodFault[];
+    /** What the run accepts as it is. Without it, every fault and every doubt about a pod is a refusal. */
+    readonly baseline?: RunBaseline | undefined;
+    /** Only before a plan that drains a node. */
+    readonly health?: readonly HealthResult[] | undefined;
     /** Why the proof of a host's ingress would prove no route; empty when it would, or when it was not asked for. */
     readonly ingressDoubt: string;
 }
 
 /** What of it concerns moving pods, and the API alone knows. */
-export type PodFacts = Pick<TakeOutFacts, "nodes" | "pods" | "blocked" | "singles" | "obstacles">;
+export type PodFacts = Pick<
+    TakeOutFacts,
+    "nodes" | "pods" | "blocked" | "singles" | "obstacles" | "budgets" | "baseline"
+>;

@@ -3,7 +3,7 @@ import { MOVES } from "../../checks/checks";
 import { judge } from "../../checks/judge";
 import { withoutSurging } from "../../checks/takeOut/singlePods";
 import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod, PodFault } from "../../cluster/pods";
 import { gatherPodFacts } from "../../facts/takeOut/gatherPodFacts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
@@ -11,6 +11,11 @@ import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { SETTLE } from "../gate/gate";
 import type { HostScope } from "../hostScope";
+import { healthFailures } from "../../cluster/health";
+import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
+import { settledFaults } from "../../facts/takeOut/gatherTakeOutFacts";
+import { recordWorkloads } from "../pods/workloadRecord";
+import { untilTaken } from "../untilTaken";
 
 /** Each question reads all nodes with their pods, and nothing is away meanwhile. */
 const INTERVAL = Duration.seconds(5);
@@ -26,8 +31,10 @@ export const gatePods: Phase<HostScope> = {
 
     async run(scope) {
         const { host, action, settings } = scope;
+        const observe = (): Promise<readonly PodFault[]> => scope.ports.pods.faults([host.name]).catch(() => []);
+        const baseline = baselineOf(await settledFaults(observe, scope.ports, (line) => scope.progress.report(line)));
         let against: Against = { place: [], all: [] };
-        const ask = async (kind: keyof Against) => (against = await look(scope))[kind];
+        const ask = async (kind: "place" | "all") => (against = await look(scope, baseline))[kind];
         try {
             await awaitNothingLeft(scope, {
                 what: `the pods of ${host.name} to fit on other nodes`,
@@ -35,14 +42,17 @@ export const gatePods: Phase<HostScope> = {
                 interval: INTERVAL,
                 missing: () => ask("place"),
             });
-            if (against.all.length === 0) return;
-            await awaitNothingLeft(scope, {
-                what: `the pods of ${host.name} to be safe to evict`,
-                // A budget may allow more in a while, and the drain would ask for as long.
-                deadline: settings.deadlines.drain,
-                interval: INTERVAL,
-                missing: () => ask("all"),
-            });
+            if (against.all.length > 0)
+                await awaitNothingLeft(scope, {
+                    what: `the pods of ${host.name} to be safe to evict`,
+                    // A budget may allow more in a while, and the drain would ask for as long.
+                    deadline: settings.deadlines.drain,
+                    interval: INTERVAL,
+                    missing: () => ask("all"),
+                });
+            const wait = { what: `the workloads of ${host.name} to be listed`, deadline: SETTLE };
+            // What an interrupted drain has broken is no excuse.
+            if (!against.isResumed) await untilTaken(scope, wait, () => recordWorkloads(scope, baseline));
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             const next =
@@ -58,19 +68,33 @@ interface Against {
     /** Without evictions that are refused. */
     readonly place: readonly string[];
     readonly all: readonly string[];
+    readonly isResumed?: true;
 }
 
-async function look({ host, ports, settings, runId }: HostScope): Promise<Against> {
+async function look({ inventory, host, ports, settings, runId }: HostScope, baseline: RunBaseline): Promise<Against> {
     const asked = await gatherPodFacts(ports, host.name);
     // An earlier attempt has asked, and was killed while the pods moved: the drain goes on, or puts the node back.
     if (asked.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))
-        return { place: [], all: [] };
+        return { place: [], all: [], isResumed: true };
     const facts = settings.surge ? withoutSurging(asked) : asked;
     // Pods that may run on control planes have room there; whether they may is asked by itself.
-    const nodes = facts.nodes.map((node) => ({ ...node, reserved: false }));
-    const view = { ...facts, nodes, pods: facts.pods.filter(needsPlace), runId, going: [host.name] };
+    const nodes = facts.nodes
+        .filter(({ name }) => name === host.name || !inventory.outOfService?.includes(name))
+        .map((node) => ({ ...node, reserved: false }));
+    const view = {
+        ...facts,
+        nodes,
+        pods: facts.pods.filter(needsPlace),
+        baseline,
+        runId,
+        going: [host.name],
+        forGood: true,
+    };
     const found = (judged: typeof view) => [...new Set(judge(MOVES, judged).map((finding) => finding.found))];
-    return { place: found({ ...view, blocked: [] }), all: found(view) };
+    // An operator who has drained the node has accepted what that does to its storage.
+    const isDrained = asked.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
+    const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());
+    return { place: found({ ...view, blocked: [] }), all: [...found(view), ...unhealthy] };
 }
 
 /** Whether the drain waits until the pod's replacement is ready elsewhere. */

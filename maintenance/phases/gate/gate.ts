@@ -109,7 +109,7 @@ async function look(scope: HostScope, options: GateOptions): Promise<Found> {
     }
 }
 
-async function found({ inventory, ports, host, together, runId }: HostScope, options: GateOptions) {
+async function found({ inventory, ports, host, together, runId, settings }: HostScope, options: GateOptions) {
     const seen = await gatherTakeOutFacts(inventory, ports, {
         drained: [],
         sentinelOf: [],
@@ -117,7 +117,7 @@ async function found({ inventory, ports, host, together, runId }: HostScope, opt
     });
     const facts = options.curesNode ? withReady(seen, [host.name]) : seen;
     return [
-        ...reasons(GATE, { ...facts, runId, going: options.staysInPlace ? [] : together }),
+        ...reasons(GATE, { ...facts, baseline: settings.baseline, runId, going: options.staysInPlace ? [] : together }),
         ...(options.afterDrain ? opened(facts, host.name) : []),
     ];
 }

@@ -2,6 +2,7 @@ import { BlockedError } from "../../base/blockedError";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
+import { recordWorkloads } from "../pods/workloadRecord";
 import { untilTaken } from "../untilTaken";
 import { uncordon } from "./uncordon";
 
@@ -14,17 +15,31 @@ export const cordon: Phase<HostScope> = {
     purpose: "pods",
     title: ({ host }) => `cordon ${host.name}`,
 
-    async run(scope) {
-        const { host, ports, runId, action, settings } = scope;
-        try {
-            const wait = { what: `${host.name} to be cordoned`, deadline: settings.deadlines.drain };
-            await untilTaken(scope, wait, () => ports.nodes.cordon(host.name, runId));
-        } catch (error) {
-            if (!(error instanceof DeadlineError)) throw error;
-            const next =
-                "check that these credentials can patch nodes and that admission control allows it, then run again";
-            throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
-        }
-    },
+    run: (scope) => orRollBack(scope, () => scope.ports.nodes.cordon(scope.host.name, scope.runId)),
     undo: (scope) => uncordon.run(scope),
 };
+
+/**
+ * The same before a drain. It first records the node's workloads, because operators react to the cordon at once, and it
+ * excludes the node from the load balancers of Services.
+ */
+export const cordonForDrain: Phase<HostScope> = {
+    ...cordon,
+    run: (scope) =>
+        orRollBack(scope, async () => {
+            await recordWorkloads(scope, scope.settings.baseline);
+            await scope.ports.nodes.cordon(scope.host.name, scope.runId, { exclude: true });
+        }),
+};
+
+async function orRollBack(scope: HostScope, change: () => Promise<void>): Promise<void> {
+    const { host, action, settings } = scope;
+    try {
+        await untilTaken(scope, { what: `${host.name} to be cordoned`, deadline: settings.deadlines.drain }, change);
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        const next =
+            "check that these credentials can patch nodes and that admission control allows it, then run again";
+        throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
+    }
+}

@@ -63,7 +63,8 @@ async function removeEnded({ host, ports, progress }: HostScope): Promise<void> 
 }
 
 function unreadyWork(scope: HostScope): Promise<readonly string[]> {
-    return scope.ports.nodes.unreadyWork(scope.host.name, notedOwnWork(scope));
+    const { host, ports, settings } = scope;
+    return ports.nodes.unreadyWork(host.name, notedOwnWork(scope), settings.baseline?.unready[host.name]);
 }
 
 async function notReadyTaints({ host, ports }: HostScope): Promise<string[]> {

@@ -14,32 +14,32 @@ type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
 
 /**
  * Asks for one eviction until it is granted or the time is over, and tells each new reason why it is not.
- * @param deadline by the monotonic clock; who has stood still until long after it asks on for a moment
- * @param evict makes one attempt; what it throws ends it
+ * @param deadline by the monotonic clock, read after each attempt; who has stood still until long after it asks on for a moment
+ * @param evict makes one attempt, or returns undefined to give up; what it throws ends it
  * @returns why it was not granted, in words that name the pod; undefined when it was, or when the pod is gone
  * @throws RefusedError when these credentials may evict nothing: asking again would not help, nor would another host
  */
 export async function askForEviction(
     { host, action, ports, progress }: HostScope,
     pod: EvictablePod,
-    deadline: number,
-    evict: (pod: EvictablePod) => Promise<EvictionResult>,
+    deadline: () => number,
+    evict: (pod: EvictablePod) => Promise<EvictionResult | undefined>,
 ): Promise<string | undefined> {
     let told = "";
-    let end = deadline;
+    let extended = 0;
     for (let pause = FIRST_PAUSE_MILLISECONDS; ; pause = Math.min(pause * 1.5, LONGEST_PAUSE_MILLISECONDS)) {
         const result = await evict(pod);
-        if (result.kind === "forbidden") {
+        if (result?.kind === "forbidden") {
             const next =
                 "the changes to the host were rolled back; use a kubeconfig that can create pods/eviction, " +
                 "then run again";
             throw new RefusedError(`${action.noun} of ${host.name}`, [result.reason], next);
         }
-        if (result.kind !== "blocked") return undefined;
+        if (result?.kind !== "blocked") return undefined;
         const why = describe(pod, result);
         const now = ports.clock.monotonic();
-        if (end === deadline && now > deadline + AFTER_SLEEP.milliseconds) end = now + AFTER_SLEEP.milliseconds;
-        if (now + pause > end) return why;
+        if (extended === 0 && now > deadline() + AFTER_SLEEP.milliseconds) extended = now + AFTER_SLEEP.milliseconds;
+        if (now + pause > Math.max(deadline(), extended)) return why;
         if (why !== told) progress.report(why);
         told = why;
         await ports.clock.pause(pause);

@@ -1,8 +1,8 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { kindToAwait } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod, EvictionResult } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
@@ -10,6 +10,7 @@ import { DeadlineError } from "../../base/until";
 import { askForEviction, tryEviction } from "./askForEviction";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { timeToEnd } from "./timeToEnd";
+import { workloadOf } from "./workloadRecord";
 
 /** Enough to be quick on a full node, few enough not to be a burden to the API server. */
 const CONCURRENCY = 10;
@@ -54,40 +55,74 @@ class Evictions {
         // One that is ending already has nothing to ask for.
         if (pod.ending) return this.scope.owners.noteLeaving(pod);
         try {
-            await (isMissed(pod) ? this.scope.owners.take(pod, () => this.takeTurn(pod)) : this.ask(pod));
+            await this.ask(pod);
         } catch (error) {
             this.failure.abort(error);
         }
     }
 
-    private async takeTurn(pod: EvictablePod): Promise<void> {
+    /** Each attempt queues again: an operator may release a primary only after its replica has left the node. */
+    private async ask(pod: EvictablePod): Promise<void> {
+        const { ports, settings, owners } = this.scope;
+        let end = 0;
+        /** How many pods of the owner had left at the last attempt. The timeout restarts when another one has. */
+        let left: number | undefined;
+        const attempt = async (): Promise<EvictionResult | undefined> => {
+            const isRetry = left !== undefined;
+            if (left !== owners.leftBefore(pod).size) {
+                if (!(await this.awaitOwner(pod))) return undefined;
+                end = ports.clock.monotonic() + this.patience("granted", pod).milliseconds;
+                left = owners.leftBefore(pod).size;
+            }
+            const result = await this.limit(async (): Promise<EvictionResult> => {
+                this.failure.signal.throwIfAborted();
+                // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
+                const isGone = isRetry && !(await ports.pods.isPresent(pod).catch(() => true));
+                return isGone ? { kind: "gone" } : tryEviction(this.scope, pod);
+            });
+            if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
+            return result;
+        };
+        const why = await askForEviction(
+            this.scope,
+            pod,
+            () => end,
+            () => this.oneAtATime(pod, attempt),
+        );
+        if (why === undefined) return;
+        this.inVain.granted.add(ownerKey(pod));
+        if (settings.policy !== "force") return void this.held.push({ pod, why });
+        await this.oneAtATime(pod, async () => {
+            if (left === owners.leftBefore(pod).size || (await this.awaitOwner(pod))) await this.delete(pod, why);
+        });
+    }
+
+    private oneAtATime<T>(pod: EvictablePod, work: () => Promise<T>): Promise<T> {
+        return isMissed(pod) ? this.scope.owners.take(pod, work) : work();
+    }
+
+    /** Waits until the pod's owner can do without it. @returns whether to evict it */
+    private async awaitOwner(pod: EvictablePod): Promise<boolean> {
         const { ports, progress, settings } = this.scope;
+        if (!isMissed(pod)) return true;
         // Throws when a stop was asked for while others had their turns.
         await ports.clock.pause(0);
-        if (this.isOver()) return;
+        if (this.isOver()) return false;
         // Nobody can say when an owner of another kind is whole: its pods at least do not end together.
         const isKnown = kindToAwait(pod.owner) !== undefined;
-        const short = await this.waitFor(pod, () => (isKnown ? ports.pods.lacking(pod) : this.endingSiblings(pod)));
+        const short = await this.waitFor(pod, () => (isKnown ? this.lacking(pod) : this.endingSiblings(pod)));
         const why = `${inWords(pod)} is not safe to evict (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
         else if (short !== "") this.held.push({ pod, why });
-        if (this.isOver()) return;
-        await this.ask(pod);
+        return !this.isOver();
     }
 
-    private async ask(pod: EvictablePod): Promise<void> {
-        const { ports, settings } = this.scope;
-        const end = ports.clock.monotonic() + this.patience("granted", pod).milliseconds;
-        const why = await askForEviction(this.scope, pod, end, () =>
-            this.limit(() => {
-                this.failure.signal.throwIfAborted();
-                return tryEviction(this.scope, pod);
-            }),
-        );
-        if (why === undefined) return this.scope.owners.noteLeaving(pod);
-        this.inVain.granted.add(ownerKey(pod));
-        if (settings.policy === "force") await this.delete(pod, why);
-        else this.held.push({ pod, why });
+    /** Bound pods that have left cannot be replaced before the uncordon. */
+    private async lacking(pod: EvictablePod): Promise<readonly string[]> {
+        const { pods } = this.scope.ports;
+        const { bound, readyBefore } = workloadOf(this.scope, pod);
+        const present = await Promise.all(bound.map((each) => pods.isPresent(each)));
+        return pods.lacking({ ...pod, readyBefore, waiting: present.filter((isThere) => !isThere).length });
     }
 
     /** One that cannot even be deleted stays, and is told again when its end has been waited for. */
@@ -96,6 +131,7 @@ class Evictions {
         progress.warn(`deleted, although ${why}`);
         try {
             await ports.pods.delete(pod);
+            this.scope.owners.noteLeaving(pod);
         } catch (error) {
             if (error instanceof LockLostError) throw error;
             progress.warn(`${inWords(pod)} cannot be deleted either (${errorLine(error)})`);
@@ -140,9 +176,9 @@ class Evictions {
     }
 }
 
-/** Whether somebody may miss the pod while it moves. A Job's work is only done later. */
+/** Whether somebody may miss the pod while it moves. */
 function isMissed({ serves, owner }: EvictablePod): boolean {
-    return serves && owner !== "" && !owner.startsWith("Job/");
+    return serves && isServingOwner(owner);
 }
 
 function inWords({ namespace, name }: EvictablePod): string {

@@ -17,7 +17,7 @@ export type Choice = (pod: EvictablePod) => boolean;
  * Evicts the chosen pods, one of each owner at a time, and waits until they are gone. A pod that something holds is
  * asked for again until its time is over; then policy `force` deletes it. So is what comes to the host meanwhile; with
  * `force` it then stays. What is evicted is kept in the notes under `note`.
- * @returns pods that have come back and stay, because they tolerate the cordon
+ * @returns pods that have come back and stay, because the cordon does not keep them away
  * @throws BlockedError naming the pods and what holds them (TRAPS 31)
  */
 export async function evictPods(
@@ -27,6 +27,7 @@ export async function evictPods(
 ): Promise<readonly EvictablePod[]> {
     const { ports } = scope;
     let end: number | undefined;
+    const previous: EvictablePod[] = [];
     for (;;) {
         const pods = (await podsThere(scope)).filter(choose);
         const back = pods.filter((pod) => isBack(scope, pod));
@@ -39,7 +40,8 @@ export async function evictPods(
             }
             await ports.clock.pause(LOOK_MILLISECONDS);
         }
-        await remember(scope, note, leaving);
+        await remember(scope, note, leaving, previous);
+        previous.push(...leaving);
         await evictAll(scope, leaving);
         // Each pod has had its own time by now.
         end ??= ports.clock.monotonic() + timeToEnd(scope, leaving).milliseconds;
@@ -65,11 +67,15 @@ export async function podsThere(scope: HostScope): Promise<readonly EvictablePod
 /**
  * Whether an eviction was in vain. A pod that tolerates every taint may come back to the cordoned node as often as it is
  * evicted (cilium/cilium#28549, tigera/operator#2537), and so says that it belongs there, as a DaemonSet's pod does.
+ * Any other pod may have raced the cordon once; if it returns twice, its owner bypasses the scheduler.
  */
 export function isBack(scope: HostScope, { namespace, owner, uid, toleratesCordon }: EvictablePod): boolean {
-    if (!toleratesCordon || owner === "") return false;
+    if (owner === "") return false;
+    // A strict run and a host removal have no baseline.
+    if (!toleratesCordon && scope.settings.baseline === undefined) return false;
     const evicted = evictedBefore(scope);
-    const isSibling = (old: EvictedPod) => old.namespace === namespace && old.owner === owner;
+    const isSibling = (old: EvictedPod) =>
+        old.namespace === namespace && old.owner === owner && (toleratesCordon || old.isReplacement === true);
     return evicted.some(isSibling) && !evicted.some((old) => old.uid === uid);
 }
 
@@ -94,8 +100,8 @@ async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promis
     throw new BlockedError(
         `${scope.action.noun} of ${scope.host.name}`,
         held.map(({ why }) => why),
-        "scale the workload up, relax its PodDisruptionBudget, fix what else blocks the eviction, or delete " +
-            "the pod; then run again",
+        "check the workload and its operator, and raise --drain-timeout if they need more time; a stateless " +
+            "workload may need more replicas or a less strict PodDisruptionBudget; then run again",
     );
 }
 

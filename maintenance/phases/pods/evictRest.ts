@@ -4,10 +4,11 @@ import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { evictedBefore } from "./evictedPods";
 import { evictPods, orBlocked } from "./evictPods";
+import { workloadOf } from "./workloadRecord";
 
 /**
- * Evicts every pod that still stands, then waits until no endpoint names an evicted pod and their owners have all their pods
- * again (TRAPS 32, 65).
+ * Evicts every pod that still stands, then waits until no endpoint names an evicted pod and their owners have their pods
+ * again, apart from those that are bound to the node (TRAPS 32, 65).
  */
 export const evictRest: Phase<HostScope> = {
     name: "evict-rest",
@@ -20,7 +21,10 @@ export const evictRest: Phase<HostScope> = {
         const givenUp = new Set(evictedBefore(scope, "evicted-storage").map(({ uid }) => uid));
         const back = await evictPods(scope, "evicted-rest", ({ uid }) => !givenUp.has(uid));
         for (const pod of back) progress.warn(stays(pod));
-        const evicted = evictedBefore(scope);
+        const evicted = evictedBefore(scope).map((pod) => {
+            const { readyBefore, bound } = workloadOf(scope, pod);
+            return { ...pod, readyBefore, waiting: bound.length };
+        });
         if (evicted.length === 0) return;
         const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), then run again";
         await orBlocked(scope, next, () =>
@@ -33,7 +37,9 @@ export const evictRest: Phase<HostScope> = {
     },
 };
 
-function stays({ namespace, name, node, owner }: EvictablePod): string {
+function stays({ namespace, name, node, owner, toleratesCordon }: EvictablePod): string {
+    if (!toleratesCordon)
+        return `pod ${namespace}/${name} is back on ${node}: ${owner} places it there, so it stays during the reboot`;
     return (
         `pod ${namespace}/${name} is back on ${node}: it tolerates the cordon, so it stays there during the ` +
         `reboot, like a DaemonSet pod; remove that toleration from ${owner} if it should move`

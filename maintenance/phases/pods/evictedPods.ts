@@ -1,3 +1,4 @@
+import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 
@@ -12,11 +13,21 @@ export function evictedBefore({ notes }: HostScope, only?: EvictionNote): readon
     return wanted.flatMap((note) => JSON.parse(notes.read(note) ?? "[]") as EvictedPod[]);
 }
 
-/** Notes pods that are about to be evicted. Written first: after a crash nobody could tell what was evicted. */
-export async function remember(scope: HostScope, note: EvictionNote, pods: readonly EvictablePod[]): Promise<void> {
+/**
+ * Notes pods that are about to be evicted. Written first: after a crash nobody could tell what was evicted.
+ * @param previous the pods that were evicted just before these appeared
+ */
+export async function remember(
+    scope: HostScope,
+    note: EvictionNote,
+    pods: readonly EvictablePod[],
+    previous: readonly EvictablePod[],
+): Promise<void> {
+    const replaced = new Set(previous.map(ownerKey));
     const known = evictedBefore(scope, note);
     const added = pods
         .filter((pod) => !known.some(({ uid }) => uid === pod.uid))
-        .map(({ namespace, name, uid, owner, claims }) => ({ namespace, name, uid, owner, claims }));
+        .map(({ namespace, name, uid, owner, claims }) => ({ namespace, name, uid, owner, claims }))
+        .map((pod) => (replaced.has(ownerKey(pod)) ? { ...pod, isReplacement: true } : pod));
     if (added.length > 0) await scope.notes.write(note, JSON.stringify([...known, ...added]));
 }

@@ -9,6 +9,7 @@ import { awaitNothingLeft } from "../awaitNothingLeft";
 import { untilTaken } from "../untilTaken";
 import { orBlocked, podsThere } from "./evictPods";
 import { timeToEnd } from "./timeToEnd";
+import { workloadOf } from "./workloadRecord";
 
 /** Restarts that are about to be ordered, in the notes. */
 export const SURGED_NOTE = "surged";
@@ -47,7 +48,11 @@ export const surge: Phase<HostScope> = {
 };
 
 async function surgingPods(scope: HostScope): Promise<SinglePod[]> {
-    const singles = await scope.ports.rollouts.singles(await podsThere(scope));
+    const movable = (await podsThere(scope)).filter((pod) => {
+        const { bound, readyBefore } = workloadOf(scope, pod);
+        return bound.length === 0 && readyBefore !== 0;
+    });
+    const singles = await scope.ports.rollouts.singles(movable);
     return singles.filter(({ obstacle }) => obstacle === "");
 }
 

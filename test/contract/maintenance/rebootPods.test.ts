@@ -174,14 +174,14 @@ describe("pods over the Kubernetes API", () => {
         await assert.rejects(pods.evict(shop1, { dryRun: false }), /^ApiError: the API server returned 401/);
     });
 
-    it("takes it for granted where a webhook cannot be asked by a dry run", async () => {
+    it("names no PDB where a webhook cannot be asked by a dry run", async () => {
         const pods = await evictionRefused(
             refusal(400, 'admission webhook "old.example.org" does not support dry run'),
         );
-        assert.deepEqual(await pods.evict(shop1, { dryRun: true }), { kind: "evicted" });
+        assert.equal((await pods.evict(shop1, { dryRun: true })).budget, "");
     });
 
-    it("takes it for granted where KubeVirt moves the virtual machine first, and waits for that in earnest", async () => {
+    it("names no PDB where KubeVirt moves the virtual machine first, and waits for that", async () => {
         const pods = await evictionRefused(
             refusal(
                 429,
@@ -189,7 +189,7 @@ describe("pods over the Kubernetes API", () => {
                     'Eviction triggered evacuation of VMI "shop/vm"',
             ),
         );
-        assert.deepEqual(await pods.evict(shop1, { dryRun: true }), { kind: "evicted" });
+        assert.equal((await pods.evict(shop1, { dryRun: true })).budget, "");
         assert.equal((await pods.evict(shop1, { dryRun: false })).kind, "blocked");
     });
 

@@ -9,6 +9,22 @@ const backups = (change: Parameters<typeof sampleBackups>[0]) =>
 /** One failing case for each finding. */
 export const kubernetesCases: readonly Case[] = [
     {
+        check: "health-checks",
+        when: "an object fails",
+        change: () => ({
+            health: answered([{ check: { name: "longhorn" }, object: "Volume a/b", failure: "is degraded" }]),
+        }),
+        severity: "problem",
+        says: /^health check longhorn: Volume a\/b is degraded/,
+    },
+    {
+        check: "health-checks-read",
+        when: "only their query fails",
+        change: () => ({ health: unanswered("timed out") }),
+        severity: "warning",
+        says: /^health checks: not evaluated \(timed out\)/,
+    },
+    {
         check: "cluster-dns",
         when: "no control plane resolves a name",
         change: () => ({ dnsFailures: { cp1: answered("no address"), cp2: unanswered("timed out") } }),

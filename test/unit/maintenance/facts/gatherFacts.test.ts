@@ -36,7 +36,7 @@ describe("gathering facts", () => {
         const stuck: ObservationPorts = {
             ...ports,
             systemd: { states: (host, units) => (host.name === "cp1" ? never() : ports.systemd.states(host, units)) },
-            kubernetes: { facts: never, version: never },
+            kubernetes: { facts: never, health: never, version: never },
         };
         const started = Date.now();
         const facts = await gather(stuck);

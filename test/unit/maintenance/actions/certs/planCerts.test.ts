@@ -90,11 +90,11 @@ describe("the plan of a certificate renewal", () => {
     });
 
     it("is refused for pods that a host's way back would wait for in vain", () => {
-        const unwell = { w1: ["DaemonSet gpu/exporter is not ready"] };
-        assert.deepEqual(steps(plan({}, undefined, ["w1"], { unwell })), [
+        const faults = [{ node: "w1", text: "DaemonSet gpu/exporter is not ready" }];
+        assert.deepEqual(steps(plan({}, undefined, ["w1"], { faults })), [
             "DaemonSet gpu/exporter is not ready, and w1 would wait for that: fix it first",
         ]);
-        assert.deepEqual(steps(plan({}, undefined, ["w2"], { unwell })), ["w2"]);
+        assert.deepEqual(steps(plan({}, undefined, ["w2"], { faults })), ["w2"]);
     });
 });
 

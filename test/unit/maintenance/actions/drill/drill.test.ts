@@ -113,10 +113,32 @@ describe("quorate drill", () => {
 
     it("waits for the pods that the fault made unready, but not for those that were unready before", async () => {
         const { drill, calls, ports } = setUp();
-        ports.nodes.unreadyWork = async () => ["default/broken"];
+        ports.pods.faults = async ([node]) => (calls.length === 0 ? [{ node, key: "default/broken" }] : []);
+        ports.nodes.unreadyWork = async (_node, _before, excused) =>
+            excused?.includes("default/broken") ? [] : ["default/broken"];
         assert.equal(await drill(["memory-pressure"]), 0);
         ports.nodes.unreadyWork = async () => (calls.length > 2 ? ["default/broken"] : []);
         assert.equal(await drill(["memory-pressure"]), 1);
+    });
+
+    it("injects nothing while a health check fails", async () => {
+        const { drill, calls, ports } = setUp();
+        ports.health.results = async () => [
+            { check: { name: "longhorn" }, object: "Volume a", failure: "is degraded" },
+        ];
+        await assert.rejects(drill(["memory-pressure"]), /health check longhorn: Volume a is degraded/);
+        assert.deepEqual(calls, []);
+    });
+
+    it("needs a worker that is off to be out of service", async () => {
+        const drillWith = (outOfService) => {
+            const { drill, ports } = setUp({ ...sampleInventory(), allowDrills: true, outOfService });
+            const { bootId } = ports.hosts;
+            ports.hosts.bootId = (name) => (name === "w3" ? Promise.reject(new Error("no route")) : bootId(name));
+            return drill(["memory-pressure"]);
+        };
+        await assert.rejects(drillWith([]), /pass --out-of-service w3/);
+        assert.equal(await drillWith(["w3"]), 0);
     });
 
     it("waits until a leader renews its Lease after the fault, unless none did before", async () => {

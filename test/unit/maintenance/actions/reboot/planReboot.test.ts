@@ -121,8 +121,8 @@ describe("the plan of a rolling reboot", () => {
     });
 
     it("is refused for what a host's reboot would wait for in vain, by the policy for pods that block", () => {
-        const unwell = { w1: ["kube-system/flannel-1 is not ready"] };
-        const facts = sampleTakeOutFacts({ unwell });
+        const faults = [{ node: "w1", text: "kube-system/flannel-1 is not ready" }];
+        const facts = sampleTakeOutFacts({ faults });
         const planned = planReboot(facts, options());
         assert.deepEqual(planned, {
             kind: "refused",

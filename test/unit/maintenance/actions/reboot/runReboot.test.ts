@@ -70,7 +70,7 @@ describe("a reboot from its first request on", () => {
     it("gives its lock up when it is refused, and when there is nothing to reboot", async () => {
         const { world, ports, reboot, printed } = setUp();
         world.hosts.get("w2")!.upAt = Infinity;
-        await assert.rejects(reboot(), /w2: no answer: check its power/);
+        await assert.rejects(reboot({ strict: true }), /w2: no answer: check its power/);
         assert.equal(world.lease?.holder, "");
         world.hosts.get("w2")!.upAt = 0;
         ports.hosts.rebootRequired = () => Promise.resolve(false);

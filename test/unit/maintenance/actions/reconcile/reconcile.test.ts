@@ -55,6 +55,14 @@ describe("quorate reconcile", () => {
         assert.deepEqual(repaired, []);
     });
 
+    it("repairs the other hosts while one worker is off and another is not Ready", async () => {
+        const { reconcile, repaired, breakHost, world } = setUp("cp1", "w3");
+        breakHost("w2");
+        world.hosts.get("w3").upAt = Infinity;
+        assert.equal(await reconcile(), 0);
+        assert.deepEqual(repaired, ["cp1"]);
+    });
+
     /** cp2 has lost the label that its ingress controller needs, and cp1 applies the labels. */
     function withoutLabel(...hosts) {
         const all = setUp("cp1", ...hosts);

@@ -87,6 +87,7 @@ describe("the plan of an upgrade", () => {
     for (const [expected, given] of [
         [/^Kubernetes 1.37.1 skips a minor version \(cp1, .*w3 run 1.35.4/, { to: { kubernetes: "1.37.1" } }],
         [/skips a minor version \(w1 runs 1.34.3\)/, { to: MINOR, on: { w1: { kubernetes: "1.34.3" } } }],
+        [/w1 runs 1.33.3\): remove each such worker/, { to: PATCH, on: { w1: { kubernetes: "1.33.3" } } }],
         [/older minor version .*restore a snapshot of 1.35$/, { from: MINOR }],
         [
             /^kubelet on w1 would be newer than the API server of cp3/,

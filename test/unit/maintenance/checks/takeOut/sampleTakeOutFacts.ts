@@ -86,7 +86,7 @@ export function sampleTakeOutFacts(
         singles: [],
         forbidden: "",
         obstacles: [],
-        unwell: {},
+        faults: [],
         ingressDoubt: "",
         ...change,
     };

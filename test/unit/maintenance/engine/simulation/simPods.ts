@@ -25,11 +25,19 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
     });
     const budgetOf = (owner: string) => world.budgets.find((budget) => budget.owner === owner);
     const allowed = (owner: string) => healthyPods(world, owner) - (budgetOf(owner)?.minAvailable ?? 0);
+    const podsOn = (names: readonly string[]) => {
+        settle(world);
+        return [...world.pods.values()].filter(({ node }) => node !== undefined && names.includes(node));
+    };
+    const lacking = ({ owner, readyBefore = Infinity, waiting = 0 }) => {
+        settle(world);
+        const all = [...world.pods.values()].filter((pod) => owner === `Deployment/${pod.owner}`);
+        const unready = all.filter((pod) => !isServing(world, pod.node, pod.readyAt));
+        const isEnough = all.length - unready.length >= Math.min(all.length, readyBefore) - waiting;
+        return isEnough ? [] : unready.map(({ uid }) => `${uid} is not ready`);
+    };
     return {
-        evictable: request((names: readonly string[]) => {
-            settle(world);
-            return [...world.pods.values()].filter(({ node }) => node !== undefined && names.includes(node)).map(view);
-        }),
+        evictable: request((names: readonly string[]) => podsOn(names).map(view)),
         budgets: request(() =>
             world.budgets.map(({ owner }) => ({
                 namespace: "default",
@@ -57,16 +65,31 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         }),
         delete: request(({ uid }: EvictablePod) => schedule(world, world.pods.get(uid)!)),
         evictionsAreWatched: request(() => false),
-        obstacles: request(() => []),
-        lacking: request(({ owner }: Pick<EvictablePod, "owner">) => {
-            settle(world);
-            return [...world.pods.values()]
-                .filter((pod) => owner === `Deployment/${pod.owner}` && !isServing(world, pod.node, pod.readyAt))
-                .map(({ uid }) => `${uid} is not ready`);
-        }),
-        unsettled: request((evicted: readonly { readonly name: string }[]) => {
-            settle(world);
-            return evicted.map(({ name }) => name).filter((name) => world.now < (world.pods.get(name)?.readyAt ?? 0));
-        }),
+        obstacles: request((names: readonly string[]) =>
+            podsOn(names)
+                .filter(({ pinnedTo }) => pinnedTo)
+                .map(({ uid, node }) => ({
+                    pod: `default/${uid}`,
+                    node,
+                    isLasting: true,
+                    isBound: true,
+                    why: "is pinned",
+                    next: "",
+                })),
+        ),
+        faults: request((names: readonly string[]) =>
+            podsOn(names).flatMap(({ owner, node }) =>
+                lacking({ owner: `Deployment/${owner}` }).map((text) => ({
+                    node,
+                    key: `default/Deployment/${owner}`,
+                    ready: healthyPods(world, owner),
+                    text,
+                    isRecent: true,
+                })),
+            ),
+        ),
+        isPresent: request(({ uid }) => world.pods.get(uid)?.node !== undefined),
+        lacking: request(lacking),
+        unsettled: request((evicted) => evicted.flatMap(lacking)),
     };
 }

@@ -1,16 +1,18 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
+import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
 import type { Random } from "./random";
 import { pods } from "./simPods";
 import { withReleases } from "./simReleases";
-import { rollouts } from "./simRollouts";
+import { rollouts, settle } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
     brokenByReboot,
     brokenByRemoval,
     brokenByRenewal,
     brokenByReset,
+    degradedCopies,
     isApiStopped,
     isBalancing,
     isIngressReady,
@@ -63,6 +65,13 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         nodes: nodes(world, request),
         pods: pods(world, random, request),
         rollouts: rollouts(world, request),
+        health: {
+            results: request(() => {
+                settle(world);
+                const check = { name: "storage", timeout: HEALTH_TIMEOUT };
+                return degradedCopies(world).map(({ uid }) => ({ check, object: uid, failure: "is degraded" }));
+            }),
+        },
         etcd: {
             view: request(() => ({
                 members: members(world).map(({ host: { name } }) => ({

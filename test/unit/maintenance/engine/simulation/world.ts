@@ -38,6 +38,8 @@ export interface SimPod {
     readonly uid: string;
     readonly owner: string;
     readonly storage: boolean;
+    /** The only node that it can run on. */
+    readonly pinnedTo?: string;
     node: string | undefined;
     readyAt: number;
 }
@@ -63,6 +65,8 @@ export interface World {
     readonly ingress: Map<string, ServerAdminState>;
     /** Hosts whose API server gets no new connections. */
     readonly apiDrained: Set<string>;
+    /** How long a pinned pod needs to catch up with the others after it is ready. Only a health check shows that. */
+    rebuildMilliseconds?: number;
     /** Only in a cluster that is upgraded. */
     releases?: SimReleases;
     now: number;

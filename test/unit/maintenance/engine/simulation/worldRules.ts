@@ -50,8 +50,18 @@ export function isServing(world: World, node: string | undefined, readyAt: numbe
     return node !== undefined && world.now >= readyAt && isUp(world, world.hosts.get(node)!);
 }
 
+/** Pinned pods hold copies of the same data. These are down or behind. */
+export function degradedCopies(world: World): SimPod[] {
+    return [...world.pods.values()].filter(
+        ({ pinnedTo, node, readyAt }) =>
+            pinnedTo && !isServing(world, node, readyAt + (world.rebuildMilliseconds ?? 0)),
+    );
+}
+
 /** No owner loses a pod while it is short of one already, so none ever loses all of them by our hand. */
-export function brokenByEviction(world: World, { uid, owner, node, readyAt }: SimPod): string[] {
+export function brokenByEviction(world: World, { uid, owner, node, readyAt, pinnedTo }: SimPod): string[] {
+    const degraded = pinnedTo && degradedCopies(world).find((other) => other.uid !== uid);
+    if (degraded) return [`${uid} evicted while ${degraded.uid} is degraded`];
     if (!isServing(world, node, readyAt)) return [];
     const all = [...world.pods.values()].filter((pod) => pod.owner === owner).length;
     const healthy = healthyPods(world, owner);

@@ -47,42 +47,42 @@ describe("the facts before a reboot", () => {
         );
     });
 
-    it("name before a plan what each host would wait for, and ask for each owner once", async () => {
-        const { world, ports, gather, beforePlan, told } = setUp();
-        for (const [uid, node] of Object.entries({ "a-1": "w1", "a-2": "w1", "a-3": "w2", "b-1": "w3" }))
-            world.pods.set(uid, { uid, owner: uid.split("-")[0]!, storage: false, node, readyAt: 0 });
-        const asked: unknown[] = [];
-        ports.pods.unsettled = ([pod]) => {
-            asked.push(pod);
-            return Promise.resolve(pod?.owner === "Deployment/a" ? ["Deployment default/a has 2 of 3 pods"] : []);
-        };
-        ports.nodes.unreadyWork = (name, before) => {
-            assert.equal(before, undefined);
-            return Promise.resolve(name === "w1" ? ["flannel-1 is not ready"] : []);
-        };
+    const FLANNEL = {
+        node: "w1",
+        key: "kube-system/DaemonSet/flannel",
+        text: "flannel-1 is not ready",
+        isRecent: true,
+    };
+
+    it("record before a plan what stays broken, as a baseline unless the run is strict", async () => {
+        const { ports, gather, beforePlan, told } = setUp();
+        const faults = [
+            FLANNEL,
+            { node: "w2", key: "default/Deployment/a", ready: 2, text: "2 of 3", isRecent: false },
+        ];
+        ports.pods.faults = () => Promise.resolve(faults);
         const drained = ["w1", "w2", "w3"];
-        assert.deepEqual((await gather({ drained, beforePlan })).unwell, {
-            w1: ["flannel-1 is not ready", "Deployment default/a has 2 of 3 pods"],
-            w2: ["Deployment default/a has 2 of 3 pods"],
+        assert.deepEqual((await gather({ drained, beforePlan })).baseline, {
+            ready: { "default/Deployment/a": 2 },
+            unready: { w1: [FLANNEL.key] },
+            cordoned: [],
         });
-        const looks = asked.length;
-        assert.equal(looks % 2, 0);
-        assert.deepEqual(told, ["flannel-1 is not ready; Deployment default/a has 2 of 3 pods"]);
-        assert.ok(asked.every((pod) => !("uid" in (pod as object))));
-        assert.deepEqual((await gather({ drained })).unwell, {});
-        assert.equal(asked.length, looks);
+        assert.deepEqual(told, [FLANNEL.text]);
+        const strict = await gather({ drained, beforePlan: { ...beforePlan, strict: true } });
+        assert.deepEqual([strict.faults, strict.baseline], [faults, undefined]);
+        assert.deepEqual((await gather({ drained })).faults, []);
     });
 
-    it("leave out what passes while the plan is made, and what a node that is down explains", async () => {
+    it("leave out what passes while the plan is made, and the pods of a node that is down", async () => {
         const { ports, gather, beforePlan } = setUp();
         let looks = 0;
-        ports.nodes.unreadyWork = () => Promise.resolve((looks += 1) < 5 ? ["flannel-1 is not ready"] : []);
-        assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).unwell, {});
+        ports.pods.faults = () => Promise.resolve((looks += 1) < 5 ? [FLANNEL] : []);
+        assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
         assert.equal(looks, 5);
         const nodes = await ports.nodes.list();
-        ports.nodes.list = () => Promise.resolve(nodes.map((node) => ({ ...node, ready: node.name !== "w2" })));
+        ports.nodes.list = () => Promise.resolve(nodes.map((node) => ({ ...node, ready: node.name !== "w1" })));
         looks = 0;
-        assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).unwell, {});
+        assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
         assert.equal(looks, 0);
     });
 
@@ -92,7 +92,7 @@ describe("the facts before a reboot", () => {
         const budget = { namespace: "default", name: "a", disruptionsAllowed: 0, pods: ["a-1"] };
         ports.pods.budgets = () => Promise.resolve([budget]);
         let isReady = false;
-        ports.pods.unsettled = () => Promise.resolve(isReady ? [] : ["Deployment default/a has 2 of 3 pods"]);
+        ports.pods.faults = () => Promise.resolve(isReady ? [] : [FLANNEL]);
         ports.pods.evict = () =>
             Promise.resolve(isReady ? { kind: "evicted" } : { kind: "blocked", budget: "default/a", reason: "short" });
         const { pause } = ports.clock;
@@ -100,8 +100,8 @@ describe("the facts before a reboot", () => {
             isReady = true;
             return pause(milliseconds);
         };
-        const { blocked, unwell } = await gather({ drained: ["w1"], beforePlan });
-        assert.deepEqual([blocked, unwell], [[], {}]);
+        const { blocked, faults } = await gather({ drained: ["w1"], beforePlan });
+        assert.deepEqual([blocked, faults], [[], []]);
     });
 
     it("keep a host that says no apart from those that cannot tell, or do not answer, whether they need a reboot", async () => {

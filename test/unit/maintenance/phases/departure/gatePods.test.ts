@@ -70,8 +70,8 @@ describe("the gate before the pods of a host that leaves", () => {
             await leavingWith({ ...HUGE, ...change }).run();
     });
 
-    it("waits for a budget as long as the drain would", async () => {
-        const { world, ports, run, seconds } = leavingWith();
+    it("waits for a Deployment's PDB as long as the drain would", async () => {
+        const { world, ports, run, seconds } = leavingWith({ owner: "Deployment/db" });
         const end = world.now + 90_000;
         ports.pods.evict = () =>
             Promise.resolve(
@@ -79,7 +79,7 @@ describe("the gate before the pods of a host that leaves", () => {
             );
         await run();
         assert.ok(seconds() >= 90 && seconds() < 100, `${seconds()} s`);
-        const held = leavingWith();
+        const held = leavingWith({ owner: "Deployment/db" });
         held.ports.pods.evict = () => Promise.resolve({ kind: "blocked", budget: "shop/db", reason: "needs 1" });
         await assert.rejects(held.run(), /PodDisruptionBudget shop\/db blocks pod shop\/db-0 on w1/);
     });

@@ -1,0 +1,48 @@
+import { compileCondition, type Fields, fieldText } from "../../../model/expression";
+import type { ClusterInventory } from "../../../model/inventory";
+import { type ResourceCheck, resourceChecks } from "../../../model/resourceChecks";
+import type { HealthResult } from "../../cluster/health";
+import { type ApiCaller, orUndefined } from "./apiCaller";
+import { collectionPath, orSilent, resourcesOf } from "./apiResources";
+import { type MetadataOnly, readEach } from "./clusterReads";
+import { selectorText } from "./labelSelector";
+import { listPages } from "./listPages";
+
+/** Evaluates the built-in and the declared health checks. @throws NoAnswerError when no API server responds */
+export async function healthResults(
+    api: ApiCaller,
+    declared: ClusterInventory["healthChecks"],
+): Promise<HealthResult[]> {
+    const results = await readEach(resourceChecks(declared), async (check) => {
+        const found = await orSilent(check.name, () => evaluate(api, check));
+        return "why" in found ? failed(check, `cannot be read (${found.why})`) : found;
+    });
+    return results.flat();
+}
+
+async function evaluate(api: ApiCaller, check: ResourceCheck): Promise<HealthResult[]> {
+    const { apiVersion, kind, namespace, objectName, selector = {}, updateField } = check;
+    const resource = (await orUndefined(resourcesOf(api, apiVersion)))?.find((served) => served.kind === kind);
+    if (resource === undefined)
+        return check.isBuiltIn ? [] : failed(check, `is not a kind of ${apiVersion} in this cluster`);
+    const labelSelector = selectorText({ matchLabels: selector });
+    const query = {
+        ...(labelSelector !== "" && { labelSelector }),
+        ...(objectName !== undefined && { fieldSelector: `metadata.name=${objectName}` }),
+    };
+    const path = collectionPath(resource, resource.namespaced ? namespace : undefined);
+    const objects = await listPages<Fields & MetadataOnly>(api, { path, query });
+    const wanted = Object.values(query).join();
+    if (objects.length === 0) return wanted === "" ? [] : failed(check, `with ${wanted} does not exist`);
+    const failureOf = compileCondition(check.expression);
+    return objects.map((object) => ({
+        check,
+        object: `${kind} ${[object.metadata?.namespace, object.metadata?.name].filter(Boolean).join("/")}`,
+        failure: failureOf(object),
+        updated: updateField && fieldText(object, updateField),
+    }));
+}
+
+function failed(check: ResourceCheck, failure: string): HealthResult[] {
+    return [{ check, object: check.kind, failure }];
+}

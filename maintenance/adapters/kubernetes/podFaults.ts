@@ -1,0 +1,79 @@
+import { groupBy } from "../../../model/groupBy";
+import { ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { PodFault, Workload } from "../../cluster/pods";
+import { type ClusterReads, readEach } from "./clusterReads";
+import { unreadyPods, workKey } from "./nodeWork";
+import type { Pod } from "./pod";
+import { ownerNames, readOwner, shortage } from "./podOwners";
+import { podsOnNodes } from "./podsOnNodes";
+import { belongsToNode, isFinished, isReady } from "./podView";
+
+/** A crash-looping pod without a readiness probe is ready for a moment after each restart. */
+const STABLE_MILLISECONDS = 10_000;
+/** A pod that has been unready for longer is not just starting. */
+const STARTING_MILLISECONDS = 30_000;
+
+/** The unhealthy DaemonSet and static pods of these nodes, and the workloads on them that lack pods. */
+export async function podFaults(reads: ClusterReads, nodes: readonly string[]): Promise<PodFault[]> {
+    const all = await podsOnNodes(reads, nodes);
+    const own = groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${workKey(pod)}`);
+    const others = all.filter((pod) => !belongsToNode(pod) && !isFinished(pod));
+    const owners = await ownerNames(reads, others);
+    const owned = others.map((pod, index) => ({
+        pod,
+        namespace: pod.metadata?.namespace ?? "",
+        owner: owners[index] ?? "",
+    }));
+    const ofWorkloads = await readEach([...groupBy(owned, ownerKey).values()], (group) =>
+        workloadFaults(
+            reads,
+            group[0] as Workload,
+            group.map(({ pod }) => pod),
+        ),
+    );
+    return [...[...own.values()].flatMap(ownFault), ...ofWorkloads.flat()];
+}
+
+/** @param pods of one DaemonSet on one node, or one static pod */
+function ownFault(pods: readonly Pod[]): PodFault[] {
+    const [pod] = pods;
+    const [text] = [...unreadyPods(pods), ...justRestarted(pods)];
+    if (pod === undefined || text === undefined) return [];
+    return [{ node: nodeOf(pod), key: workKey(pod), text, isRecent: !pods.some(isLongUnready) }];
+}
+
+async function workloadFaults(reads: ClusterReads, workload: Workload, pods: readonly Pod[]): Promise<PodFault[]> {
+    const owner = await readOwner(reads, workload);
+    if (owner === undefined) return [];
+    const restarted = justRestarted(pods);
+    const [unhealthy] = [...shortage(owner, workload), ...restarted];
+    const named = owner.spec?.template?.spec?.nodeName;
+    const text =
+        unhealthy ?? (named && `${ownerLabel(workload)} binds its pods to ${named} by name (nodeName in its template)`);
+    if (!text) return [];
+    const ready = Math.max(0, (owner.status?.availableReplicas ?? 0) - restarted.length);
+    const isRecent = unhealthy !== undefined && !pods.some(isLongUnready);
+    return [...new Set(pods.map(nodeOf))].map((node) => ({ node, key: ownerKey(workload), ready, text, isRecent }));
+}
+
+function justRestarted(pods: readonly Pod[]): string[] {
+    return pods
+        .filter(({ status }) => status?.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0))
+        .filter((pod) => isReady(pod) && Math.abs(sinceTransition(pod)) < STABLE_MILLISECONDS)
+        .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name} has just restarted`);
+}
+
+function isLongUnready(pod: Pod): boolean {
+    return !isReady(pod) && sinceTransition(pod) > STARTING_MILLISECONDS;
+}
+
+/** Milliseconds since its Ready condition changed; NaN without one. */
+function sinceTransition({ status }: Pod): number {
+    const ready = status?.conditions?.find(({ type }) => type === "Ready");
+    return Date.now() - new Date(ready?.lastTransitionTime ?? NaN).getTime();
+}
+
+function nodeOf({ spec }: Pod): string {
+    return spec?.nodeName ?? "";
+}

@@ -1,0 +1,40 @@
+import { HEALTH_ADVICE, type HealthResult } from "../cluster/health";
+import type { Observation } from "../facts/clusterFacts";
+import { type Check, problem, warning } from "./check";
+
+/** Degraded storage or a degraded database cannot lose another node. Neither a run's baseline nor its policy excuses that. */
+export const healthChecks: Check<{ readonly health?: readonly HealthResult[] | undefined }> = {
+    name: "health-checks",
+    title: "every health check passes",
+
+    findings: ({ health = [] }) =>
+        health
+            .filter(({ failure }) => failure !== undefined)
+            .map(({ check, object, failure }) =>
+                problem({
+                    subject: `health check ${check.name}`,
+                    found: `${object} ${failure}`,
+                    expected: "that the check passes",
+                    next: HEALTH_ADVICE,
+                }),
+            ),
+};
+
+/** An API that is down is reported by other checks. */
+export const healthChecksRead: Check<Observation> = {
+    name: "health-checks-read",
+    title: "the health checks can be evaluated",
+
+    findings({ facts: { kubernetes, health } }) {
+        if (health.answered || !kubernetes.answered) return [];
+        const next = "raise --timeout, or check the conversion webhooks of their CRDs";
+        return [
+            warning({
+                subject: "health checks",
+                found: `not evaluated (${health.why})`,
+                expected: "a result for each",
+                next,
+            }),
+        ];
+    },
+};

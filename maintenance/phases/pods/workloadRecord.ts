@@ -1,0 +1,63 @@
+import { groupBy } from "../../../model/groupBy";
+import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { EvictablePod, PodIdentity, Workload } from "../../cluster/pods";
+import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
+import type { HostScope } from "../hostScope";
+
+/** The journal note with a host's {@link WorkloadRecord}s. */
+export const WORKLOADS_NOTE = "workloads";
+
+/** A workload with pods on a node, just before the cordon. */
+export interface WorkloadRecord extends Workload {
+    /** Its ready pods that can run only on this node. */
+    readonly bound: readonly PodIdentity[];
+    /** Only of a custom resource: whether a PDB selects its pods. */
+    readonly hasBudget?: boolean;
+}
+
+/** Records the workloads on the host's node in the journal, unless an interrupted attempt has. */
+export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | undefined): Promise<void> {
+    const { host, ports, notes } = scope;
+    if (notes.read(WORKLOADS_NOTE) !== undefined) return;
+    const pods = (await ports.pods.evictable([host.name])).filter(({ owner }) => isServingOwner(owner));
+    if (pods.length === 0) return;
+    const before = baseline?.ready ?? {};
+    const [obstacles, faults, budgets] = await Promise.all([
+        ports.pods.obstacles([host.name]),
+        pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
+        pods.some(({ owner }) => kindToAwait(owner) === undefined) ? ports.pods.budgets() : [],
+    ]);
+    const now = baselineOf(faults).ready;
+    const pinned = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+    const records: WorkloadRecord[] = [];
+    for (const [key, own] of groupBy(pods, ownerKey)) {
+        const { namespace, owner } = own[0] as EvictablePod;
+        const bound = own
+            .filter(({ name, serves }) => serves && pinned.has(`${namespace}/${name}`))
+            .map(({ name, uid }) => ({ namespace, name, uid }));
+        const record = { namespace, owner, bound };
+        const hasBudget = own.some(({ uid }) => budgets.some((budget) => budget.pods.includes(uid)));
+        if (kindToAwait(owner) !== undefined) records.push({ ...record, readyBefore: stricter(before[key], now[key]) });
+        else if (hasBudget || bound.length > 0)
+            records.push({ ...record, hasBudget, readyBefore: (await ports.pods.replicas(record)).ready });
+    }
+    await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
+}
+
+/** A workload that has recovered since the plan loses its excuse; one that got worse gains none. Undefined means all pods. */
+function stricter(before: number | undefined, now: number | undefined): number | undefined {
+    return before === undefined || now === undefined ? undefined : Math.max(before, now);
+}
+
+/** Reads the note. */
+export function parseWorkloads(note = "[]"): readonly WorkloadRecord[] {
+    return JSON.parse(note) as WorkloadRecord[];
+}
+
+/** The record of a pod's workload; that of the run's baseline if the pod came later. */
+export function workloadOf({ notes, settings }: HostScope, { namespace, owner }: Workload): WorkloadRecord {
+    const key = ownerKey({ namespace, owner });
+    const recorded = parseWorkloads(notes.read(WORKLOADS_NOTE)).find((record) => ownerKey(record) === key);
+    return recorded ?? { namespace, owner, readyBefore: settings.baseline?.ready[key], bound: [] };
+}

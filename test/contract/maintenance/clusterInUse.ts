@@ -1,0 +1,255 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { healthResults } from "../../../maintenance/adapters/kubernetes/healthResults";
+import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
+import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
+import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
+import { exitCodeOf } from "../../../maintenance/base/exitCodes";
+import { continueRun } from "../../../maintenance/cli/commands/runResume";
+import { rebootCluster, renewCerts } from "../../../maintenance/cli/session";
+import { Duration } from "../../../model/duration";
+import { fakeIo } from "../../fakes/fakeIo";
+import { sampleInventory } from "../../fakes/sampleCluster";
+import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
+import { simCluster } from "../../unit/maintenance/cli/simExecution";
+import { random } from "../../unit/maintenance/engine/simulation/random";
+import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
+import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { isReady } from "../../unit/maintenance/engine/simulation/worldRules";
+import { list, refusal, startRebootApi } from "./rebootApi";
+
+export const WORKERS = ["w1", "w2", "w3"];
+const HOSTNAME = "kubernetes.io/hostname";
+const BUILT_IN = ["Deployment", "StatefulSet", "DaemonSet"];
+const OPTIONS = {
+    ...REBOOT_W1,
+    host: [],
+    role: ["worker"],
+    drainTimeout: Duration.seconds(15),
+    healthTimeout: Duration.seconds(60),
+};
+
+/**
+ * The real commands and Kubernetes adapters, on simulated hosts and an API with a scheduler and PDBs. Time passes only
+ * while quorate waits. All objects are in the namespace `shop`.
+ */
+export class ClusterInUse {
+    world = quietWorld(sampleInventory());
+    pods = [];
+    /** Each with `name`, `selects(pod)` and `maxUnavailable`. */
+    budgets = [];
+    /** Returns the custom resources. */
+    resources = () => [];
+    /** Runs before each request. */
+    operator = () => undefined;
+    /** Returns why an eviction is denied. */
+    webhook = (_pod, _isDryRun) => undefined;
+    /** Each eviction and deletion, with the pods that were not ready then. */
+    removed = [];
+    nodes = Object.fromEntries(
+        ["cp1", "cp2", "cp3", ...WORKERS].map((name) => [
+            name,
+            { labels: { [HOSTNAME]: name }, annotations: {}, allocatable: { cpu: "4", memory: "8Gi" } },
+        ]),
+    );
+
+    async start() {
+        this.folder = mkdtempSync(join(tmpdir(), "quorate-in-use-"));
+        this.server = await startRebootApi((asked) => this.answer(asked));
+        const { api } = this.server;
+        this.ports = {
+            ...simPorts(this.world, random(1), () => undefined),
+            nodes: openNodeControl(api),
+            pods: openPodControl(api),
+            rollouts: openRolloutControl(api),
+            health: { results: () => healthResults(api, this.world.inventory.healthChecks) },
+        };
+        return this;
+    }
+
+    close() {
+        rmSync(this.folder, { recursive: true });
+        return this.server.close();
+    }
+
+    reboot = (options) => this.command((cluster, io) => rebootCluster(cluster, { ...OPTIONS, ...options }, io));
+    renew = (options) => this.command((cluster, io) => renewCerts(cluster, { ...OPTIONS, ...options }, io));
+    resume = (options) => this.command((cluster, io) => continueRun(cluster, "resume", { ...OPTIONS, ...options }, io));
+    boots = () => WORKERS.map((name) => this.world.hosts.get(name).boots);
+    isCordoned = (name) => this.world.hosts.get(name).cordonedBy !== undefined;
+    isUp = (name) => isReady(this.world, this.world.hosts.get(name));
+    isReady = ({ node, readyAt, isBroken }) =>
+        node !== undefined && !isBroken && this.isUp(node) && this.world.now >= readyAt;
+
+    /** @param more `pin` is "selector", "volume" or "nodeName"; `isBroken`, `startSeconds`, `spec` and `status` */
+    add(owner, name, node, more = {}) {
+        const pod = { owner, name, node, home: node, uid: name, readyAt: 0, startSeconds: 2, ...more };
+        this.pods.push(pod);
+        return pod;
+    }
+
+    /** Replaces a pod by a pending one of the same name. */
+    recreate(pod) {
+        Object.assign(pod, { uid: `${pod.uid}+`, node: undefined });
+    }
+
+    async command(work) {
+        const { io, printed } = fakeIo({
+            environment: { XDG_STATE_HOME: this.folder },
+            onInterrupt: (stop) => (this.interrupt = stop),
+        });
+        const cluster = simCluster(this.world, this.ports);
+        const recovery = { ...cluster.recovery, clock: this.ports.clock, certificates: this.ports.certificates };
+        const code = await work({ ...cluster, recovery }, io).catch((error) => {
+            io.stderr.write(error.message);
+            return exitCodeOf(error);
+        });
+        return { code, text: printed().out + printed().err };
+    }
+
+    schedule() {
+        for (const pod of this.pods.filter(({ node }) => node === undefined)) {
+            const isOpen = (name) => pod.pin === "nodeName" || (this.isUp(name) && !this.isCordoned(name));
+            pod.node = (pod.pin ? [pod.home] : WORKERS).find(isOpen);
+            pod.readyAt = this.world.now + pod.startSeconds * 1000;
+        }
+    }
+
+    answer({ method, path, query, body }) {
+        this.operator();
+        this.schedule();
+        const [, apiVersion, resource, name] =
+            /^\/(?:api\/v1|apis\/([^/]+\/[^/]+))(?:\/namespaces\/[^/]+)?\/?([^/]*)\/?([^/]*)/.exec(path);
+        const custom = this.resources().filter((object) => object.apiVersion === apiVersion);
+        if (resource === "") {
+            const resources = custom.map(({ kind }) => ({ kind, name: "objects", namespaced: true }));
+            return custom.length === 0 ? refusal(404, "not found") : { body: { resources } };
+        }
+        if (method === "PATCH") this.patchNode(name, body);
+        else if (method !== "GET") return this.remove(name, method, body.deleteOptions ?? body);
+        const all = resource === "objects" ? custom : this.objects(resource);
+        const found = all.find(({ metadata }) => metadata.name === name);
+        if (name !== "") return found ? { body: found } : refusal(404, "not found");
+        const selectors = [query.get("fieldSelector"), query.get("labelSelector")].filter(Boolean);
+        const terms = ({ metadata, spec }) => [
+            `spec.nodeName=${spec?.nodeName}`,
+            `metadata.name=${metadata.name}`,
+            `app=${metadata.labels?.app}`,
+        ];
+        return list(...all.filter((object) => selectors.every((selector) => terms(object).includes(selector))));
+    }
+
+    patchNode(name, { metadata, spec }) {
+        for (const part of ["labels", "annotations"]) {
+            const merged = Object.entries({ ...this.nodes[name][part], ...metadata[part] });
+            this.nodes[name][part] = Object.fromEntries(merged.filter(([, value]) => value !== null));
+        }
+        if (spec?.unschedulable !== undefined)
+            this.world.hosts.get(name).cordonedBy = spec.unschedulable ? "run" : undefined;
+    }
+
+    remove(name, method, { preconditions, dryRun }) {
+        const pod = this.pods.find((each) => each.name === name);
+        const denial = method === "POST" && this.webhook(pod, dryRun !== undefined);
+        if (denial) return refusal(500, `admission webhook "drain.example.org" denied the request: ${denial}`);
+        if (pod?.uid !== preconditions.uid) return refusal(404, `pods "${name}" not found`);
+        const budget = method === "POST" && this.budgets.find((each) => each.selects(pod) && this.allowed(each) === 0);
+        if (budget) return refusal(429, `The disruption budget ${budget.name} needs more healthy pods`, [{ reason: "DisruptionBudget" }]);
+        if (dryRun) return { body: {} };
+        this.removed.push({
+            name,
+            method,
+            down: this.pods.filter((each) => !this.isReady(each)).map((each) => each.name),
+        });
+        this.recreate(pod);
+        return { body: {} };
+    }
+
+    allowed({ selects, maxUnavailable }) {
+        return Math.max(0, maxUnavailable - this.pods.filter((pod) => selects(pod) && !this.isReady(pod)).length);
+    }
+
+    objects(resource) {
+        if (resource === "nodes") return Object.keys(this.nodes).map((name) => this.nodeObject(name));
+        if (resource === "pods") return this.pods.map((pod) => this.podObject(pod));
+        if (resource === "persistentvolumes") return this.pods.filter(({ pin }) => pin === "volume").map(localVolume);
+        if (resource === "poddisruptionbudgets")
+            return this.budgets.map((budget) => ({
+                metadata: { namespace: "shop", name: budget.name, ownerReferences: budget.ownerReferences },
+                spec: { selector: { matchLabels: { [budget.name]: "true" } } },
+                status: { disruptionsAllowed: this.allowed(budget) },
+            }));
+        const owners = [...new Set(this.pods.map(({ owner }) => owner))];
+        return owners
+            .filter((owner) => `${owner.split("/")[0].toLowerCase()}s` === resource)
+            .map((owner) => {
+                const [pods, name] = [this.pods.filter((pod) => pod.owner === owner), owner.split("/")[1]];
+                const template = { spec: pods[0].pin === "nodeName" ? { nodeName: pods[0].home } : {} };
+                return {
+                    metadata: { namespace: "shop", name, uid: owner },
+                    spec: { replicas: pods.length, selector: { matchLabels: { app: name } }, template },
+                    status: { availableReplicas: pods.filter(this.isReady).length },
+                };
+            });
+    }
+
+    nodeObject(name) {
+        const { labels, annotations, allocatable } = this.nodes[name];
+        const keys = [
+            !WORKERS.includes(name) && "node-role.kubernetes.io/control-plane",
+            !this.isUp(name) && "node.kubernetes.io/unreachable",
+        ];
+        return {
+            metadata: { name, labels, annotations },
+            spec: {
+                unschedulable: this.isCordoned(name),
+                taints: keys.filter(Boolean).map((key) => ({ key, effect: "NoSchedule" })),
+            },
+            status: {
+                allocatable,
+                conditions: readiness(this.isUp(name)),
+                nodeInfo: { bootID: String(this.world.hosts.get(name).boots) },
+            },
+        };
+    }
+
+    podObject(pod) {
+        const { name, uid, owner, node, home, pin } = pod;
+        const [kind, app] = owner.split("/");
+        const apiVersion = BUILT_IN.includes(kind) ? "apps/v1" : "example.org/v1";
+        const labels = {
+            app,
+            ...Object.fromEntries(this.budgets.map((each) => [each.name, String(each.selects(pod))])),
+        };
+        return {
+            metadata: {
+                namespace: "shop",
+                name,
+                uid,
+                labels,
+                ownerReferences: [{ apiVersion, kind, name: app, uid: owner, controller: true }],
+            },
+            spec: {
+                nodeName: node,
+                containers: [],
+                ...(pin === "selector" && { nodeSelector: { [HOSTNAME]: home } }),
+                ...(pin === "volume" && { volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }] }),
+                ...pod.spec,
+            },
+            status: { startTime: new Date(0), conditions: readiness(this.isReady(pod)), ...pod.status },
+        };
+    }
+}
+
+function readiness(isTrue) {
+    return [{ type: "Ready", status: isTrue ? "True" : "False", lastTransitionTime: new Date(0) }];
+}
+
+function localVolume({ name, home }) {
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: HOSTNAME, operator: "In", values: [home] }] }];
+    return {
+        metadata: { name: `pv-${name}` },
+        spec: { claimRef: { namespace: "shop", name }, nodeAffinity: { required: { nodeSelectorTerms } } },
+    };
+}
