@@ -58,7 +58,8 @@ export const BUILT_IN_CHECKS: readonly Definition[] = [
         kind: "CephCluster",
         expression: `status.ceph.health == "HEALTH_OK" || status.ceph.health == "HEALTH_WARN" &&
             size(status.ceph.?details.orValue({})) > 0 &&
-            status.ceph.details.all(code, code in ${JSON.stringify(HARMLESS_CEPH_WARNINGS)})`,
+            status.ceph.details.all(code, code in ${JSON.stringify(HARMLESS_CEPH_WARNINGS)} &&
+                !status.ceph.details[code].?message.orValue("").matches("noup|nodown|norecover|nobackfill|pause"))`,
         updateField: "status.ceph.lastChecked",
     },
     {

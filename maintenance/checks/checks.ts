@@ -9,7 +9,7 @@ import { certificates, expiredCertificates } from "./certificateDays";
 import type { Check } from "./check";
 import { clusterDns } from "./clusterDns";
 import { hostLocks, maintenanceLease } from "./clusterLock";
-import { cordons } from "./cordons";
+import { cordons, excludedNodes } from "./cordons";
 import { daemonSets } from "./daemonSets";
 import { deployments } from "./deployments";
 import { etcdAlarms } from "./etcdAlarms";
@@ -31,12 +31,11 @@ import {
     boundPods,
     evictionsAfterCordon,
     evictionsPermitted,
-    knownFaults,
     oneStatefulHost,
     podsAreLost,
     podsCanMove,
-    waitsCanEnd,
 } from "./takeOut/evictions";
+import { degradedData, knownFaults, waitsCanEnd } from "./takeOut/faults";
 import { ingressProof, oneIngress } from "./takeOut/ingress";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
 import { singlePods } from "./takeOut/singlePods";
@@ -67,6 +66,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     podStartup,
     clusterDns,
     cordons,
+    excludedNodes,
     undeclared,
     versions,
     expiredCertificates,
@@ -99,7 +99,7 @@ export const GATE: readonly Check<SharedFacts>[] = [...HEALTH, cordons, oneIngre
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
 
 /** What their pods need. The policy decides: `skip` leaves out a host for it, and `force` only warns. */
-export const PODS: readonly Check<TakeOutFacts>[] = [podsCanMove, waitsCanEnd, capacity];
+export const PODS: readonly Check<TakeOutFacts>[] = [podsCanMove, waitsCanEnd, degradedData, capacity];
 
 /** What must hold before a run begins. Budgets move while a drain goes on, so nobody asks for them again. */
 export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [

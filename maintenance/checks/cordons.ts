@@ -1,3 +1,6 @@
+import { EXCLUSION } from "../cluster/nodes";
+import { valueOf } from "../facts/answer";
+import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { isUpRun } from "../cluster/upRun";
 import { stays, warning, type Check } from "./check";
@@ -20,6 +23,22 @@ export const cordons: Check<SharedFacts> = {
                     next: nextFor(name, cordonedByRun),
                 }),
             ),
+};
+
+/** `kubectl uncordon` after an interrupted run leaves the run's label. */
+export const excludedNodes: Check<Observation> = {
+    name: "excluded-nodes",
+    title: "no run has left a node excluded from external load balancers",
+
+    findings: ({ facts }) =>
+        (valueOf(facts.kubernetes)?.excluded ?? []).map((name) =>
+            warning({
+                subject: name,
+                found: "an interrupted run has left the node excluded from external load balancers",
+                expected: "that only while it is cordoned",
+                next: `run \`kubectl label node ${name} ${EXCLUSION.label}-\``,
+            }),
+        ),
 };
 
 function nextFor(node: string, run: string | undefined): string {

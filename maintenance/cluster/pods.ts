@@ -44,6 +44,8 @@ export interface PodFault {
     /** How many pods of the workload are ready; undefined for a DaemonSet or static pod. */
     readonly ready?: number;
     readonly text: string;
+    /** The workload has fewer ready pods than it wants. */
+    readonly isDegraded?: boolean;
     /** It may only be a pod that is starting. */
     readonly isRecent: boolean;
 }
@@ -102,7 +104,8 @@ export interface PodObstacle {
 export interface PodReadings {
     /** Pods to evict from these nodes. */
     evictable(nodes: readonly string[]): Promise<readonly EvictablePod[]>;
-    budgets(): Promise<readonly BudgetView[]>;
+    /** Of all namespaces, or of one. */
+    budgets(namespace?: string): Promise<readonly BudgetView[]>;
     /** Whether something else than a budget, such as an admission webhook, has a say in evictions. */
     evictionsAreWatched(): Promise<boolean>;
     /** What pods of these nodes cannot be moved for, or would be lost by. */

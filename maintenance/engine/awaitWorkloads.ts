@@ -12,7 +12,8 @@ import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/p
 import { drainedHosts } from "./plan";
 import type { PlanRun } from "./runPlan";
 
-const INTERVAL_MILLISECONDS = 1000;
+/** Polls get rarer as a wait gets long: a check may list thousands of objects. */
+const intervalAfter = (waited: number): number => Math.min(Math.max(1000, waited / 20), 10_000);
 /** Requests in flight. With more conditions than this, one list of each resource serves them all. */
 const PARALLEL = 20;
 
@@ -45,7 +46,7 @@ export async function awaitWorkloads(run: PlanRun, next: readonly string[]): Pro
     return (await awaitAll(run, pods)) || awaitAll(run, [healthCondition(run, returned.length > 0)]);
 }
 
-/** The newest record of each workload, also from hosts that were rolled back. */
+/** The newest record of each workload, also from hosts that were rolled back. The operator has accepted the loss of any other host. */
 function recordedWorkloads({ journal, inventory }: PlanRun): { host: string; record: WorkloadRecord }[] {
     const present = new Set(inventory.hosts.map(({ name }) => name));
     const all = journal.entries.flatMap((entry) =>
@@ -67,13 +68,14 @@ function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRec
         const workload = isBound ? record : { ...record, readyBefore: baseline?.ready[ownerKey(record)] };
         return [async ({ pods }) => pending(await pods.unsettled([workload]), isBound ? long : deadlines.drain)];
     }
-    // A custom resource may never replace its pod, like a workflow. One that pins and guards its pods has to.
+    // A custom resource may never replace its pod, like a workflow. One that pins and guards its pods has to, unless all are gone.
+    const isGuarded = isNew && isBound && record.hasBudget;
     const patience = isNew ? Math.min(deadlines.ready.milliseconds, long.milliseconds) : 0;
     const condition: Condition = async ({ pods }, waited) => {
         const { ready, unready } = await pods.replicas(record);
         if (ready >= (record.readyBefore ?? 0)) return [];
         const text = `${ownerLabel(record)} has ${ready} of ${record.readyBefore} pods ready`;
-        if (unready > 0 || (isBound && record.hasBudget) || waited < patience) return pending([text], long);
+        if (unready > 0 || (isGuarded && ready > 0) || waited < patience) return pending([text], long);
         if (isNew) reporter.warn(`continuing although ${text}, because it creates no other`);
         return [];
     };
@@ -127,6 +129,6 @@ async function awaitAll(
             return `timed out after ${overdue.timeout} waiting for workloads to recover: ${line}`;
         if (line !== reported) reporter.line(`waiting: ${line}`);
         reported = line;
-        await ports.clock.pause(INTERVAL_MILLISECONDS);
+        await ports.clock.pause(intervalAfter(waited));
     }
 }

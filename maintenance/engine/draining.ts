@@ -7,7 +7,7 @@ import type { Check } from "../checks/check";
 import { PODS, TAKE_OUT, WARNINGS } from "../checks/checks";
 import { reasons } from "../checks/judge";
 import { batches } from "../checks/takeOut/batches";
-import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
+import { askPods, gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../phases/hostScope";
 import { cordonForDrain } from "../phases/node/cordon";
@@ -104,9 +104,10 @@ export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "a
     // Pods have moved since the plan was made.
     async nextBatch({ inventory, ports, runId }, left) {
         const wanted = { drained: left, sentinelOf: [], underWay: [] };
-        const facts = await gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted).catch(
-            () => undefined,
-        );
+        const surveyed = { ...ports, ...ports.survey?.() };
+        const facts = await gatherTakeOutFacts(inventory, surveyed, wanted)
+            .then(async (found) => ({ ...found, ...(await askPods(found.pods, left, surveyed, true)) }))
+            .catch(() => undefined);
         // A single host may go whenever its gate passes.
         if (facts === undefined) return left.slice(0, 1);
         return batches(left, facts, { maxParallelWorkers: left.length, runId })[0] ?? [];

@@ -188,6 +188,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 containerRuntimeVersion: "containerd://2.4.2",
             })),
             withoutFlannel: [],
+            excluded: [],
             podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `10.244.${index}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,

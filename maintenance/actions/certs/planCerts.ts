@@ -3,7 +3,7 @@ import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../..
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
-import { knownFaults, waitsCanEnd } from "../../checks/takeOut/evictions";
+import { knownFaults, waitsCanEnd } from "../../checks/takeOut/faults";
 import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/certificates";
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";

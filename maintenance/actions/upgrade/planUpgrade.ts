@@ -5,7 +5,7 @@ import { type Addon, addonImage, type Service, SERVICES } from "../../../steps/r
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
-import { knownFaults } from "../../checks/takeOut/evictions";
+import { knownFaults } from "../../checks/takeOut/faults";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
 import { judgeDrains } from "../../engine/draining";
 import { plannedHosts, type Step } from "../../engine/plan";

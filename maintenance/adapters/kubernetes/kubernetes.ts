@@ -4,6 +4,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { FLANNEL_ANNOTATION } from "../../../steps/network/podNetworkFiles";
 import type { HealthResult } from "../../cluster/health";
 import type { LeaseFacts } from "../../cluster/leaders";
+import { EXCLUSION } from "../../cluster/nodes";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules, type BackupSchedule } from "./backupSchedules";
@@ -48,6 +49,8 @@ export interface KubernetesFacts {
     readonly podCidrs: Readonly<Record<string, string | undefined>>;
     /** Ready nodes that flannel has not annotated. */
     readonly withoutFlannel: readonly string[];
+    /** Schedulable nodes that still have a run's exclusion label. */
+    readonly excluded: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly DaemonSetFacts[];
     /** Of kube-system: the cluster's DNS, and what else serves all. */
@@ -103,6 +106,11 @@ async function clusterFacts(api: ApiCaller, outOfService: readonly string[]): Pr
         nodes: nodes.map(nodeFacts),
         podCidrs: Object.fromEntries(nodes.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.podCIDR])),
         withoutFlannel: nodes.filter(lacksFlannel).map(({ metadata }) => metadata?.name ?? ""),
+        excluded: nodes
+            .filter(
+                ({ metadata, spec }) => !spec?.unschedulable && metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value,
+            )
+            .map(({ metadata }) => metadata?.name ?? ""),
         daemonSets: daemonSets.map((set) => daemonSetFacts(set, excused.flat())),
         deployments: deployments.map(deploymentFacts),
         leases,

@@ -1,5 +1,5 @@
 import { CoreV1Api, type V1Node, type V1Taint } from "@kubernetes/client-node";
-import type { NodeControl, NodeView, Resources } from "../../cluster/nodes";
+import { EXCLUSION, type NodeControl, type NodeView, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { changeInTurn } from "./changeInTurn";
@@ -27,10 +27,6 @@ export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 
 /** On nodes whose reboot is still to come, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
-
-/** MetalLB and cloud controllers ignore a cordon, and obey this label whatever its value. Ours tells it from a user's. */
-const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
-const BY_RUN = "quorate";
 
 /** On control planes, unless they take pods (kubernetes.io/docs/reference/labels-annotations-taints). */
 const CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane";
@@ -150,7 +146,9 @@ function loadByNode(pods: readonly Pod[]): ReadonlyMap<string, Load> {
 
 function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean): object | undefined {
     const label =
-        exclude && metadata?.labels?.[EXCLUDED] === undefined ? { labels: { [EXCLUDED]: BY_RUN } } : undefined;
+        exclude && metadata?.labels?.[EXCLUSION.label] === undefined
+            ? { labels: { [EXCLUSION.label]: EXCLUSION.value } }
+            : undefined;
     if (spec?.unschedulable === true) return label && { metadata: label };
     return { metadata: { ...label, annotations: { [CORDONED_BY]: runId } }, spec: { unschedulable: true } };
 }
@@ -160,7 +158,10 @@ function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean
  * was faster; a node is open at once when both go together.
  */
 function uncordonPatch(node: V1Node, runId: string): object | undefined {
-    const label = node.metadata?.labels?.[EXCLUDED] === BY_RUN ? { labels: { [EXCLUDED]: null } } : undefined;
+    const label =
+        node.metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value
+            ? { labels: { [EXCLUSION.label]: null } }
+            : undefined;
     if (node.metadata?.annotations?.[CORDONED_BY] !== runId) return label && { metadata: label };
     return {
         metadata: { ...label, annotations: { [CORDONED_BY]: null } },

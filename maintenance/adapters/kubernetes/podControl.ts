@@ -9,10 +9,10 @@ import { evictionsAreWatched } from "./evictionWatchers";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
-import { belongsToNode, claimsOf, controllerOf, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
+import { belongsToNode, claimsOf, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
 import { podObstacles } from "./podObstacles";
 import { podFaults } from "./podFaults";
-import { controllerName, ownerNames, shortOwners } from "./podOwners";
+import { controlledPods, ownerNames, shortOwners } from "./podOwners";
 import { lacking } from "./lacking";
 import { podsOnNodes } from "./podsOnNodes";
 
@@ -32,7 +32,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             const owners = await ownerNames(reads, pods);
             return pods.map((pod, index) => evictablePod(pod, owners[index] ?? ""));
         },
-        budgets: () => budgets(reads),
+        budgets: (namespace) => budgets(reads, namespace),
         evict: (pod, { dryRun }) => evict(api, pod, dryRun),
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
@@ -42,9 +42,8 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             const pod = await reads.read("v1/pods", name, namespace);
             return pod?.metadata?.uid === uid && pod.metadata.deletionTimestamp === undefined && !isFinished(pod);
         },
-        async replicas({ namespace, owner }) {
-            const all = await reads.list("v1/pods", { namespace });
-            const pods = all.filter((pod) => controllerName(controllerOf(pod)) === owner && !isFinished(pod));
+        async replicas(workload) {
+            const pods = await controlledPods(reads, workload);
             const ready = pods.filter(serves).length;
             return { ready, unready: pods.length - ready };
         },

@@ -1,13 +1,13 @@
 import { groupBy } from "../../../model/groupBy";
-import { ownerLabel } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { PodFault, Workload } from "../../cluster/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { unreadyPods, workKey } from "./nodeWork";
 import type { Pod } from "./pod";
-import { ownerNames, readOwner, shortage } from "./podOwners";
+import { controlledPods, ownerNames, readOwner, shortage } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
-import { belongsToNode, isFinished, isReady } from "./podView";
+import { belongsToNode, isFinished, isReady, serves } from "./podView";
 
 /** A crash-looping pod without a readiness probe is ready for a moment after each restart. */
 const STABLE_MILLISECONDS = 10_000;
@@ -43,18 +43,48 @@ function ownFault(pods: readonly Pod[]): PodFault[] {
     return [{ node: nodeOf(pod), key: workKey(pod), text, isRecent: !pods.some(isLongUnready) }];
 }
 
+type WorkloadFault = Omit<PodFault, "node" | "key">;
+
 async function workloadFaults(reads: ClusterReads, workload: Workload, pods: readonly Pod[]): Promise<PodFault[]> {
+    if (!isServingOwner(workload.owner)) return [];
+    const fault = await (kindToAwait(workload.owner) === undefined
+        ? customFault(reads, workload)
+        : replicaFault(reads, workload, pods));
+    return fault ? [...new Set(pods.map(nodeOf))].map((node) => ({ node, key: ownerKey(workload), ...fault })) : [];
+}
+
+async function replicaFault(
+    reads: ClusterReads,
+    workload: Workload,
+    pods: readonly Pod[],
+): Promise<WorkloadFault | undefined> {
     const owner = await readOwner(reads, workload);
-    if (owner === undefined) return [];
+    if (owner === undefined) return undefined;
     const restarted = justRestarted(pods);
-    const [unhealthy] = [...shortage(owner, workload), ...restarted];
-    const named = owner.spec?.template?.spec?.nodeName;
-    const text =
-        unhealthy ?? (named && `${ownerLabel(workload)} binds its pods to ${named} by name (nodeName in its template)`);
-    if (!text) return [];
     const ready = Math.max(0, (owner.status?.availableReplicas ?? 0) - restarted.length);
-    const isRecent = unhealthy !== undefined && !pods.some(isLongUnready);
-    return [...new Set(pods.map(nodeOf))].map((node) => ({ node, key: ownerKey(workload), ready, text, isRecent }));
+    const [text] = [...shortage(owner, workload), ...restarted];
+    if (text !== undefined) return { ready, text, isDegraded: true, isRecent: !pods.some(isLongUnready) };
+    const node = owner.spec?.template?.spec?.nodeName;
+    if (node === undefined) return undefined;
+    return {
+        ready,
+        text: `${ownerLabel(workload)} binds its pods to ${node} by name (nodeName in its template)`,
+        isRecent: false,
+    };
+}
+
+/** A custom resource does not say how many pods it wants. One whose first pods are only starting has no fault. */
+async function customFault(reads: ClusterReads, workload: Workload): Promise<WorkloadFault | undefined> {
+    const pods = await controlledPods(reads, workload);
+    const ready = pods.filter(serves).length;
+    const isRecent = !pods.some(isLongUnready);
+    if (ready === pods.length || (ready === 0 && isRecent)) return undefined;
+    return {
+        ready,
+        text: `${ownerLabel(workload)} has ${ready} of ${pods.length} pods ready`,
+        isDegraded: true,
+        isRecent,
+    };
 }
 
 function justRestarted(pods: readonly Pod[]): string[] {

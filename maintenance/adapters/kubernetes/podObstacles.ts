@@ -130,7 +130,7 @@ function nowhereElse(pod: Pod, owner: string, { nodes, cordoned, volumes, replic
     if (!(isLasting || (needsPlace && isBound) || found.hasLocalData)) return [];
     if (!(needsPlace && isBound && cordoned.has(pod.spec?.nodeName))) return [{ isLasting, ...found }];
     const next = "its node stays cordoned, so it would not return: uncordon the node, or pass it to --out-of-service";
-    return [{ isLasting, ...reason, next }];
+    return [{ isLasting: isLasting || reason.hasLocalData === true, ...reason, next }];
 }
 
 /**

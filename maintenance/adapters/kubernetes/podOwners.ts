@@ -4,7 +4,7 @@ import { ownerKey } from "../../cluster/ownerTurns";
 import type { Workload } from "../../cluster/pods";
 import { readEach, type ClusterReads, type Resources, type Where } from "./clusterReads";
 import type { Owner, Pod } from "./pod";
-import { controllerOf } from "./podView";
+import { controllerOf, isFinished } from "./podView";
 
 /** Pods of more ReplicaSets than this are asked about by one list of all Deployments: each has many old ReplicaSets. */
 const MANY = 200;
@@ -61,7 +61,7 @@ async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | und
 }
 
 /** As kubectl writes it: with the group where that is a custom resource's, which has a dot (apiextensions' validation of `group`). */
-export function controllerName(controller: Owner | undefined): string {
+function controllerName(controller: Owner | undefined): string {
     if (controller === undefined) return "";
     const { apiVersion, kind, name } = controller;
     const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
@@ -84,6 +84,12 @@ const RESOURCES = {
     ReplicaSet: "apps/v1/replicasets",
     StatefulSet: "apps/v1/statefulsets",
 } as const satisfies Partial<Readonly<Record<AwaitedKind, keyof Resources>>>;
+
+/** The unfinished pods that an owner controls directly. */
+export async function controlledPods(reads: ClusterReads, { namespace, owner }: Workload): Promise<Pod[]> {
+    const all = await reads.list("v1/pods", { namespace });
+    return all.filter((pod) => controllerName(controllerOf(pod)) === owner && !isFinished(pod));
+}
 
 /** How many pods an owner wants; none when it is gone, or of a kind that cannot be asked. */
 export async function wantedPods(reads: ClusterReads, owner: Workload): Promise<number> {

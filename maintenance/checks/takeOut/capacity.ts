@@ -1,3 +1,4 @@
+import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { NodeView, Resources } from "../../cluster/nodes";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import type { PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -36,9 +37,12 @@ export const capacity: Check<PodFacts> = {
 
     findings(view) {
         const obstacles = obstaclesByPod(view.obstacles);
-        const pods = leavingPods(view).filter(
-            (pod) => needsRoom(pod) && !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
-        );
+        const pods = leavingPods(view)
+            .filter(
+                (pod) =>
+                    needsRoom(pod) && !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
+            )
+            .map(withoutQueued);
         if (pods.length === 0) return [];
         const others = nodesElsewhere(view);
         const isEasy = others.length > FEW && lackOfRoom(view, pods, others.slice(0, FEW)).length === 0;
@@ -81,6 +85,12 @@ function lackOfRoom(view: PodFacts & Going, pods: readonly EvictablePod[], other
 /** Nobody makes a bare pod anew, one that is ending has its successor, and one that tolerates the cordon may come back. */
 function needsRoom({ owner, ending, toleratesCordon }: EvictablePod): boolean {
     return owner !== "" && !ending && !toleratesCordon;
+}
+
+/** Jobs and workflows queue for GPUs, and no drain waits for them. */
+function withoutQueued(pod: EvictablePod): EvictablePod {
+    const { extended, ...requests } = pod.requests;
+    return extended === undefined || kindToAwait(pod.owner) !== undefined ? pod : { ...pod, requests };
 }
 
 function leavingPods(view: PodFacts & Going): EvictablePod[] {

@@ -125,7 +125,7 @@ export const oneStatefulHost: Check<PodFacts> = {
         const hosts = going.filter(
             (host) =>
                 obstacles.some(({ node, isBound }) => isBound && node === host) ||
-                blocked.some(({ pod }) => pod.node === host),
+                blocked.some(({ pod }) => pod.node === host && !isStateless(pod)),
         );
         return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
     },
@@ -157,41 +157,6 @@ export const podsAreLost: Check<TakeOutFacts> = {
             ({ node, isLasting, isBound }) => !isLasting && !isBound && !stays(view, node),
         );
         return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
-    },
-};
-
-/** Without a baseline, what a host's drain or its way back waits for is there before, or the wait would be in vain (TRAPS 32, 64). */
-export const waitsCanEnd: Check<TakeOutFacts> = {
-    name: "waits-can-end",
-    title: "the pods that a host waits for are ready",
-
-    findings: (view) =>
-        (view.baseline === undefined ? view.faults : [])
-            .filter(({ node }) => !stays(view, node))
-            .map(({ node, text }) => against(`${text}, and ${node} would wait for that`, "fix it first")),
-};
-
-/** What the run's baseline accepts. */
-export const knownFaults: Check<TakeOutFacts> = {
-    name: "known-faults",
-    title: "nothing is broken before the run",
-
-    findings(view) {
-        if (view.baseline === undefined || view.going.length === 0) return [];
-        const faults = groupBy(
-            view.faults.filter(({ node }) => !stays(view, node)),
-            ({ key }) => key,
-        );
-        return [
-            ...view.baseline.cordoned.map((node) =>
-                against(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
-            ),
-            ...[...faults.values()].map((same) => {
-                const [first, ...others] = new Set(same.map(({ text }) => text));
-                const more = others.length === 0 ? "" : ` (${others.length} more alike)`;
-                return against(`${first}${more}`, "the run requires only what is ready now");
-            }),
-        ];
     },
 };
 

@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { MOVES } from "../../checks/checks";
 import { judge } from "../../checks/judge";
+import { degradedData } from "../../checks/takeOut/faults";
 import { withoutSurging } from "../../checks/takeOut/singlePods";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { EvictablePod, PodFault } from "../../cluster/pods";
@@ -94,7 +95,11 @@ async function look({ inventory, host, ports, settings, runId }: HostScope, base
     // An operator who has drained the node has accepted what that does to its storage.
     const isDrained = asked.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
     const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());
-    return { place: found({ ...view, blocked: [] }), all: [...found(view), ...unhealthy] };
+    const degraded = degradedData.findings({ ...view, pods: asked.pods, faults: await ports.pods.faults([host.name]) });
+    return {
+        place: found({ ...view, blocked: [] }),
+        all: [...found(view), ...degraded.map((finding) => finding.found), ...unhealthy],
+    };
 }
 
 /** Whether the drain waits until the pod's replacement is ready elsewhere. */

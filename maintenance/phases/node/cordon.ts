@@ -15,7 +15,7 @@ export const cordon: Phase<HostScope> = {
     purpose: "pods",
     title: ({ host }) => `cordon ${host.name}`,
 
-    run: (scope) => orRollBack(scope, () => scope.ports.nodes.cordon(scope.host.name, scope.runId)),
+    run: (scope) => cordonNode(scope, { exclude: false }),
     undo: (scope) => uncordon.run(scope),
 };
 
@@ -25,21 +25,26 @@ export const cordon: Phase<HostScope> = {
  */
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
-    run: (scope) =>
-        orRollBack(scope, async () => {
-            await recordWorkloads(scope, scope.settings.baseline);
-            await scope.ports.nodes.cordon(scope.host.name, scope.runId, { exclude: true });
-        }),
+    async run(scope) {
+        await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>
+            recordWorkloads(scope, scope.settings.baseline),
+        );
+        await cordonNode(scope, { exclude: true });
+    },
 };
 
-async function orRollBack(scope: HostScope, change: () => Promise<void>): Promise<void> {
+function cordonNode(scope: HostScope, options: { readonly exclude: boolean }): Promise<void> {
+    const { host, ports, runId } = scope;
+    const next = "check that these credentials can patch nodes and that admission control allows it, then run again";
+    return orRollBack(scope, `${host.name} to be cordoned`, next, () => ports.nodes.cordon(host.name, runId, options));
+}
+
+async function orRollBack(scope: HostScope, what: string, next: string, attempt: () => Promise<void>): Promise<void> {
     const { host, action, settings } = scope;
     try {
-        await untilTaken(scope, { what: `${host.name} to be cordoned`, deadline: settings.deadlines.drain }, change);
+        await untilTaken(scope, { what, deadline: settings.deadlines.drain }, attempt);
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        const next =
-            "check that these credentials can patch nodes and that admission control allows it, then run again";
         throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
     }
 }

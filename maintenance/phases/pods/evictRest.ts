@@ -26,7 +26,7 @@ export const evictRest: Phase<HostScope> = {
             return { ...pod, readyBefore, waiting: bound.length };
         });
         if (evicted.length === 0) return;
-        const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), then run again";
+        const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), and fix that first";
         await orBlocked(scope, next, () =>
             awaitNothingLeft(scope, {
                 what: `the pods evicted from ${host.name} to be replaced`,

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../model/groupBy";
-import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, PodIdentity, Workload } from "../../cluster/pods";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
@@ -16,17 +16,21 @@ export interface WorkloadRecord extends Workload {
     readonly hasBudget?: boolean;
 }
 
-/** Records the workloads on the host's node in the journal, unless an interrupted attempt has. */
+/**
+ * Records the workloads on the host's node in the journal, unless an interrupted attempt has.
+ * @throws Error while a custom resource with a bound pod here has lost another since the plan: no eviction waits for that
+ */
 export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | undefined): Promise<void> {
     const { host, ports, notes } = scope;
     if (notes.read(WORKLOADS_NOTE) !== undefined) return;
     const pods = (await ports.pods.evictable([host.name])).filter(({ owner }) => isServingOwner(owner));
     if (pods.length === 0) return;
     const before = baseline?.ready ?? {};
+    const custom = new Set(pods.filter(({ owner }) => kindToAwait(owner) === undefined).map((pod) => pod.namespace));
     const [obstacles, faults, budgets] = await Promise.all([
         ports.pods.obstacles([host.name]),
         pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
-        pods.some(({ owner }) => kindToAwait(owner) === undefined) ? ports.pods.budgets() : [],
+        Promise.all([...custom].map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
     ]);
     const now = baselineOf(faults).ready;
     const pinned = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
@@ -39,8 +43,13 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
         const record = { namespace, owner, bound };
         const hasBudget = own.some(({ uid }) => budgets.some((budget) => budget.pods.includes(uid)));
         if (kindToAwait(owner) !== undefined) records.push({ ...record, readyBefore: stricter(before[key], now[key]) });
-        else if (hasBudget || bound.length > 0)
-            records.push({ ...record, hasBudget, readyBefore: (await ports.pods.replicas(record)).ready });
+        else if (hasBudget || bound.length > 0) {
+            const { ready, unready } = await ports.pods.replicas(record);
+            const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
+            if (isWorse && bound.length > 0)
+                throw new Error(`${ownerLabel(record)} has ${ready} of ${ready + unready} pods ready`);
+            records.push({ ...record, hasBudget, readyBefore: ready });
+        }
     }
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
 }

@@ -173,10 +173,35 @@ describe("maintenance of a cluster that is in use", () => {
             assertOneAtATime();
         });
 
-        it("refuses one whose node an operator keeps cordoned", async () => {
-            onEach("StatefulSet/db", { pin: "volume" });
-            cluster.world.hosts.get("w2").cordonedBy = "human";
-            expect(await cluster.reboot(), 4, [0, 0, 0], /pod-w2 on w2 .*stays cordoned/);
+        for (const owner of ["StatefulSet/db", "Database/db"]) {
+            it(`refuses a copy of ${owner} whose node an operator keeps cordoned`, async () => {
+                onEach(owner, { pin: "volume" });
+                cluster.world.hosts.get("w2").cordonedBy = "human";
+                expect(await cluster.reboot(), 4, [0, 0, 0], /pod-w2 on w2 .*stays cordoned/);
+            });
+
+            it(`evicts a copy of a degraded ${owner} only if a PDB allows it`, async () => {
+                onEach(owner, { pin: "volume" })[2].isBroken = true;
+                expect(await cluster.reboot(), 4, [0, 0, 0], /2 of 3.*no PodDisruptionBudget.*nothing was changed/);
+                budget("db", 2);
+                expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
+            });
+        }
+
+        it("evicts no copy of a custom resource that has lost another during the run", async () => {
+            const [, other] = ["w2", "w3"].map((node) =>
+                cluster.add("Database/db", `db-${node}`, node, { pin: "volume" }),
+            );
+            cluster.operator = () => (other.isBroken = cluster.boots()[0] > 0);
+            expect(await cluster.reboot(), 4, [1, 0, 0], /1 of 2 pods ready/);
+            assert.deepEqual(cluster.removed, []);
+        });
+
+        it("continues without the copy of a database that was deleted meanwhile", async () => {
+            onEach("Database/db", { pin: "volume" });
+            budget("db", 1);
+            cluster.operator = () => cluster.boots()[0] > 0 && (cluster.pods = []);
+            expect(await cluster.reboot(), 0, [1, 1, 1], /creates no other/);
         });
 
         it("counts a replica as bound if too few nodes are left for its minDomains", async () => {
@@ -288,6 +313,11 @@ describe("maintenance of a cluster that is in use", () => {
                 expect(await cluster.resume(), 0, [1, 1, 1]);
             });
 
+        it("warns before it evicts the last ready pod of a workload", async () => {
+            onEach("Deployment/web", { isBroken: true })[0].isBroken = false;
+            expect(await cluster.reboot({ dryRun: true }), 0, [0, 0, 0], /1 of 3 .*last ready pod/);
+        });
+
         it("stops if a degraded workload gets worse", async () => {
             const [first, , third] = onEach("Deployment/web");
             third.isBroken = true;
@@ -348,6 +378,13 @@ describe("maintenance of a cluster that is in use", () => {
             [0, 0, 0],
             /request 1 nvidia.com\/gpu and the other nodes have 0/,
         );
+    });
+
+    it("needs no free GPU for a Job, which can wait", async () => {
+        const gpu = { "nvidia.com/gpu": "1" };
+        Object.assign(cluster.nodes.w1.allocatable, gpu);
+        cluster.add("Job/train", "train", "w1", { spec: { containers: [{ resources: { requests: gpu } }] } });
+        expect(await cluster.reboot({ dryRun: true }), 0, [0, 0, 0]);
     });
 
     it("excludes a node from external load balancers while it is down, and keeps a user's label", async () => {

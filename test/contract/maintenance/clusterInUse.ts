@@ -21,7 +21,7 @@ import { list, refusal, startRebootApi } from "./rebootApi";
 
 export const WORKERS = ["w1", "w2", "w3"];
 const HOSTNAME = "kubernetes.io/hostname";
-const BUILT_IN = ["Deployment", "StatefulSet", "DaemonSet"];
+const BUILT_IN = ["Deployment", "StatefulSet", "DaemonSet", "Job"];
 const OPTIONS = {
     ...REBOOT_W1,
     host: [],
@@ -155,7 +155,10 @@ export class ClusterInUse {
         if (denial) return refusal(500, `admission webhook "drain.example.org" denied the request: ${denial}`);
         if (pod?.uid !== preconditions.uid) return refusal(404, `pods "${name}" not found`);
         const budget = method === "POST" && this.budgets.find((each) => each.selects(pod) && this.allowed(each) === 0);
-        if (budget) return refusal(429, `The disruption budget ${budget.name} needs more healthy pods`, [{ reason: "DisruptionBudget" }]);
+        if (budget)
+            return refusal(429, `The disruption budget ${budget.name} needs more healthy pods`, [
+                { reason: "DisruptionBudget" },
+            ]);
         if (dryRun) return { body: {} };
         this.removed.push({
             name,

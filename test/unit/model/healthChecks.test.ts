@@ -90,6 +90,15 @@ describe("health checks", () => {
             for (const object of unhealthy) assert.ok(failure(object), JSON.stringify(object));
         });
 
+    it("accept Ceph's noout flag, but none that prevents recovery", () => {
+        const failure = compileCondition(checksOf(undefined)["rook-ceph"].expression);
+        const flagged = (flags) => ({
+            status: { ceph: { health: "HEALTH_WARN", details: { OSDMAP_FLAGS: { message: `${flags} flag(s) set` } } } },
+        });
+        assert.equal(failure(flagged("noout")), undefined);
+        assert.match(failure(flagged("noout,norecover")), /OSDMAP_FLAGS/);
+    });
+
     it("calculate with integers, name a missing field, and print no values of a map", () => {
         assert.equal(
             compileCondition("status.ready >= spec.size - 1")({ status: { ready: 2 }, spec: { size: 3 } }),

@@ -9,6 +9,13 @@ const backups = (change: Parameters<typeof sampleBackups>[0]) =>
 /** One failing case for each finding. */
 export const kubernetesCases: readonly Case[] = [
     {
+        check: "excluded-nodes",
+        when: "a run has left its label",
+        change: kubernetes(() => ({ excluded: ["w1"] })),
+        severity: "warning",
+        says: /kubectl label node w1 node.kubernetes.io\/exclude-from-external-load-balancers-`/,
+    },
+    {
         check: "health-checks",
         when: "an object fails",
         change: () => ({
