@@ -17,6 +17,8 @@ export interface RunOptions {
     readonly env?: NodeJS.ProcessEnv;
     /** Called with every line of output while the command runs. */
     readonly onLine?: (line: string) => void;
+    /** Terminates the command. */
+    readonly signal?: AbortSignal;
 }
 
 const running = new Set<ChildProcess>();
@@ -40,6 +42,7 @@ export function finish(command: string, args: readonly string[], options: RunOpt
         throwIfStopping();
         const child = spawn(command, args, {
             cwd: options.cwd,
+            signal: options.signal,
             env: { ...process.env, ...options.env },
             stdio: ["pipe", "pipe", "pipe"],
         });
@@ -49,6 +52,7 @@ export function finish(command: string, args: readonly string[], options: RunOpt
         child.stdin.on("error", () => undefined);
         child.stdin.end(options.input ?? "");
         child.on("error", (error) => {
+            if (error.name === "AbortError") return;
             running.delete(child);
             reject(new LabError(`cannot start ${command}: ${error.message}; is it installed and on PATH?`));
         });

@@ -10,6 +10,8 @@ export interface Profile {
     readonly hosts: readonly string[];
     /** What its configuration has otherwise than the default profile's. */
     readonly configure?: (cluster: ClusterConfigInput) => ClusterConfigInput;
+    /** Whether it also runs the workloads of `lab/stateful`. */
+    readonly stateful?: boolean;
 }
 
 export const profiles = {
@@ -43,6 +45,11 @@ export const profiles = {
         about: "the default hosts, with Pound on the load balancers",
         hosts: defaultHostNames,
         configure: (cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, kind: "pound" } }),
+    },
+    stateful: {
+        about: "the default hosts, with CloudNativePG on local volumes, MetalLB and two broken workloads",
+        hosts: defaultHostNames,
+        stateful: true,
     },
 } as const satisfies Readonly<Record<string, Profile>>;
 

@@ -28,3 +28,20 @@ export async function until<T>(wait: Wait<T>): Promise<T> {
         await new Promise((resolve) => setTimeout(resolve, wait.intervalMs ?? 100));
     }
 }
+
+/** Repeats `work` every two seconds until it succeeds. @throws LabError like {@link until}, with the last error */
+export async function untilSucceeds<T>(what: string, deadlineMs: number, work: () => Promise<T>): Promise<T> {
+    const { value } = await until<{ value?: T; error?: Error }>({
+        what,
+        deadlineMs,
+        intervalMs: 2_000,
+        observe: () =>
+            work().then(
+                (value) => ({ value }),
+                (error: Error) => ({ error }),
+            ),
+        satisfied: ({ error }) => error === undefined,
+        describe: ({ error }) => error?.message ?? "",
+    });
+    return value as T;
+}

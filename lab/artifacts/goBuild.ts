@@ -58,6 +58,13 @@ export async function buildWithGo(
     }
 }
 
+/** The source of a dependency, at the version that one of the lab's modules pins. Downloads it if necessary. */
+export async function dependencyDirectory(module: string, dependency: string): Promise<string> {
+    await requireGo();
+    const options = { cwd: moduleDirectory({ module, packages: [] }), env: { GOFLAGS: "", GOWORK: "off" } };
+    return (JSON.parse(await run("go", ["mod", "download", "-json", dependency], options)) as { Dir: string }).Dir;
+}
+
 /** The file name `go build` gives a program: the last part of its import path that is not a major version. */
 export function binaryName(importPath: string): string {
     const parts = importPath.split("/").filter((part) => !/^v\d+$/.test(part));

@@ -62,7 +62,7 @@ export async function ensureProgramLayer(name: string, programs: Readonly<Record
  * A layer archive in the cache, the same bytes for the same files. `fill` puts the layer's files into a folder; they
  * must not be changed there, because they may be links.
  */
-async function ensureLayer(
+export async function ensureLayer(
     name: string,
     recipe: readonly unknown[],
     fill: (stage: string) => Promise<void>,

@@ -4,8 +4,10 @@ import path from "node:path";
 import { statePath } from "../settings";
 import { projectDirectory } from "./pulumi";
 
-/** The lab's stacks. */
-export type Layer = "cluster" | "workloads";
+const LAYERS = ["cluster", "workloads", "stateful"] as const;
+
+/** The lab's stacks, and what a stateful profile adds to them. */
+export type Layer = (typeof LAYERS)[number];
 
 const recordPath = (layer: Layer) => statePath(`applied-${layer}`);
 
@@ -31,5 +33,5 @@ export async function recordApplied(layer: Layer, hash: string): Promise<void> {
 
 /** After hosts were thrown away: the next `npm run lab` brings everything up again. */
 export async function forgetApplied(): Promise<void> {
-    await Promise.all((["cluster", "workloads"] as const).map((layer) => rm(recordPath(layer), { force: true })));
+    await Promise.all(LAYERS.map((layer) => rm(recordPath(layer), { force: true })));
 }

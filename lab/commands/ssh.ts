@@ -1,4 +1,4 @@
-import { knownHostsPath, privateKeyPath } from "../hosts";
+import { sshOptions } from "../hosts/keys";
 import { requireReachable } from "../hosts/reachable";
 import { runInteractive } from "../process";
 import { findHost } from "../topology";
@@ -7,7 +7,5 @@ import { findHost } from "../topology";
 export async function ssh(name: string, command: readonly string[]): Promise<number> {
     const host = findHost(name);
     await requireReachable(host);
-    const options = ["LogLevel=ERROR", "StrictHostKeyChecking=yes", "IdentitiesOnly=yes"];
-    const files = ["-F", "none", "-i", privateKeyPath(), "-o", `UserKnownHostsFile=${knownHostsPath()}`];
-    return runInteractive("ssh", [...files, ...options.flatMap((o) => ["-o", o]), `root@${host.address}`, ...command]);
+    return runInteractive("ssh", [...sshOptions(), `root@${host.address}`, ...command]);
 }

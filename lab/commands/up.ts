@@ -11,6 +11,8 @@ import { type PreparedLab, prepareLab, startHosts } from "../prepare";
 import { chooseProfile, labProfile } from "../profiles";
 import { Progress, formatSeconds } from "../progress";
 import { chooseRelease, labReleaseName } from "../releaseChoice";
+import { installStateful } from "../stateful/install";
+import { ensureStatefulSoftware } from "../stateful/software";
 import { labNetwork } from "../topology";
 
 const NEXT =
@@ -41,9 +43,12 @@ export async function up({ profile, release, etcdDisk = false }: UpOptions = {})
         await chooseProfile(profile);
         await chooseRelease(release);
         const lab = await prepareLab(progress, await labReleaseName());
+        const { hosts, stateful } = await labProfile();
+        const software = stateful && (await ensureStatefulSoftware(progress));
         await ensureCompiled(progress);
         const { started: fresh } = await startHosts(lab, progress, etcdDisk);
         await cluster(lab, fresh.length > 0, progress);
+        if (software) await installStateful(software, hosts, progress);
     });
     const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));
     process.stderr.write(stderr);

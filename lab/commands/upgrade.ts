@@ -9,6 +9,7 @@ import { LabError } from "../errors";
 import { whileLocked } from "../lock";
 import { Progress } from "../progress";
 import { labReleaseName, recordRelease } from "../releaseChoice";
+import { withProfileLoad } from "./profileLoad";
 
 /**
  * `npm run lab -- upgrade [OPTION...]`: stages the next release once the cluster runs the lab's present one, then upgrades under load.
@@ -27,7 +28,7 @@ export async function upgrade(options: readonly string[]): Promise<number> {
         await saveOutputs();
         if (next !== undefined && (await hasNothingToUpgrade())) await stageRelease(next, progress);
     });
-    return upgradeCluster(withSnapshotOption(options, await readFile(outputsPath(), "utf8")));
+    return withProfileLoad(upgradeCluster, withSnapshotOption(options, await readFile(outputsPath(), "utf8")));
 }
 
 /** Keeps all other edits of the stack file. Records the release last, so that a rerun repeats a failed `pulumi up`. */

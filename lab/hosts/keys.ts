@@ -51,3 +51,10 @@ async function publicKeyOf(file: string): Promise<string> {
     const [type, base64] = (await readFile(`${file}.pub`, "utf8")).split(" ");
     return `${type} ${base64}`;
 }
+
+/** The options with which `ssh` logs in to the lab's hosts. */
+export function sshOptions(): string[] {
+    const options = ["LogLevel=ERROR", "StrictHostKeyChecking=yes", "IdentitiesOnly=yes"];
+    const files = ["-F", "none", "-i", privateKeyPath(), "-o", `UserKnownHostsFile=${knownHostsPath()}`];
+    return [...files, ...options.flatMap((option) => ["-o", option])];
+}

@@ -5,9 +5,10 @@ import { bundlePrograms } from "../../../../lab/artifacts/bundle";
 import { type GoBuild, clusterArtifacts, pulumiArtifact } from "../../../../lab/artifacts/catalogue";
 import { moduleDirectory } from "../../../../lab/artifacts/goBuild";
 import { imageRecipes } from "../../../../lab/artifacts/imageCatalogue";
+import { statefulArtifacts, statefulImages } from "../../../../lab/stateful/software";
 import { veleroArtifacts, veleroImages } from "../../../lab/veleroImages";
 
-const all = [...clusterArtifacts, pulumiArtifact, ...veleroArtifacts];
+const all = [...clusterArtifacts, pulumiArtifact, ...veleroArtifacts, ...statefulArtifacts];
 const known = new Set([
     "pause/usr/bin/catatonit",
     ...all.flatMap(({ name, programs }) => programs.map((program) => `${name}/${program}`)),
@@ -20,7 +21,7 @@ describe("lab artifacts: catalogue", () => {
     it("has every program of the bundle and of the images", () => {
         const wanted = [
             ...Object.values(bundlePrograms).flat(),
-            ...[...imageRecipes, ...veleroImages].flatMap(({ programs }) => Object.values(programs)),
+            ...[...imageRecipes, ...veleroImages, ...statefulImages].flatMap(({ programs }) => Object.values(programs)),
         ];
         assert.deepEqual(
             wanted.filter((program) => !known.has(program)),
