@@ -3,6 +3,7 @@ import { ensureCompiled } from "../../lab/cluster/compiled";
 import { hasCluster } from "../../lab/cluster/quorate";
 import { up } from "../../lab/commands/up";
 import { whileLocked } from "../../lab/lock";
+import { labProfile } from "../../lab/profiles";
 import { Progress } from "../../lab/progress";
 import { statePath } from "../../lab/settings";
 import type { Duration } from "../../model/duration";
@@ -15,6 +16,8 @@ import type { WayName } from "./ways";
 export interface BenchOptions {
     readonly rounds: number;
     readonly ways: readonly WayName[];
+    /** By default, the loops reboot all nodes and quorate all hosts. */
+    readonly hosts: readonly string[] | undefined;
     /** Between two hosts, where a way has one. */
     readonly pause: Duration;
     readonly stop: AbortSignal;
@@ -23,9 +26,10 @@ export interface BenchOptions {
 }
 
 /** Goes the ways one after the other on the lab, round by round. The lab is started where it is not up and healthy. */
-export async function measure({ rounds, ways, pause, stop, measured }: BenchOptions): Promise<void> {
+export async function measure({ rounds, ways, hosts, pause, stop, measured }: BenchOptions): Promise<void> {
     const progress = new Progress();
     await ensureUp(progress);
+    const { stateful = false } = await labProfile();
     const folder = statePath("bench-reboot", new Date().toISOString().replaceAll(/[:.]/g, "-"));
     progress.note(`events and availability reports: ${folder}`);
     await whileLocked(() =>
@@ -35,7 +39,7 @@ export async function measure({ rounds, ways, pause, stop, measured }: BenchOpti
                     stop.throwIfAborted();
                     const into = path.join(folder, `round-${round + 1}-${name}`);
                     const found = await progress.during(`round ${round + 1} of ${rounds}, (${name})`, (detail) =>
-                        measureWay({ name, cluster, folder: into, pause, stop, detail }),
+                        measureWay({ name, cluster, hosts, stateful, folder: into, pause, stop, detail }),
                     );
                     progress.note(summary(name, found));
                     measured(round, name, found);

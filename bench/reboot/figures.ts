@@ -1,3 +1,4 @@
+import type { StatefulFigures } from "../../lab/stateful/measure";
 import type { PhaseEvent } from "../../maintenance/probe/maintenanceEvents";
 import type { ProbeReport } from "../../maintenance/probe/reportShape";
 import { phaseSpans } from "../../maintenance/probe/spans";
@@ -31,6 +32,8 @@ export interface Figures {
     readonly longestOutage: number;
     readonly time: Time;
     readonly podsMovedTwice: number;
+    /** Only in a stateful profile. */
+    readonly stateful?: StatefulFigures;
     /** Why the measurement proves nothing; empty for a valid one. */
     readonly invalid: readonly string[];
     /** The same without the balancers' turns, which come last; absent when they were not rebooted. */

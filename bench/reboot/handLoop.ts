@@ -1,3 +1,4 @@
+import { WAIT_FOR_DATABASE } from "../../lab/stateful/database";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../../maintenance/base/errorLine";
 import { until } from "../../maintenance/base/until";
@@ -52,8 +53,9 @@ export async function handLoop({ steps, hosts, pause }: HandLoop, ports: HandPor
 const STEPS: Readonly<Record<HandStep, (turn: Turn) => Promise<void>>> = {
     "withdraw-ingress": (turn) => setIngress(turn, "withdraw-ingress", "maint"),
     "restore-ingress": (turn) => setIngress(turn, "restore-ingress", "ready"),
-    drain: (turn) => kubectl(turn, "drain", DRAIN),
-    uncordon: (turn) => kubectl(turn, "uncordon"),
+    drain: (turn) => kubectl(turn, "drain", [["drain", turn.host, ...DRAIN]]),
+    uncordon: (turn) => kubectl(turn, "uncordon", [["uncordon", turn.host]]),
+    "await-database": (turn) => kubectl(turn, "await-database", WAIT_FOR_DATABASE),
     "fixed-wait": ({ host, ports, log }) =>
         during(log, host, "fixed-wait", () => ports.clock.pause(FIXED_WAIT.milliseconds)),
     pause: ({ host, pause, ports, log }) => during(log, host, "pause", () => ports.clock.pause(pause.milliseconds)),
@@ -70,15 +72,17 @@ function setIngress({ host, ports, log }: Turn, phase: string, state: "maint" | 
 }
 
 /** A command that met an API server on its way down is given again, as a person would: that helps the loop. */
-function kubectl({ host, ports, log }: Turn, verb: string, options: readonly string[] = []): Promise<void> {
-    return during(log, host, verb, async () => {
-        await until({
-            what: `kubectl ${verb} ${host} to succeed`,
-            deadline: KUBECTL_DEADLINE,
-            clock: ports.clock,
-            observe: () => ports.kubectl([verb, host, ...options]).then(() => "", errorLine),
-            satisfied: (failure) => failure === "",
-            describe: (failure) => failure,
-        });
+function kubectl({ host, ports, log }: Turn, phase: string, commands: readonly (readonly string[])[]): Promise<void> {
+    return during(log, host, phase, async () => {
+        for (const args of commands) {
+            await until({
+                what: `kubectl ${args.slice(0, 2).join(" ")} to succeed`,
+                deadline: KUBECTL_DEADLINE,
+                clock: ports.clock,
+                observe: () => ports.kubectl(args).then(() => "", errorLine),
+                satisfied: (failure) => failure === "",
+                describe: (failure) => failure,
+            });
+        }
     });
 }

@@ -1,6 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { artifactVersions } from "../../lab/artifacts/versions";
+import { LabError, exitCode } from "../../lab/errors";
+import { type Profile, labProfile } from "../../lab/profiles";
+import { findHost } from "../../lab/topology";
 import { Duration } from "../../model/duration";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
@@ -12,7 +15,8 @@ import { WAYS, type WayName, wayNames } from "./ways";
 
 interface Options {
     readonly rounds: number;
-    readonly ways: readonly WayName[];
+    readonly ways?: readonly WayName[];
+    readonly workers?: boolean;
     readonly pause: Duration;
     readonly json?: string;
 }
@@ -21,27 +25,40 @@ interface Options {
 const PAUSE = Duration.seconds(10);
 
 const DESCRIPTION = `Reboots the lab's hosts in several ways under the same load, and compares what users notice and how long it takes.
-${wayNames.map((way) => `(${way}) ${WAYS[way].title}`).join("\n")}`;
+${wayNames.map((way) => `(${way}) ${WAYS[way].title}`).join("\n")}
+In the profile stateful, all ways reboot the same nodes under writes, and the loops wait for the database after each node.`;
 
 /** What is measured is reported, also when a later way fails or the person interrupts. */
-async function bench({ rounds, ways, pause, json }: Options): Promise<void> {
+async function bench({ rounds, pause, json, ...options }: Options): Promise<void> {
+    const profile = await labProfile();
+    const ways = options.ways ?? (profile.stateful ? (["c", "d"] as const) : wayNames);
+    const hosts = commonHosts(profile, options.workers ?? false);
     const { stop, measured, done } = recordRounds<WayName, Figures>(rounds);
     try {
-        await measure({ rounds, ways, pause, stop, measured });
+        await measure({ rounds, ways, hosts, pause, stop, measured });
     } finally {
         const found = done();
-        if (json !== undefined) await writeFile(json, renderJson(found, pause));
-        if (found.length > 0) process.stdout.write(`${renderReport(found, { pause })}\n`);
+        if (json !== undefined) await writeFile(json, renderJson(found, pause, hosts));
+        if (found.length > 0) process.stdout.write(`${renderReport(found, { pause, hosts })}\n`);
     }
 }
 
-function renderJson(rounds: readonly object[], pause: Duration): string {
+/** The hosts that every way reboots; undefined if quorate also reboots the load balancers. */
+function commonHosts({ hosts, stateful }: Profile, workersOnly: boolean): string[] | undefined {
+    const withRole = (role: string): string[] => hosts.filter((name) => findHost(name).role === role);
+    if (!workersOnly) return stateful ? [...withRole("worker"), ...withRole("controlPlane")] : undefined;
+    if (withRole("worker").length === 0) throw new LabError("the lab has no workers; omit --workers", exitCode.usage);
+    return withRole("worker");
+}
+
+function renderJson(rounds: readonly object[], pause: Duration, hosts: readonly string[] | undefined): string {
     const unit = "seconds";
     const record = {
         ...circumstances(),
         versions: artifactVersions,
         unit,
         pause: `${pause}`,
+        hosts,
         rounds,
     };
     return `${JSON.stringify(record, toMilliseconds, 4)}\n`;
@@ -70,9 +87,8 @@ function main(): Promise<number> {
     const program = new Command("npm run bench:reboot --").description(DESCRIPTION);
     program
         .option("--rounds <number>", "how often each way is measured", roundCount, 1)
-        .addOption(
-            new Option("--ways <list>", "which ways").argParser(chosenWays).default(wayNames, wayNames.join(",")),
-        )
+        .option("--ways <list>", "which ways (default: all, or c,d in the profile stateful)", chosenWays)
+        .option("--workers", "reboot only the workers")
         .addOption(
             new Option("--pause <duration>", "between two hosts in (a) and (b); the article's is 300s")
                 .argParser(duration)

@@ -4,6 +4,7 @@ import { CoreV1Api } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
+import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
 import { labNetwork } from "../../lab/topology";
 import type { Prober } from "../../maintenance/engine/session";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
@@ -20,10 +21,11 @@ import { handLoop } from "./handLoop";
 import type { LabCluster } from "./labCluster";
 import type { Window } from "./overhead";
 import { type Application, plainApplication } from "./plainApplication";
+import { movePrimary } from "./primary";
 import { type SeenPod, startCensus } from "./podCensus";
 import { putBack, putUpPlain, removePlain } from "./putBack";
 import { quorate, quorateReboot } from "./quorateProgram";
-import { WAYS, type Way, type WayName, handHosts } from "./ways";
+import { WAYS, type Way, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
 
 const INGRESS_RATE = 100;
@@ -37,6 +39,10 @@ const APPLICATIONS: Readonly<Record<Way["application"], Application>> = {
 export interface WayRun {
     readonly name: WayName;
     readonly cluster: LabCluster;
+    /** By default, a loop reboots all nodes and quorate all hosts. */
+    readonly hosts: readonly string[] | undefined;
+    /** Whether the lab has a database. */
+    readonly stateful: boolean;
     /** Made for the events and what the prober writes. */
     readonly folder: string;
     readonly pause: Duration;
@@ -57,7 +63,10 @@ export async function measureWay(run: WayRun): Promise<Figures> {
         if (application === "plain") await putUpPlain(cluster);
         await awaitHealthy(clock);
         await awaitApplication(cluster, APPLICATIONS[application], clock);
-        return await underLoad(run, APPLICATIONS[application]);
+        if (!run.stateful) return await underLoad(run, APPLICATIONS[application]);
+        await movePrimary(handHosts(cluster.inventory)[0] ?? "");
+        const { result, stateful } = await underWrites(() => underLoad(run, APPLICATIONS[application]));
+        return { ...result, stateful };
     } finally {
         run.detail("putting everything back");
         try {
@@ -76,7 +85,8 @@ async function underLoad(run: WayRun, application: Application): Promise<Figures
     const census = await startCensus(() => podsOf(cluster, application), workers, systemClock);
     let prober: Prober | undefined;
     try {
-        prober = await startProber(folder, proberOptions(application.host), (line) => detail(line.trim()));
+        const options = { ...proberOptions(application.host), ...(run.stateful && { probeRate: STATEFUL_RATE }) };
+        prober = await startProber(folder, options, (line) => detail(line.trim()));
         const window = await work(run);
         detail("waiting until the cluster is whole");
         await awaitNodes(cluster, abortableClock(stop));
@@ -95,13 +105,22 @@ async function underLoad(run: WayRun, application: Application): Promise<Figures
 }
 
 /** @returns when the work began and ended */
-async function work({ name, cluster, folder, pause, stop, detail }: WayRun): Promise<Window> {
+async function work({
+    name,
+    cluster,
+    hosts: selected,
+    stateful,
+    folder,
+    pause,
+    stop,
+    detail,
+}: WayRun): Promise<Window> {
     const clock = abortableClock(stop);
     const log = openEventLog(eventsFile(folder), clock);
     const { steps } = WAYS[name];
     if (steps === undefined) {
         const start = Date.now();
-        await quorateReboot({ run: quorate, log, stop, detail });
+        await quorateReboot({ run: quorate, log, stop, detail }, selected && ["reboot", "--host", ...selected]);
         return { start, end: Date.now() };
     }
     const { balancers, hosts, nodes } = cluster.ports;
@@ -110,7 +129,8 @@ async function work({ name, cluster, folder, pause, stop, detail }: WayRun): Pro
         return cluster.kubectl(args, { stop });
     };
     const ports = { kubectl, balancers, hosts, nodes, clock, patientClock: systemClock };
-    return handLoop({ steps, hosts: handHosts(cluster.inventory), pause }, ports, log);
+    const loop = { steps: stateful ? withDatabase(steps) : steps, hosts: selected ?? handHosts(cluster.inventory) };
+    return handLoop({ ...loop, pause }, ports, log);
 }
 
 /** The file that the prober reads in the end. */

@@ -1,10 +1,13 @@
 import type { Duration } from "../../model/duration";
+import { median } from "../create/statistics";
 import { spreadText, table } from "../table";
 import type { Figures } from "./figures";
 import {
     METRICS,
     type Metric,
     type Round,
+    STATEFUL_METRICS,
+    STATEFUL_TARGET_RATIO,
     TARGET_RATIO,
     WITHOUT_BALANCERS,
     measuredWays,
@@ -17,14 +20,21 @@ import { WAYS, type WayName } from "./ways";
 /** The article's pause between two hosts, in seconds. */
 const ARTICLE_PAUSE_SECONDS = 300;
 
+interface Settings {
+    readonly pause: Duration;
+    /** The hosts, if every way rebooted the same. */
+    readonly hosts?: readonly string[] | undefined;
+}
+
 /** The results for people. Over several rounds a cell is the median and, behind it, the smallest and the largest. */
-export function renderReport(rounds: readonly Round[], { pause }: { readonly pause: Duration }): string {
+export function renderReport(rounds: readonly Round[], settings: Settings): string {
     const ways = measuredWays(rounds);
     const quorate = runsOf(rounds, "d");
     const parts = [
         renderTable(rounds, ways),
-        renderNotes(pause, ways),
+        renderNotes(settings, ways),
         ...(quorate.length === 0 ? [] : [renderWithoutBalancers(quorate), renderRest(quorate), renderVerdict(quorate)]),
+        renderStatefulVerdict(runsOf(rounds, "c"), quorate),
         ...renderInvalid(rounds, ways),
     ];
     return parts.filter((part) => part !== "").join("\n\n");
@@ -32,17 +42,21 @@ export function renderReport(rounds: readonly Round[], { pause }: { readonly pau
 
 function renderTable(rounds: readonly Round[], ways: readonly WayName[]): string {
     const head = ["", ...ways.map((way) => `(${way}) ${WAYS[way].title}`)];
-    const rows = METRICS.map((metric) => [metric.title, ...ways.map((way) => cell(metric, runsOf(rounds, way)))]);
+    const isStateful = ways.some((way) => runsOf(rounds, way).some(({ stateful }) => stateful));
+    const metrics = isStateful ? [...METRICS, ...STATEFUL_METRICS] : METRICS;
+    const rows = metrics.map((metric) => [metric.title, ...ways.map((way) => cell(metric, runsOf(rounds, way)))]);
     const count = rounds.length === 1 ? "1 round" : `${rounds.length} rounds: median (smallest to largest)`;
     return `${count}\n${table(head, rows)}`;
 }
 
-function renderNotes(pause: Duration, ways: readonly WayName[]): string {
+function renderNotes({ pause, hosts }: Settings, ways: readonly WayName[]): string {
     const notes: readonly (readonly [readonly WayName[], string])[] = [
-        [
-            ["a", "b", "c"],
-            "(a) to (c) reboot the 6 Kubernetes nodes and leave the load balancers alone; (d) reboots all 8 hosts.",
-        ],
+        hosts
+            ? [ways, `Every way reboots ${hosts.join(", ")}.`]
+            : [
+                  ["a", "b", "c"],
+                  "(a) to (c) reboot the 6 Kubernetes nodes and leave the load balancers alone; (d) reboots all 8 hosts.",
+              ],
         [
             ["a", "b"],
             `(a), (b): an application without budget and preStop; ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`,
@@ -73,6 +87,19 @@ function renderVerdict(runs: readonly Figures[]): string {
     if (ratio === undefined) return "(d): nothing was rebooted, so there is no overhead ratio.";
     const verdict = ratio <= TARGET_RATIO ? "met" : "missed";
     return `(d): overhead ratio ${ratio.toFixed(2)}, target at most ${TARGET_RATIO}: ${verdict}`;
+}
+
+function renderStatefulVerdict(loop: readonly Figures[], quorate: readonly Figures[]): string {
+    if (!loop[0]?.stateful || quorate.length === 0) return "";
+    const wall = (runs: readonly Figures[]): number => median(runs.map(({ time }) => time.wall));
+    const switchovers = (runs: readonly Figures[]): number => median(runs.map((run) => run.stateful?.switchovers ?? 0));
+    const verdict = (isMet: boolean): string => (isMet ? "met" : "missed");
+    const ratio = wall(quorate) / wall(loop);
+    return [
+        `(d): no acknowledged row lost: ${verdict(quorate.every(({ stateful }) => stateful?.lost === 0))}`,
+        `(d): no more switchovers than (c): ${verdict(switchovers(quorate) <= switchovers(loop))}`,
+        `(d): ${ratio.toFixed(2)} times the wall time of (c), target at most ${STATEFUL_TARGET_RATIO}: ${verdict(ratio <= STATEFUL_TARGET_RATIO)}`,
+    ].join("\n");
 }
 
 /** Runs whose figures prove nothing, with the prober's reasons. */

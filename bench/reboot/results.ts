@@ -30,6 +30,20 @@ export const METRICS: readonly Metric[] = [
     { title: "pods moved twice", of: ({ podsMovedTwice }) => podsMovedTwice, digits: 0 },
 ];
 
+/** Further rows in a stateful profile. */
+export const STATEFUL_METRICS: readonly Metric[] = [
+    { title: "acknowledged rows lost", of: ({ stateful }) => stateful?.lost ?? null, digits: 0 },
+    { title: "  of", of: ({ stateful }) => stateful?.acknowledged ?? null, digits: 0 },
+    { title: "longest pause of writes (s)", of: ({ stateful }) => stateful?.longestPause ?? null, digits: 1 },
+    { title: "switchovers", of: ({ stateful }) => stateful?.switchovers ?? null, digits: 0 },
+    { title: "failovers", of: ({ stateful }) => stateful?.failovers ?? null, digits: 0 },
+    { title: "MetalLB requests failed", of: ({ stateful }) => stateful?.metallb.failed ?? null, digits: 0 },
+    { title: "  of", of: ({ stateful }) => stateful?.metallb.sent ?? null, digits: 0 },
+];
+
+/** In a stateful profile, quorate's wall time may be this many times that of the kubectl drain loop. */
+export const STATEFUL_TARGET_RATIO = 1.1;
+
 /** The rows of quorate without the balancers' turns. */
 export const WITHOUT_BALANCERS: readonly Metric[] = [
     { title: "ingress requests failed", of: (run) => run.withoutBalancers?.ingressFailed ?? null, digits: 0 },

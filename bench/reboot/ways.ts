@@ -17,6 +17,8 @@ export type HandStep =
     /** Until the host has booted and its node says Ready. */
     | "await-node"
     | "uncordon"
+    /** Until the database of a stateful profile is healthy. */
+    | "await-database"
     | "restore-ingress"
     /** Before the next host; not after the last. */
     | "pause";
@@ -50,6 +52,11 @@ export const WAYS: Readonly<Record<WayName, Way>> = {
     },
     d: { title: "quorate reboot", application: "web", steps: undefined },
 };
+
+/** The steps of a loop that also waits for the database after each uncordon. */
+export function withDatabase(steps: readonly HandStep[]): HandStep[] {
+    return steps.flatMap((step): HandStep[] => (step === "uncordon" ? [step, "await-database"] : [step]));
+}
 
 /** Hosts that a loop by hand reboots, one after the other: workers, then control planes; balancers are left out. */
 export function handHosts(inventory: ClusterInventory): string[] {

@@ -127,3 +127,27 @@ describe("the report of the reboot bench", () => {
         assert.match(text, /round 2, \(a\) proves nothing: the prober stood still/);
     });
 });
+
+describe("the report of a stateful profile", () => {
+    const run = (end: number, switchovers: number): Figures => ({
+        ...figures(measured([], { window: { start: 0, end } })),
+        stateful: {
+            acknowledged: 50,
+            lost: 0,
+            longestPause: 4.25,
+            switchovers,
+            failovers: 0,
+            metallb: { sent: 99, failed: 7 },
+        },
+    });
+
+    it("compares quorate with the loop on the same hosts", () => {
+        const settings = { pause: Duration.seconds(10), hosts: ["w1", "w2"] };
+        const report = renderReport([{ c: run(10_000, 3), d: run(12_000, 2) }], settings);
+        assert.match(report, /longest pause of writes \(s\)\W+4\.3\W+4\.3/);
+        assert.match(report, /MetalLB requests failed\W+7\W+7/);
+        assert.match(report, /Every way reboots w1, w2\./);
+        assert.match(report, /no more switchovers than \(c\): met/);
+        assert.match(report, /1\.20 times the wall time of \(c\), target at most 1\.1: missed/);
+    });
+});
