@@ -54,7 +54,7 @@ const groupOf = (target: string): Group => (target.startsWith("ingress/") ? "ing
 /** What the prober and the run's events say together. Only requests that users would send are counted. */
 export function figures({ report, phases, window, pods, balancers }: Measured): Figures {
     const counted = report.targets.filter(({ counted: counts }) => counts);
-    const closed = report.closedLoop.filter(({ target }) => groupOf(target) === "ingress");
+    const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");
     const spans = phaseSpans(phases, window.end);
     const balancersFrom = spans.find(({ host }) => balancers.includes(host))?.start;
     return {

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
+import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
@@ -138,7 +139,7 @@ function eventsFile(folder: string): string {
     return path.join(folder, "events.ndjson");
 }
 
-/** The same for every way: 100 ingress requests a second, and the prober's own rates of API reads, writes and a watch. */
+/** The same for every way: 50 GETs and 50 POSTs a second, and the prober's own rates of API reads, writes and a watch. */
 export function proberOptions(host: string): RunOptions {
     return {
         outputs: outputsPath(),
@@ -149,6 +150,8 @@ export function proberOptions(host: string): RunOptions {
         probeIngress: `http://${labNetwork.virtualAddress}/hostname`,
         probeIngressHost: host,
         probeRate: INGRESS_RATE,
+        probeMethod: ["GET", "POST"],
+        probeBodyFile: PROBE_BODY_FILE,
     };
 }
 

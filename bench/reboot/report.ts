@@ -82,6 +82,7 @@ function renderRest(runs: readonly Figures[]): string {
 }
 
 function renderVerdict(runs: readonly Figures[]): string {
+    if (runs[0]?.stateful) return "The waits for the database count as overhead.";
     const metric: Metric = { title: "", of: ({ time }) => time.ratio, digits: 2 };
     const ratio = spreadOf(metric, runs)?.median;
     if (ratio === undefined) return "(d): nothing was rebooted, so there is no overhead ratio.";
