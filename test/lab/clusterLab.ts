@@ -153,11 +153,12 @@ export async function madeCluster(lab: ClusterLab, ...options: readonly string[]
     assert.equal(status, 0, stderr + stdout);
 }
 
-/** For a suite: the lab's own cluster, made before its tests and gone after them. */
+/** For a suite: the lab's own cluster, made before its tests and gone after them. With `QUORATE_TEST_LAB=existing`, the machine's running lab. */
 export function suiteCluster(...options: readonly string[]): ClusterLab {
-    const lab = new ClusterLab();
+    const lab = new ClusterLab(process.env["QUORATE_TEST_LAB"] === "existing");
     before(async function () {
         await orSkip(this);
+        if (lab.isExisting) return lab.readEnvironment();
         await lab.start();
         await madeCluster(lab, ...options);
     });

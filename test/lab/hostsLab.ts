@@ -6,6 +6,7 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { prepareLab } from "../../lab/prepare";
 import { type Finished, finish, run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
+import { stateDirectory } from "../../lab/settings";
 import { findHost } from "../../lab/topology";
 import { TYPESCRIPT } from "../runner/typescript";
 
@@ -15,10 +16,19 @@ export const LAB: readonly string[] = ["node", ...TYPESCRIPT, "lab/main.ts"];
 /** A lab of its own in a network namespace of its own: it disturbs no lab that runs on this machine. */
 export class HostsLab {
     private readonly namespace = `quorate-test-${process.pid}`;
-    private readonly folder = mkdtempSync(path.join(os.tmpdir(), "quorate-hosts-"));
-    readonly state = path.join(this.folder, "state");
+    /** The option with which nsenter enters the lab's network. */
+    private readonly network: string;
+    readonly state: string;
     /** The version of quorate that operates the lab: all commands run in this directory. */
     checkout = projectDirectory;
+
+    /** @param isExisting use the machine's running lab instead, and leave it running */
+    constructor(readonly isExisting = false) {
+        this.network = isExisting ? "--net=/proc/self/ns/net" : `--net=/run/netns/${this.namespace}`;
+        this.state = isExisting
+            ? stateDirectory()
+            : path.join(mkdtempSync(path.join(os.tmpdir(), "quorate-hosts-")), "state");
+    }
 
     async start(): Promise<void> {
         // What the lab still needs comes from outside, and the namespace has no way there.
@@ -28,9 +38,10 @@ export class HostsLab {
     }
 
     async stop(): Promise<void> {
+        if (this.isExisting) return;
         await this.lab("down");
         await run("ip", ["netns", "del", this.namespace]);
-        rmSync(this.folder, { recursive: true, force: true });
+        rmSync(path.dirname(this.state), { recursive: true, force: true });
     }
 
     /** Runs `npm run lab -- ARGUMENTS` to its end. */
@@ -80,7 +91,7 @@ export class HostsLab {
     /** Runs a command of the machine in the lab's network. */
     inNamespace(words: readonly string[]): Promise<Finished> {
         const environment = { QUORATE_LAB_STATE: this.state };
-        return finish("nsenter", [`--net=/run/netns/${this.namespace}`, ...words], {
+        return finish("nsenter", [this.network, ...words], {
             env: environment,
             cwd: this.checkout,
         });
@@ -93,7 +104,7 @@ export class HostsLab {
 
     protected startInNamespace(words: readonly string[], environment: NodeJS.ProcessEnv = {}): ChildProcess {
         const env = { ...process.env, QUORATE_LAB_STATE: this.state, ...environment };
-        return spawn("nsenter", [`--net=/run/netns/${this.namespace}`, ...words], { env, cwd: this.checkout });
+        return spawn("nsenter", [this.network, ...words], { env, cwd: this.checkout });
     }
 }
 

@@ -12,19 +12,20 @@ export const DENIAL = "not before the month's accounts are closed";
 const SERVER = `
 const identity = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"));
 const server = require("node:https").createServer(identity, async (request, answer) => {
-    const { apiVersion, kind, request: { uid } } = await require("node:stream/consumers").json(request);
-    const response = { uid, allowed: false, status: { code: 403, message: ${JSON.stringify(DENIAL)} } };
+    const { apiVersion, kind, request: { uid, dryRun, object } } = await require("node:stream/consumers").json(request);
+    if (!dryRun && !object.deleteOptions?.dryRun) console.log("denied an eviction");
+    const response = { uid, allowed: false, status: { code: Number(process.argv[2]), message: ${JSON.stringify(DENIAL)} } };
     answer.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ apiVersion, kind, response }));
 });
 server.listen(0, "${labNetwork.gateway}", () => console.log("listening on " + server.address().port));
 `;
 
 /** Starts an admission webhook beside the cluster that denies every eviction in a namespace. @returns it, to be ended */
-export async function startGuard(lab: ClusterLab, namespace: string): Promise<Beside> {
+export async function startGuard(lab: ClusterLab, namespace: string, code = 403): Promise<Beside> {
     const authority = testAuthority();
     const identity = path.join(lab.state, "guard-identity.json");
     writeFileSync(identity, JSON.stringify(authority.issue(labNetwork.gateway, new Date(Date.now() + 86_400_000))));
-    const server = new Beside(lab.startProgram("node", "-e", SERVER, identity));
+    const server = new Beside(lab.startProgram("node", "-e", SERVER, identity, String(code)));
     const [, port] = await server.untilSaid(/listening on (\d+)\n/);
     const rule = { apiGroups: [""], apiVersions: ["v1"], resources: ["pods/eviction"], operations: ["CREATE"] };
     const webhook = {

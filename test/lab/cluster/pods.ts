@@ -91,3 +91,10 @@ function manifest({ name, node, namespace = "default", finalizer, slow }: IdlePo
         },
     };
 }
+
+/** `kubectl apply` of these objects. */
+export async function applyObjects(lab: ClusterLab, items: readonly object[]): Promise<void> {
+    const file = path.join(lab.state, "objects.json");
+    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+    await kubectlOk(lab, "apply", "-f", file);
+}

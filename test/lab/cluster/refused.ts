@@ -19,7 +19,7 @@ export function refused(lab: ClusterLab): void {
             const counted = ["get", "pdb", "idle", "-o", "jsonpath={.status.currentHealthy}"];
             await untilPrinted("the budget to count its pods", 20_000, () => lab.kubectl(...counted), /^3$/);
             await kubectlOk(lab, "cordon", "w2");
-            const said = await refusal(lab, ["--host", "w1"]);
+            const said = await refusal(lab, ["--host", "w1", "--strict"]);
             assert.match(
                 said,
                 /PodDisruptionBudget default\/idle blocks pod default\/bulky-\S+ on w1 \(.*\): run more replicas/,
@@ -69,7 +69,7 @@ export function refused(lab: ClusterLab): void {
             assert.equal((await lab.lab("power", "lb2", "off")).status, 0);
             const ready = ["get", "node", "w3", "-o", 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'];
             await untilPrinted("w3 not to be Ready", 90_000, () => lab.kubectl(...ready), /^(False|Unknown)$/);
-            const said = await refusal(lab, ["--host", "w1"], others);
+            const said = await refusal(lab, ["--host", "w1", "--strict"], others);
             assert.match(said, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
             assert.match(
                 said,

@@ -17,7 +17,7 @@ export function stopped(lab: ClusterLab): void {
             const before = await traces(lab);
             const { status, stderr } = await lab.quorate(...budgetComesLater(lab), "--drain-timeout", "15s");
             assert.equal(status, 4, stderr);
-            assert.match(stderr, /pod default\/held is blocked by PodDisruptionBudget default\/idle \(.*\); scale the/);
+            assert.match(stderr, /pod default\/held is blocked by PodDisruptionBudget default\/idle \(.*\); check the/);
             assert.deepEqual(undone(lab), ["cordon", "withdraw-ingress"]);
             await unchanged(lab, before);
         } finally {

@@ -10,7 +10,8 @@ import { bootIds, lockHolder, nothingLeft, traces } from "../cluster/traces";
 import { PATIENT_RUN, whileProbing } from "../probing";
 
 const WORKERS = ["w1", "w2", "w3"];
-const REBOOT = ["reboot", "--role", "worker", "--surge"];
+/** Without --strict, the run would cordon these hosts and try: see storageOperators. */
+const REBOOT = ["reboot", "--role", "worker", "--surge", "--strict"];
 /** To the reference application, and the API beside it. */
 const PROBE = [...probeOptions(40), ...PATIENT_RUN];
 /** A pod that can run nowhere else keeps its host waiting as long. */

@@ -8,6 +8,6 @@ describe("maintenance under full load", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
 
-    rebooted(lab, RATE.full);
-    renewed(lab, RATE.full);
+    describe("a reboot", () => rebooted(lab, RATE.full));
+    describe("a certificate renewal", () => renewed(lab, RATE.full));
 });

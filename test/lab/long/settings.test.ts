@@ -214,14 +214,16 @@ describe("a cluster with extra settings", function () {
         await healthy(lab);
     });
 
-    rebooted(lab, RATE.light);
+    describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
 
-    it("adds a control plane in the same pulumi up that changes the API server's files", async () => {
-        await succeeds(lab.lab("power", "cp4", "on"));
-        replaceHost(lab, "cp3", "cp4");
-        lab.configure(({ apiServer: _, ...cluster }) => cluster);
-        await applied(lab);
-        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp4"]);
-        await succeeds(lab.kubectl("--namespace", "kube-system", "logs", "--tail=1", "kube-apiserver-cp4"));
+    describe("after the reboot", () => {
+        it("adds a control plane in the same pulumi up that changes the API server's files", async () => {
+            await succeeds(lab.lab("power", "cp4", "on"));
+            replaceHost(lab, "cp3", "cp4");
+            lab.configure(({ apiServer: _, ...cluster }) => cluster);
+            await applied(lab);
+            assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp4"]);
+            await succeeds(lab.kubectl("--namespace", "kube-system", "logs", "--tail=1", "kube-apiserver-cp4"));
+        });
     });
 });

@@ -1,0 +1,54 @@
+import assert from "node:assert/strict";
+import { prepareLab } from "../../../lab/prepare";
+import { Progress } from "../../../lab/progress";
+import { ensureStatefulSoftware } from "../../../lab/stateful/software";
+import { kubectlOk } from "../cluster/pods";
+import { HOSTS, bootIds, nothingLeft } from "../cluster/traces";
+import { releaseOf } from "../cluster/upgraded";
+import { LAB } from "../hostsLab";
+import { orSkip, suiteCluster } from "../clusterLab";
+import { countedInRun, countedText } from "../probing";
+
+const NODES = HOSTS.filter((host) => !host.startsWith("lb"));
+
+describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writes", function () {
+    this.timeout(30 * 60_000);
+    this.bail(true);
+
+    before(async function () {
+        await orSkip(this);
+        // The lab's network namespace cannot download anything.
+        await prepareLab(new Progress(), "older");
+        await ensureStatefulSoftware(new Progress());
+    });
+    const lab = suiteCluster("--profile", "stateful", "--release", "older");
+
+    async function maintain(command: string): Promise<void> {
+        const { status, stdout, stderr } = await lab.program(...LAB, command);
+        assert.equal(status, 0, stderr + stdout);
+        for (const line of [countedText(lab), ...stderr.trim().split("\n").slice(-3)]) console.log(`      ${line}`);
+        assert.equal(countedInRun(lab).failed, 0);
+        assert.match(stdout + stderr, /ingress\/\S*post/i);
+        assert.match(stderr, /\d{3,} acknowledged, 0 lost/);
+        assert.match(stderr, /switchovers [1-9]\d*, failovers 0/);
+        await nothingLeft(lab);
+        const pods = await kubectlOk(lab, "get", "pods", "--namespace=tenant");
+        assert.match(pods, /^crash-loop-/m);
+        assert.equal(pods.match(/^never-ready-\S+ +0\/1/gm)?.length, NODES.length, pods);
+    }
+
+    for (const round of [1, 2, 3]) {
+        it(`fails no request, loses no row and only switches over in reboot ${round} of 3`, async () => {
+            const before = await bootIds(lab);
+            await maintain("reboot");
+            const after = await bootIds(lab);
+            for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
+        });
+    }
+
+    it("does the same in an upgrade by one minor version", async () => {
+        for (const node of NODES) assert.equal(await releaseOf(lab, node), "older");
+        await maintain("upgrade");
+        for (const node of NODES) assert.equal(await releaseOf(lab, node), "current");
+    });
+});
