@@ -1,5 +1,6 @@
 import path from "node:path";
 import { ensureCompiled } from "../../lab/cluster/compiled";
+import { isHealthy } from "../../lab/cluster/health";
 import { hasCluster } from "../../lab/cluster/quorate";
 import { up } from "../../lab/commands/up";
 import { whileLocked } from "../../lab/lock";
@@ -52,7 +53,7 @@ export async function measure({ rounds, ways, hosts, pause, stop, measured }: Be
 /** Starts the lab where it is not up and healthy. */
 export async function ensureUp(progress: Progress): Promise<void> {
     await ensureCompiled(progress);
-    if (hasCluster() && (await quorate("status", [])).status === 0) return;
+    if (hasCluster() && isHealthy(await quorate("status", []))) return;
     await up();
 }
 

@@ -1,4 +1,5 @@
 import { AppsV1Api, type V1Deployment } from "@kubernetes/client-node";
+import { isHealthy } from "../../lab/cluster/health";
 import { LabError } from "../../lab/errors";
 import type { NodeView } from "../../maintenance/cluster/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
@@ -38,7 +39,7 @@ export function awaitApplication(cluster: LabCluster, application: Application, 
 export function awaitHealthy(clock: Clock): Promise<void> {
     const look = async () => {
         const { status, stdout, stderr } = await quorate("status", []);
-        return status === 0 ? [] : [`it ends with status ${status}:\n${stdout || stderr}`];
+        return isHealthy({ status, stdout }) ? [] : [`it ends with status ${status}:\n${stdout || stderr}`];
     };
     return awaitNothingMissing("quorate status to be healthy", clock, look, LOOKS);
 }

@@ -3,9 +3,9 @@ import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { ClusterInventory } from "../../model/inventory";
 import { privateKeyPath } from "../hosts";
-import { exitCode } from "../errors";
 import { type Finished, finish, runInteractive, throwIfStopping } from "../process";
 import { outputsPath } from "./cluster";
+import { isHealthy } from "./health";
 import { projectDirectory } from "./pulumi";
 import { applicationHost, probeOptions } from "./workloadsConfig";
 
@@ -38,7 +38,7 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
     const deadline = Date.now() + deadlineMs;
     for (;;) {
         const look = await finish(process.execPath, quorateWords("status"));
-        if (look.status === exitCode.ok || Date.now() >= deadline) return look;
+        if (isHealthy(look) || Date.now() >= deadline) return look;
         throwIfStopping();
         await setTimeout(PAUSE_MS);
     }

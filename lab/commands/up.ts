@@ -2,8 +2,10 @@ import { awaitHealthy } from "../cluster/quorate";
 import { bringUp, bringUpWorkloads } from "../cluster/cluster";
 import { forgetApplied, isApplied, programHash, recordApplied } from "../cluster/applied";
 import { ensureCompiled } from "../cluster/compiled";
+import { isHealthy } from "../cluster/health";
 import { labClusterConfig } from "../cluster/stackConfig";
 import { applicationHost, labWorkloadsConfig } from "../cluster/workloadsConfig";
+import { exitCode } from "../errors";
 import { hostInventory } from "../hosts";
 import { whileLocked } from "../lock";
 import { machineFacts } from "../machine";
@@ -53,9 +55,10 @@ export async function up({ profile, release, etcdDisk = false }: UpOptions = {})
     const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));
     process.stderr.write(stderr);
     process.stdout.write(stdout);
+    if ((await labProfile()).stateful) progress.note("the workloads in the namespace tenant are broken on purpose");
     progress.note(`the lab is up after ${formatSeconds(Date.now() - started)}`);
     progress.note(NEXT);
-    return status;
+    return isHealthy({ status, stdout }) ? exitCode.ok : status;
 }
 
 async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progress): Promise<void> {

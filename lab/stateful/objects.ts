@@ -1,4 +1,5 @@
 import { imageReference } from "../artifacts/imageCatalogue";
+import { NEVER_READY } from "../cluster/health";
 import { postgresImage } from "./postgresImage";
 
 /** The addresses that MetalLB announces. */
@@ -72,6 +73,6 @@ export function brokenWorkloads(namespace: string): object[] {
     return [
         namespaceObject(namespace),
         workload("Deployment", "crash-loop", { args: ["no-such-command"] }),
-        workload("DaemonSet", "never-ready", { args: ["pause"], readinessProbe }, [controlPlanes]),
+        workload("DaemonSet", NEVER_READY, { args: ["pause"], readinessProbe }, [controlPlanes]),
     ];
 }

@@ -1,11 +1,20 @@
-import { type ClusterLab, untilPrinted } from "../clusterLab";
+import { isHealthy } from "../../../lab/cluster/health";
+import { until } from "../../../lab/wait";
+import type { ClusterLab } from "../clusterLab";
 
 const RECOVERY_MS = 180_000;
 
 /** Waits until `quorate status` finds nothing wrong. @throws Error with the findings and what the hosts in them said last */
 export async function healthy(lab: ClusterLab): Promise<void> {
     try {
-        await untilPrinted("the cluster to be healthy again", RECOVERY_MS, () => lab.quorate("status"), /is healthy/);
+        await until({
+            what: "the cluster to be healthy again",
+            deadlineMs: RECOVERY_MS,
+            intervalMs: 500,
+            observe: () => lab.quorate("status"),
+            satisfied: isHealthy,
+            describe: ({ status, stdout, stderr }) => `status ${status}: ${stdout}${stderr}`,
+        });
     } catch (error) {
         const { stdout } = await lab.quorate("status");
         const findings = stdout.slice(stdout.indexOf("Findings"));

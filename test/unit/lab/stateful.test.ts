@@ -2,11 +2,22 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { isHealthy } from "../../../lab/cluster/health";
 import { statefulFailures } from "../../../lab/stateful/measure";
 import { probeMetallb } from "../../../lab/stateful/metallbRequests";
 import { primaryChanges } from "../../../lab/stateful/primaryChanges";
 
 const status = (current: string, target = current, phase = "") => ({ current, target, phase });
+
+describe("the health of the lab's cluster", () => {
+    it("excuses only the DaemonSet that is broken on purpose", () => {
+        const intended = "PROBLEM DaemonSet tenant/never-ready: 0 of 6 pods are ready\n";
+        assert.equal(isHealthy({ status: 4, stdout: intended }), true);
+        assert.equal(isHealthy({ status: 4, stdout: `${intended}PROBLEM w1: the node is not Ready\n` }), false);
+        assert.equal(isHealthy({ status: 4, stdout: "" }), false);
+        assert.equal(isHealthy({ status: 1, stdout: intended }), false);
+    });
+});
 
 describe("the measurements of the lab's stateful profile", () => {
     it("count each switchover once, however often its status is seen", () => {
