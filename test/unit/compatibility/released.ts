@@ -37,7 +37,7 @@ export interface StoredResource {
     readonly outputs?: Record<string, unknown>;
 }
 
-/** The lab profiles of that version, and the default one with snapshots. */
+/** The labs whose stacks are stored. */
 export const PROFILES = releasedNames("pulumi").map((file) => path.basename(file, ".json.br"));
 
 /** A stack of a lab profile with its secrets in clear text. */

@@ -23,7 +23,10 @@ const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: fa
 /** A stored journal, with its line endings. */
 export const linesOf = (name: string) => releasedText(`journals/${name}/journal.ndjson`).split(/(?<=\n)/);
 
-/** The simulated cluster as it was when an entry was written. The Lease's holder becomes a dead process of this machine. */
+/** Turns a Lease's holder into a dead process of this machine. */
+export const heldHere = (holder: string) => holder.replace(/@\S+ pid \d+/, `@${machineName()} pid ${process.pid}`);
+
+/** The simulated cluster as it was when an entry was written. */
 export function worldAt({ inventory, worlds }, entry: number): World {
     const stored = JSON.parse(JSON.stringify(worlds[entry]), (_, value) => {
         // The simulation compares releases by identity.
@@ -42,7 +45,7 @@ export function worldAt({ inventory, worlds }, entry: number): World {
         apiDrained: new Set(stored.apiDrained),
         lease: {
             ...stored.lease,
-            holder: stored.lease.holder.replace(/@\S+ pid \d+/, `@${machineName()} pid ${process.pid}`),
+            holder: heldHere(stored.lease.holder),
             acquiredAt: new Date(stored.lease.acquiredAt),
             renewedAt: new Date(stored.lease.renewedAt),
         },

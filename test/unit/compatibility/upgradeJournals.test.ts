@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
+import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/inventoryRecord";
+import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { carryOut, takeBack } from "../../../maintenance/engine/execution";
-import { clusterObjects } from "../maintenance/engine/simulation/simReleases";
+import { clusterObjects, stage } from "../maintenance/engine/simulation/simReleases";
 import { assertConsistent, hostsWith } from "../maintenance/engine/simulation/simUpgrade";
-import type { World } from "../maintenance/engine/simulation/world";
+import { quietWorld, type World } from "../maintenance/engine/simulation/world";
+import { apiWith } from "./objectStore";
 import { releasedJson, releasedNames } from "./released";
-import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, heldHere, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
 
 function assertUpgraded(world: World, { settings }): void {
     const { staged, hosts, recorded, images } = world.releases!;
@@ -19,6 +22,43 @@ function assertUpgraded(world: World, { settings }): void {
 describe("an upgrade that the released version began", function () {
     this.timeout(0);
     const { finish } = storedRuns();
+
+    describe("on real hosts, killed after the first cordon", () => {
+        const lines = linesOf("lab-upgrade");
+        const begin = JSON.parse(lines[0]!);
+
+        /** The stored inventory and Lease, with simulated hosts in the state that the journal describes. */
+        async function stoppedWorld(): Promise<World> {
+            const { api } = apiWith(
+                ...["quorate-inventory", "lease"].map((name) => releasedJson(`journals/lab-upgrade/${name}.json`)),
+            );
+            const world = quietWorld(await readInventoryRecord(api));
+            const [name] = begin.plan.steps[0].hosts;
+            const { from } = begin.settings.upgrade.hosts[name];
+            Object.assign(stage(world, from, world.inventory.release!).hosts[name]!, {
+                backup: from,
+                isPrepared: true,
+            });
+            world.hosts.get(name)!.cordonedBy = begin.runId;
+            for (const { host } of world.inventory.loadBalancers) world.ingress.set(`${host}/${name}`, "maint");
+            const lease = (await openRunLease(api).read())!;
+            return { ...world, lease: { ...lease, holder: heldHere(lease.holder) } };
+        }
+
+        it("is resumed", async () => {
+            const world = await stoppedWorld();
+            await finish(world, lines, carryOut);
+            assertUpgraded(world, begin);
+        });
+
+        it("is aborted", async () => {
+            const world = await stoppedWorld();
+            await finish(world, lines, takeBack);
+            assertConsistent(world);
+            assert.deepEqual(hostsWith(world, world.releases!.staged), []);
+            assert.ok(Object.values(world.releases!.hosts).every(({ isPrepared }) => !isPrepared));
+        });
+    });
 
     for (const name of releasedNames("journals").filter((each) => each.startsWith("upgrade-"))) {
         const lines = linesOf(name);

@@ -1,0 +1,97 @@
+import assert from "node:assert/strict";
+import { parseComparison } from "../../../maintenance/adapters/host/driftControl";
+import { parseReleases } from "../../../maintenance/adapters/host/releaseOutput";
+import { parseInventory } from "../../../model/inventory";
+import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
+import { activateScript, inspectScript, rollBackScript } from "../../../steps/release/releaseScripts";
+import { bashHost } from "../steps/bashHost";
+import { ACTIVE, filesOf, STAGED, withoutSync } from "../steps/release/releaseHost";
+import { releasedJson, releasedStack } from "./released";
+import { linesOf } from "./releasedRuns";
+
+const PREVIOUS = "/usr/local/lib/quorate/previous";
+const API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+
+describe("the files that the released version left on a host", () => {
+    const host = bashHost();
+
+    function load(role: string): void {
+        for (const [file, { mode, content }] of Object.entries(releasedJson(`hosts/${role}.json.br`))) {
+            // A copy is stored under the path of its original, which is longer on the test machine.
+            const moved = file.replace(/(?<=\/(files|originals))\/.*/, (original) => host().moved(original));
+            // Scripts also name some copies in the baseline literally.
+            for (const target of file.includes("/baseline/") ? [file, moved] : [moved])
+                host().write(target, host().moved(content), parseInt(mode, 8));
+        }
+        withoutSync(host());
+        for (const name of ["systemctl", "sysctl", "apt-mark", "dpkg-query", "kubectl", "kubeadm", "ctr", "ip"])
+            host().fake(name);
+    }
+
+    function run(script: string): string {
+        const { code, stdout, stderr } = host().run(script);
+        assert.equal(code, 0, stderr);
+        return stdout;
+    }
+
+    function editedFiles(): string[] {
+        const { drift, unknown } = parseComparison("host", run(COMPARE));
+        assert.deepEqual(unknown, []);
+        return drift.filter(({ kind }) => kind === "file").map(({ name }) => name);
+    }
+
+    for (const [role, file] of Object.entries({
+        "control-plane": "/etc/containerd/config.toml",
+        "load-balancer": "/etc/haproxy/haproxy.cfg",
+    })) {
+        it(`match their baseline until one is edited: ${role}`, () => {
+            load(role);
+            assert.deepEqual(editedFiles(), []);
+            host().write(file, "edited\n");
+            assert.deepEqual(editedFiles(), [file]);
+        });
+    }
+
+    it("are restored from their baseline's copies and scripts", () => {
+        load("control-plane");
+        const steps = ["found", "approver"];
+        const files = steps.map(
+            (step) => /^file (.*)/m.exec(host().read(`/var/lib/quorate/baseline/${step}.list`))![1]!,
+        );
+        const contents = () => files.map((file) => host().read(file));
+        const before = contents();
+        for (const file of files) host().write(file, "edited\n");
+        // The stand-in for kubeadm renders the manifests that are in use.
+        host().fake("kubeadm", `cp ${host().at("/etc/kubernetes/manifests")}/* "\${KUBEADM_INIT_DRYRUN_DIR:?}"`);
+        run(reconcileScript(steps, []));
+        assert.deepEqual(contents(), before);
+    });
+
+    describe("in a stopped upgrade", () => {
+        const { runId, plan, settings } = JSON.parse(linesOf("lab-upgrade")[0]!);
+        const [name] = plan.steps[0].hosts;
+        const change = { runId, to: settings.upgrade.to, ...settings.upgrade.hosts[name] };
+        const inventory = parseInventory(releasedStack("486e21be-staged").outputs.inventory);
+        const own = inventory.hosts.find((each) => each.name === name)!;
+        beforeEach(() => load("control-plane"));
+
+        it("name the active and the staged release, and the staged binaries", () => {
+            const { active, staged, damaged } = parseReleases(run(inspectScript(inventory, own, change.to)), name);
+            assert.deepEqual([active, staged], [change.from, inventory.release]);
+            // The fixture has their checksums, but not the binaries.
+            assert.ok(damaged.includes(`${STAGED}/files/usr/local/bin/kubelet`), damaged.join());
+        });
+
+        it("are activated, and rolled back", () => {
+            const inUse = () => filesOf(host(), /^\/(?!etc\/|var\/lib\/quorate\/release)/);
+            const before = inUse();
+            run(`mkdir -p ${STAGED}/files`);
+            run(activateScript(inventory, own, change));
+            assert.match(host().read(API_SERVER), /kube-apiserver:v1\.36\.3$/m);
+            assert.equal(host().read(ACTIVE), host().read(`${STAGED}/release`));
+            run(rollBackScript(runId, []));
+            assert.deepEqual(inUse(), before);
+            assert.ok(!host().exists(`${PREVIOUS}/prepared`));
+        });
+    });
+});
