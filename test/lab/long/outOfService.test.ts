@@ -55,6 +55,9 @@ describe("a cluster with a worker that is powered off", function () {
     });
 
     it("upgrades the other hosts and their kube-proxy by a minor version, and fails no request", async () => {
+        // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDB.
+        const web = () => lab.kubectl("rollout", "status", "deployment/web", "--watch=false");
+        await untilPrinted("the application's pods on w3 to be replaced", 420_000, web, /successfully rolled out/);
         await upgrade(lab, "--no-snapshot", ...underLoad(RATE.light));
         for (const host of OTHERS) {
             assert.equal(await releaseOf(lab, host), "current");
