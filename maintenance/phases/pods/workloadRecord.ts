@@ -14,6 +14,8 @@ export interface WorkloadRecord extends Workload {
     readonly bound: readonly PodIdentity[];
     /** Only of a custom resource: whether a PDB selects its pods. */
     readonly hasBudget?: boolean;
+    /** Only of a custom resource: UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
+    readonly guarded?: readonly string[];
 }
 
 /**
@@ -48,7 +50,9 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
             const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
             if (isWorse && bound.length > 0)
                 throw new Error(`${ownerLabel(record)} has ${ready} of ${ready + unready} pods ready`);
-            records.push({ ...record, hasBudget, readyBefore: ready });
+            const exhausted = budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods));
+            const guarded = own.filter(({ uid, storage }) => storage && exhausted.includes(uid)).map(({ uid }) => uid);
+            records.push({ ...record, hasBudget, guarded, readyBefore: ready });
         }
     }
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));

@@ -81,6 +81,14 @@ describe("maintenance of a cluster that is in use", () => {
             assertOneAtATime();
         });
 
+        it("gives a former primary 5 s to step down after its PDB is lifted", async () => {
+            database(["w1", "w1", "w2"]);
+            const evictedAt = {};
+            cluster.webhook = ({ name }, isDryRun) => void (isDryRun || (evictedAt[name] = cluster.world.now));
+            expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
+            assert.ok(evictedAt["db-0"] - evictedAt["db-1"] >= 5000, JSON.stringify(evictedAt));
+        });
+
         it("rolls the host back if the PDB still holds at the timeout", async () => {
             database(["w1"]);
             expect(
