@@ -60,9 +60,11 @@ async function replicaFault(
 ): Promise<WorkloadFault | undefined> {
     const owner = await readOwner(reads, workload);
     if (owner === undefined) return undefined;
-    const restarted = justRestarted(pods);
+    const short = shortage(owner, workload);
+    // The owner's status may not show the latest crash yet.
+    const restarted = justRestarted(short.length === 0 ? pods : pods.filter(isReady));
     const ready = Math.max(0, (owner.status?.availableReplicas ?? 0) - restarted.length);
-    const [text] = [...shortage(owner, workload), ...restarted];
+    const [text] = [...short, ...restarted];
     if (text !== undefined) return { ready, text, isDegraded: true, isRecent: !pods.some(isLongUnready) };
     const node = owner.spec?.template?.spec?.nodeName;
     if (node === undefined) return undefined;
@@ -90,7 +92,7 @@ async function customFault(reads: ClusterReads, workload: Workload): Promise<Wor
 function justRestarted(pods: readonly Pod[]): string[] {
     return pods
         .filter(({ status }) => status?.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0))
-        .filter((pod) => isReady(pod) && Math.abs(sinceTransition(pod)) < STABLE_MILLISECONDS)
+        .filter((pod) => Math.abs(sinceTransition(pod)) < STABLE_MILLISECONDS)
         .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name} has just restarted`);
 }
 

@@ -284,16 +284,20 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot({ surge: true }), 0, [1, 1, 1], /warning: Deployment shop\/tenant has 0 of 1/);
         });
 
-        it("does not take the moment after a restart for health", async () => {
-            const conditions = [{ type: "Ready", status: "True", lastTransitionTime: new Date() }];
-            cluster.add("Deployment/tenant", "crashing", "w1", {
-                status: { conditions, containerStatuses: [{ restartCount: 9 }] },
+        for (const [moment, status] of [
+            ["restart", "True"],
+            ["crash", "False"],
+        ])
+            it(`does not take the moment after a ${moment} for health`, async () => {
+                const conditions = [{ type: "Ready", status, lastTransitionTime: new Date() }];
+                cluster.add("Deployment/tenant", "crashing", "w1", {
+                    status: { conditions, containerStatuses: [{ restartCount: 9 }] },
+                });
+                assert.deepEqual(
+                    (await cluster.ports.pods.faults(["w1"])).map(({ ready }) => ready),
+                    [0],
+                );
             });
-            assert.deepEqual(
-                (await cluster.ports.pods.faults(["w1"])).map(({ ready }) => ready),
-                [0],
-            );
-        });
 
         for (const policy of ["block", "skip", "force"])
             it(`warns about a DaemonSet that was never ready, with --policy ${policy}`, async () => {

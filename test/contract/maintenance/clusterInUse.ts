@@ -156,8 +156,8 @@ export class ClusterInUse {
         if (pod?.uid !== preconditions.uid) return refusal(404, `pods "${name}" not found`);
         const budget = method === "POST" && this.budgets.find((each) => each.selects(pod) && this.allowed(each) === 0);
         if (budget)
-            return refusal(429, `The disruption budget ${budget.name} needs more healthy pods`, [
-                { reason: "DisruptionBudget" },
+            return refusal(429, "Cannot evict pod", [
+                { reason: "DisruptionBudget", message: `The disruption budget ${budget.name} needs more healthy pods` },
             ]);
         if (dryRun) return { body: {} };
         this.removed.push({
