@@ -11,6 +11,7 @@ let environment: Environment | undefined;
 
 /** Loaded at first use: most commands evaluate nothing. */
 function cel(): Environment {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
     const library = require("@marcbachmann/cel-js") as typeof import("@marcbachmann/cel-js");
     return (environment ??= VARIABLES.reduce(
         (known, name) => known.registerVariable(name, "map"),
