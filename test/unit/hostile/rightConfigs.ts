@@ -62,6 +62,19 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         registries: [
             { host: "docker.io", mirrors: ["https://cache.example.org"], ca: testAuthority().pem, username: "puller" },
         ],
+        healthChecks: [
+            {
+                name: "db",
+                apiVersion: "apps/v1",
+                kind: "StatefulSet",
+                namespace: "shop",
+                objectName: "db",
+                selector: { app: "db" },
+                expression: 'status.phase == "Ready"',
+                updateField: "status.lastChecked",
+                timeout: "10m",
+            },
+        ],
         pools: [
             {
                 name: "gpu",

@@ -9,6 +9,9 @@ const OTHERS = /[^"'`#\\{}[\]]/g;
 /** In a unit systemd also puts something else in place of `%n` and `$NAME`, and `;` begins another command. */
 const OTHERS_IN_UNIT = /[^"'`#\\{}[\]%$;]/g;
 
+/** A health check's expression may be any text, as long as it is one JSON string. */
+const EXPRESSION = /"expression": ?"(\\.|[^"\\\n])*"/g;
+
 const known = new Map<string, string>();
 
 /**
@@ -45,7 +48,7 @@ function fileStructure({ path, content }: HostFile): unknown {
     // A field of kubelet's may be any text.
     if (path.endsWith("/kubelet/settings.conf")) return valueStructure(parse(content, { version: "1.1" }));
     if (!/\.(yaml|json)$/.test(path)) return linesOf(content);
-    return parseAllDocuments(content, { version: "1.1" }).map((document) => {
+    return parseAllDocuments(content.replace(EXPRESSION, '"expression": ""'), { version: "1.1" }).map((document) => {
         if (document.errors.length > 0) throw document.errors[0]!;
         const isFile = (text: string) => text.replace(CERTIFICATE, "").includes("\n");
         return valueStructure(document.toJS(), (text) => (isFile(text) ? linesOf(text) : "text"));
