@@ -225,7 +225,7 @@ function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInven
 
 /**
  * Names of the nodes, and of the hosts of etcd, that no finished `up` has recorded, or that are another machine since then:
- * installed anew, they have another host key. A worker that is out of service joins when it returns.
+ * reinstalled, they have another host key. A worker that is out of service joins when it returns.
  */
 export function joiningHosts(config: ClusterConfig, recorded: ClusterInventory | undefined): ReadonlySet<string> {
     const formed = formedCluster(recorded);

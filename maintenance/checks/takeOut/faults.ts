@@ -3,7 +3,7 @@ import { ownerKey } from "../../cluster/ownerTurns";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, type Check, stays } from "../check";
 
-/** Without a baseline, what a host's drain or its way back waits for is there before, or the wait would be in vain (TRAPS 32, 64). */
+/** Without a baseline, every pod that a host will wait for must be ready beforehand (TRAPS 32, 64). */
 export const waitsCanEnd: Check<TakeOutFacts> = {
     name: "waits-can-end",
     title: "the pods that a host waits for are ready",
