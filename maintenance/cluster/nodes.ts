@@ -1,8 +1,7 @@
-/** MetalLB and cloud controllers ignore a cordon, and obey this label. Its value tells a run's from a user's. */
-export const EXCLUSION = {
-    label: "node.kubernetes.io/exclude-from-external-load-balancers",
-    value: "quorate",
-} as const;
+import { EXCLUSION_LABEL } from "../../model/drainLabel";
+
+/** The label that a run sets. Its value tells a run's from a user's. */
+export const EXCLUSION = { label: EXCLUSION_LABEL, value: "quorate" } as const;
 
 /** CPU in thousandths, memory in bytes. */
 export interface Resources {

@@ -69,6 +69,8 @@ export interface BudgetView {
     readonly isManaged?: true;
     /** Uids of the pods that it selects. */
     readonly pods: readonly string[];
+    /** One of them that is on a node and is not ready, and so counts against it. */
+    readonly unready?: Pick<EvictablePod, "name" | "node">;
 }
 
 /**
@@ -98,6 +100,12 @@ export interface PodObstacle {
     readonly next: string;
     /** Equal for pods of which one is told for all: a DaemonSet has one on each of hundreds of nodes. */
     readonly kin?: string | undefined;
+}
+
+/** Returns a test for the pods that, according to these obstacles, can run only on their node. */
+export function boundTest(obstacles: readonly PodObstacle[]): (pod: PodIdentity) => boolean {
+    const bound = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+    return ({ namespace, name }) => bound.has(`${namespace}/${name}`);
 }
 
 /** What the API tells of pods that would have to move. */

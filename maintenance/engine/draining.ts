@@ -51,15 +51,16 @@ export function selectedHosts(
     names: readonly string[],
     roles: readonly InventoryHost["role"][],
 ): InventoryHost[] {
-    return inventory.hosts.filter(
-        ({ name, role }) =>
-            (names.length === 0 || names.includes(name)) && (roles.length === 0 || roles.includes(role)),
-    );
+    return inventory.hosts.filter(({ name, role }) => selects(names, name) && selects(roles, role));
+}
+
+function selects<T>(selection: readonly T[], value: T): boolean {
+    return selection.length === 0 || selection.includes(value);
 }
 
 /** Tells the workers that `--host` and `--role` select. */
 export function isSelectedWorker({ host, role }: DrainRequest): (worker: { readonly name: string }) => boolean {
-    return ({ name }) => (host.length === 0 || host.includes(name)) && (role.length === 0 || role.includes("worker"));
+    return ({ name }) => selects(host, name) && selects(role, "worker");
 }
 
 /** Takes a node out of ingress rotation and drains it. */

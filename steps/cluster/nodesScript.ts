@@ -1,4 +1,5 @@
 import { type ClusterConfig, type HostConfig, ingressHosts } from "../../model/clusterConfig";
+import { EXCLUSION_LABEL } from "../../model/drainLabel";
 import { nodesInService, outOfServiceNames } from "../../model/hosts";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { controlPlaneTaints, taintText } from "../controlPlane/kubeadmConfig";
@@ -11,7 +12,6 @@ import { yamlDocuments } from "../yaml";
 export const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 
 const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
-const EXCLUSION_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers";
 const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";
 
 /** `kubeadm join` owns the label, too, so applying without it is not enough. Any other value is a run's or the operator's. */

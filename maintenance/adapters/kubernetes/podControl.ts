@@ -87,16 +87,22 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
     return items.map(({ metadata, spec, status }) => {
         const namespace = metadata?.namespace ?? "";
         const isSelected = labelTest(spec?.selector ?? {});
+        const selected = (podsOf.get(namespace) ?? []).filter((pod) => isSelected(pod.metadata?.labels ?? {}));
+        const unready = selected.find(isUnready);
         return {
             namespace,
             name: metadata?.name ?? "",
             disruptionsAllowed: status?.disruptionsAllowed ?? 0,
             ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
-            pods: (podsOf.get(namespace) ?? [])
-                .filter((pod) => isSelected(pod.metadata?.labels ?? {}))
-                .map((pod) => pod.metadata?.uid ?? ""),
+            pods: selected.map((pod) => pod.metadata?.uid ?? ""),
+            ...(unready && { unready: { name: unready.metadata?.name ?? "", node: unready.spec?.nodeName ?? "" } }),
         };
     });
+}
+
+function isUnready(pod: Pod): boolean {
+    const isLeaving = isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined;
+    return pod.spec?.nodeName !== undefined && !isLeaving && !serves(pod);
 }
 
 /**

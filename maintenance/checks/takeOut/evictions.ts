@@ -30,7 +30,7 @@ export const podsCanMove: Check<PodFacts> = {
         ...view.blocked
             .filter(({ pod }) => !stays(view, pod.node))
             .filter((each) => isRefused(each, view))
-            .map(blocked),
+            .map((each) => blocked(each, view)),
         ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)).map(hindered),
         ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ],
@@ -83,7 +83,7 @@ export const evictionsAfterCordon: Check<PodFacts> = {
             .filter((each) => !stays(view, each.pod.node) && !isRefused(each, view))
             .map((each) =>
                 against(
-                    blocked(each).found,
+                    blocked(each, view).found,
                     "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
                 ),
             ),
@@ -160,13 +160,21 @@ export const podsAreLost: Check<TakeOutFacts> = {
     },
 };
 
-function blocked({ pod: { namespace, name, node, serves }, budget, reason }: BlockedPod): Finding {
-    const pod = `pod ${namespace}/${name} on ${node}`;
-    if (budget === "") return against(`${pod} cannot be evicted (${reason})`, remedy(reason));
-    const next = serves
-        ? "run more replicas, or let the PDB allow one disruption"
-        : "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
-    return against(`PodDisruptionBudget ${budget} blocks ${pod} (${reason})`, next);
+function blocked({ pod, budget, reason }: BlockedPod, view: PodFacts): Finding {
+    const which = `pod ${pod.namespace}/${pod.name} on ${pod.node}`;
+    if (budget === "") return against(`${which} cannot be evicted (${reason})`, remedy(reason));
+    return against(`PodDisruptionBudget ${budget} blocks ${which} (${reason})`, budgetRemedy(pod, view));
+}
+
+function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
+    if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
+    const unready = budgets.find((budget) => budget.unready && budget.pods.includes(uid))?.unready;
+    if (unready === undefined) return "run more replicas, or let the PDB allow one disruption";
+    const cause = `pod ${unready.name} on ${unready.node} is not ready and counts against the PDB`;
+    if (nodes.some(({ name, ready }) => ready && name === unready.node))
+        return `${cause}: fix it, or run more replicas`;
+    // Kubernetes does the same once the pod's toleration of an unreachable node has expired.
+    return `${cause}: its node is down, so have it replaced with \`kubectl delete pod --wait=false -n ${namespace} ${unready.name}\``;
 }
 
 function hindered({ pod, node, why, next }: PodObstacle): Finding {

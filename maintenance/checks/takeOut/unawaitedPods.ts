@@ -1,7 +1,7 @@
 import { groupBy } from "../../../model/groupBy";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod } from "../../cluster/pods";
+import { boundTest, type EvictablePod } from "../../cluster/pods";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, stays, type Check, type Finding } from "../check";
 
@@ -16,13 +16,13 @@ export const unawaitedPods: Check<TakeOutFacts> = {
 
     findings(view) {
         const kept = new Set(view.budgets.flatMap((budget) => budget.pods));
-        const bound = new Set(view.obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+        const isBound = boundTest(view.obstacles);
         const unawaited = view.pods.filter(
-            ({ namespace, name, uid, node, owner }) =>
-                kindToAwait(owner) === undefined &&
-                !owner.startsWith("Job/") &&
-                (owner === "" || !(kept.has(uid) || bound.has(`${namespace}/${name}`))) &&
-                !stays(view, node),
+            (pod) =>
+                kindToAwait(pod.owner) === undefined &&
+                !pod.owner.startsWith("Job/") &&
+                (pod.owner === "" || !(kept.has(pod.uid) || isBound(pod))) &&
+                !stays(view, pod.node),
         );
         return [...groupBy(unawaited, ownerKey).values()].map(ofOneOwner);
     },

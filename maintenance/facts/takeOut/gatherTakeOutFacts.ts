@@ -6,7 +6,7 @@ import { DeadlineError, until } from "../../base/until";
 import type { TakeOutFacts } from "./takeOutFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod, PodFault } from "../../cluster/pods";
+import { boundTest, type EvictablePod, type PodFault } from "../../cluster/pods";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
 import type { Report } from "../../cluster/report";
@@ -103,9 +103,9 @@ function cordonedWorkers(inventory: ClusterInventory, nodes: readonly NodeView[]
 
 /** The pods whose replacement can be expected to become ready on another node. */
 function movablePods({ pods, obstacles, faults }: Pick<TakeOutFacts, "pods" | "obstacles" | "faults">): EvictablePod[] {
-    const bound = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+    const isBound = boundTest(obstacles);
     const broken = new Set(faults.filter(({ ready }) => ready === 0).map(({ key }) => key));
-    return pods.filter((pod) => !bound.has(`${pod.namespace}/${pod.name}`) && !broken.has(ownerKey(pod)));
+    return pods.filter((pod) => !isBound(pod) && !broken.has(ownerKey(pod)));
 }
 
 /** A node that is not Ready has no ready pod, and is reported itself. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod, PodIdentity, Workload } from "../../cluster/pods";
+import { boundTest, type EvictablePod, type PodIdentity, type Workload } from "../../cluster/pods";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
 import type { HostScope } from "../hostScope";
 
@@ -14,7 +14,7 @@ export interface WorkloadRecord extends Workload {
     readonly bound: readonly PodIdentity[];
     /** Only of a custom resource: whether a PDB selects its pods. */
     readonly hasBudget?: boolean;
-    /** Only of a custom resource: UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
+    /** UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
     readonly guarded?: readonly string[];
 }
 
@@ -28,21 +28,24 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     const pods = (await ports.pods.evictable([host.name])).filter(({ owner }) => isServingOwner(owner));
     if (pods.length === 0) return;
     const before = baseline?.ready ?? {};
-    const custom = new Set(pods.filter(({ owner }) => kindToAwait(owner) === undefined).map((pod) => pod.namespace));
+    const operated = pods.filter(({ owner, storage }) => storage || kindToAwait(owner) === undefined);
+    const namespaces = [...new Set(operated.map(({ namespace }) => namespace))];
     const [obstacles, faults, budgets] = await Promise.all([
         ports.pods.obstacles([host.name]),
         pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
-        Promise.all([...custom].map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
+        Promise.all(namespaces.map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
     ]);
     const now = baselineOf(faults).ready;
-    const pinned = new Set(obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod));
+    const isBound = boundTest(obstacles);
+    const exhausted = new Set(budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
     for (const [key, own] of groupBy(pods, ownerKey)) {
         const { namespace, owner } = own[0] as EvictablePod;
         const bound = own
-            .filter(({ name, serves }) => serves && pinned.has(`${namespace}/${name}`))
+            .filter((pod) => pod.serves && isBound(pod))
             .map(({ name, uid }) => ({ namespace, name, uid }));
-        const record = { namespace, owner, bound };
+        const guarded = own.filter(({ uid, storage }) => storage && exhausted.has(uid)).map(({ uid }) => uid);
+        const record = { namespace, owner, bound, guarded };
         const hasBudget = own.some(({ uid }) => budgets.some((budget) => budget.pods.includes(uid)));
         if (kindToAwait(owner) !== undefined) records.push({ ...record, readyBefore: stricter(before[key], now[key]) });
         else if (hasBudget || bound.length > 0) {
@@ -50,9 +53,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
             const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
             if (isWorse && bound.length > 0)
                 throw new Error(`${ownerLabel(record)} has ${ready} of ${ready + unready} pods ready`);
-            const exhausted = budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods));
-            const guarded = own.filter(({ uid, storage }) => storage && exhausted.includes(uid)).map(({ uid }) => uid);
-            records.push({ ...record, hasBudget, guarded, readyBefore: ready });
+            records.push({ ...record, hasBudget, readyBefore: ready });
         }
     }
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));

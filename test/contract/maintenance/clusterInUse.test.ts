@@ -32,9 +32,9 @@ describe("maintenance of a cluster that is in use", () => {
         );
 
     /** Switches over when the primary's node is cordoned and has no replica left. */
-    function database(nodes) {
+    function database(nodes, owner = "Database/db") {
         const pods = nodes.map((node, index) =>
-            cluster.add("Database/db", `db-${index}`, node, { pin: "volume", startSeconds: 20 }),
+            cluster.add(owner, `db-${index}`, node, { pin: "volume", startSeconds: 20 }),
         );
         let [primary] = pods;
         budget("primary", 0, (pod) => pod === primary);
@@ -81,13 +81,14 @@ describe("maintenance of a cluster that is in use", () => {
             assertOneAtATime();
         });
 
-        it("gives a former primary 5 s to step down after its PDB is lifted", async () => {
-            database(["w1", "w1", "w2"]);
-            const evictedAt = {};
-            cluster.webhook = ({ name }, isDryRun) => void (isDryRun || (evictedAt[name] = cluster.world.now));
-            expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
-            assert.ok(evictedAt["db-0"] - evictedAt["db-1"] >= 5000, JSON.stringify(evictedAt));
-        });
+        for (const owner of ["Database/db", "StatefulSet/db"])
+            it(`gives a former primary of ${owner} 5 s to step down after its PDB is lifted`, async () => {
+                database(["w1", "w1", "w2"], owner);
+                const evictedAt = {};
+                cluster.webhook = ({ name }, isDryRun) => void (isDryRun || (evictedAt[name] = cluster.world.now));
+                expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
+                assert.ok(evictedAt["db-0"] - evictedAt["db-1"] >= 5000, JSON.stringify(evictedAt));
+            });
 
         it("rolls the host back if the PDB still holds at the timeout", async () => {
             database(["w1"]);
@@ -372,6 +373,17 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot(), 4, [1, 0, 0]);
             expect(await cluster.resume(), 4, [1, 0, 0]);
             expect(await cluster.resume({ outOfService: ["w3"] }), 0, [1, 1, 0], /w3: skipped: it is out of service/);
+        });
+
+        it("names the worker's pod that uses up a PDB, and continues once that pod is replaced", async () => {
+            const stranded = onEach("Deployment/web", { startSeconds: 0 })[2];
+            budget("web", 1);
+            cluster.world.hosts.get("w3").upAt = Infinity;
+            const refused = await cluster.reboot({ outOfService: ["w3"] });
+            expect(refused, 4, [0, 0, 0], /pod-w3 on w3 is not ready.*kubectl delete pod --wait=false -n shop pod-w3/);
+            assert.doesNotMatch(refused.text, /more replicas/);
+            cluster.recreate(stranded);
+            expect(await cluster.reboot({ outOfService: ["w3"] }), 0, [1, 1, 0]);
         });
 
         it("excuses no control plane", async () => {

@@ -267,7 +267,13 @@ describe("pods over the Kubernetes API", () => {
     it("counts the disruptions that a budget allows, with the pods that it selects", async () => {
         const pods = await evictionRefused({ body: {} }, budget("shop", 1));
         assert.deepEqual(await pods.budgets(), [
-            { namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["uid-shop-1"] },
+            {
+                namespace: "shop",
+                name: "shop",
+                disruptionsAllowed: 1,
+                pods: ["uid-shop-1"],
+                unready: { name: "shop-1", node: "w1" },
+            },
         ]);
     });
 });

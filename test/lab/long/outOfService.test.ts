@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ensureReleaseConfig } from "../../../lab/cluster/stackConfig";
 import type { CertificateList } from "../../../maintenance/report/certificateList";
 import { healthy } from "../cluster/healthy";
+import { kubectlOk } from "../cluster/pods";
 import { assertEmptyPreview, assertNothingToUpgrade, olderCluster, releaseOf, upgrade } from "../cluster/upgraded";
 import { ClusterLab, orSkip, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
@@ -55,9 +56,13 @@ describe("a cluster with a worker that is powered off", function () {
     });
 
     it("upgrades the other hosts and their kube-proxy by a minor version, and fails no request", async () => {
-        // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDB.
-        const web = () => lab.kubectl("rollout", "status", "deployment/web", "--watch=false");
-        await untilPrinted("the application's pods on w3 to be replaced", 420_000, web, /successfully rolled out/);
+        // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDBs.
+        const plan = () => lab.quorate("upgrade", "--no-snapshot", "--dry-run");
+        for (let result = await plan(); result.status !== 0; result = await plan()) {
+            const advice = new Set(result.stderr.match(/(?<=`kubectl )delete pod [^`]+/g));
+            assert.ok(advice.size > 0, result.stderr);
+            for (const words of advice) await kubectlOk(lab, ...words.split(" "));
+        }
         await upgrade(lab, "--no-snapshot", ...underLoad(RATE.light));
         for (const host of OTHERS) {
             assert.equal(await releaseOf(lab, host), "current");
