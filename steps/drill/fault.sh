@@ -86,8 +86,12 @@ check() {
     case $fault in
         kill | crash | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
         disk)
-            ! systemd-detect-virt --quiet --container || [ "$(findmnt -no FSROOT --mountpoint "$directory")" = / ] ||
+            [ "$(findmnt -no FSROOT --mountpoint "$directory")" != / ] || return 0
+            if systemd-detect-virt --quiet --container; then
                 echo "it is a container, and other hosts may share the file system of $directory"
+            elif [ "$fills_shared_disk" = false ]; then
+                echo "$directory shares its file system with other data; to fill it anyway, run quorate drill disk-full"
+            fi
             ;;
     esac
 }

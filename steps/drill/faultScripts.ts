@@ -14,6 +14,8 @@ export interface Fault {
     readonly servers?: readonly string[];
     /** The systemd units that are killed, hang or are stopped. */
     readonly units?: readonly string[];
+    /** `disk` may fill a file system that holds more than etcd's data. */
+    readonly fillsSharedDisk?: true;
 }
 
 /** A fault takes effect this long after {@link injectScript} has returned. */
@@ -28,7 +30,7 @@ const PLACE = { unit: `${FAULT_UNIT}.service`, state: "/run/quorate-drill" };
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Prints why the host cannot have this fault; nothing if it can. Changes nothing. */
-export function faultScript({ kind, servers = [], units = [] }: Fault, address: string): string {
+export function faultScript({ kind, servers = [], units = [], fillsSharedDisk }: Fault, address: string): string {
     const settings = {
         fault: kind,
         servers: servers.join("|"),
@@ -36,6 +38,7 @@ export function faultScript({ kind, servers = [], units = [] }: Fault, address: 
         address,
         port: PORTS.etcdPeer,
         directory: "/var/lib/etcd",
+        fills_shared_disk: fillsSharedDisk ?? false,
         state: PLACE.state,
         delay: FAULT_DELAY.wholeSeconds,
     };

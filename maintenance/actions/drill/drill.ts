@@ -53,7 +53,13 @@ export function drillsNamed(names: readonly string[]): readonly Drill[] {
     const message = "is not a drill; list them with `quorate drill --list`";
     const problems = unknown.map((path) => ({ path, message }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
-    return names.length === 0 ? DRILLS : [...new Set(names)].flatMap((name) => DRILLS.filter((d) => d.name === name));
+    if (names.length === 0) return DRILLS;
+    return [...new Set(names)].flatMap((name) => DRILLS.filter((drill) => drill.name === name)).map(asNamed);
+}
+
+/** Only an operator who names the drill has its fault fill the root file system. */
+function asNamed(drill: Drill): Drill {
+    return drill.fault.kind === "disk" ? { ...drill, fault: { ...drill.fault, fillsSharedDisk: true } } : drill;
 }
 
 /**
