@@ -101,8 +101,31 @@ roll_back() {
 $said}"
 }
 
+# is_dispensable: another API server is ready, or this one is not.
+is_dispensable() {
+    local other
+    for other in "${other_servers[@]}"; do ! api_ready "$other" || return 0; done
+    ! local_api_ready
+}
+
+# The operator's word that these settings repair the other API servers.
+restart_anyway=/run/quorate-restart-anyway
+
+# A control plane that has only just joined serves nobody yet, and those that follow it have not joined.
+refuse_last_server() {
+    local deadline=$((SECONDS + settling))
+    [[ -e $kubernetes/quorate/formed && ${#other_servers[@]} -gt 0 && ! -e $restart_anyway ]] || return 0
+    ! is_pending "control plane joined" || return 0
+    until is_dispensable; do
+        [ $SECONDS -lt $deadline ] ||
+            refuse "this is the only API server that is ready, so its settings were not applied; bring back one of ${other_servers[*]} first. If this change is the repair, accept an API outage: run \`touch $restart_anyway\` on $name, then pulumi up again"
+        sleep 1
+    done
+}
+
 apply_settings() {
     local component
+    refuse_last_server
     keep_manifests
     note_manifests
     write_manifests
@@ -118,5 +141,5 @@ apply_settings() {
     upload_configuration
     printf '%s\n' "$configuration" >"$kubernetes/quorate/applied"
     rm -rf "$previous"
-    rm -f "$applying"
+    rm -f "$applying" $restart_anyway
 }

@@ -112,6 +112,9 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
             address: host.address,
             endpoint: `${config.endpoint.address}:${config.endpoint.port}`,
             ...membershipSettings(config),
+            other_servers: hostsWithRole(config, "control-plane")
+                .filter(({ name }) => name !== host.name)
+                .map(({ address }) => address),
             // A recovery has API servers leave out lost members: they ask them again when others are there in their place.
             ...(isExternal(config) && { machines: machines(etcdHosts(config)) }),
             configuration: configurationHash(config, host),

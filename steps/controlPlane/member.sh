@@ -4,9 +4,8 @@
 kubernetes=/etc/kubernetes
 open_private
 
-local_api_ready() {
-    curl --fail --silent --show-error --max-time 2 --cacert $kubernetes/pki/ca.crt "https://$address:6443/readyz"
-}
+api_ready() { curl --fail --silent --show-error --max-time 2 --cacert $kubernetes/pki/ca.crt "https://$1:6443/readyz"; }
+local_api_ready() { api_ready "$address"; }
 
 # as_admin COMMAND...: kubectl or kubeadm as an administrator of this join only; the cluster's CA is on this host.
 as_admin() {

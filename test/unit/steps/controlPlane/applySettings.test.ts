@@ -134,6 +134,34 @@ describe("changed settings of a member", () => {
         assert.deepEqual(host().changes(renderFound(config, cp1)), []);
     });
 
+    describe("while the other API servers are down", () => {
+        const script = renderMember(config, cp1);
+        const attempt = () => host().step({ ...script, settings: { ...script.settings, settling: 1 } });
+
+        beforeEach(() => {
+            prepare(host(), { "kube-apiserver": "new" });
+            host().fake("curl", "[[ $* != *10.89.0.2[23]:6443* ]]");
+        });
+
+        it("are refused, until the operator says that they are the repair", () => {
+            const { code, stderr } = attempt();
+            assert.deepEqual([code, host().read(`${MANIFESTS}/kube-apiserver.yaml`)], [1, "old\n"]);
+            const [, advice] = /only API server that is ready.*`(touch \S+)`/.exec(stderr) ?? assert.fail(stderr);
+            host().run(advice);
+            assert.equal(attempt().code, 0);
+            assert.equal(running(host(), "kube-apiserver"), "new\n");
+            assert.equal(host().exists(advice.split(" ")[1]), false);
+        });
+
+        it("are applied if this one is down, too", () => {
+            host().fake(
+                "curl",
+                `[[ $* != *10.89.0.2[23]:6443* ]] && grep -q new ${host().at("/running/kube-apiserver")}`,
+            );
+            assert.equal(attempt().code, 0);
+        });
+    });
+
     describe("with which a component crashes", () => {
         beforeEach(() => {
             prepare(host(), { "kube-scheduler": "wrong", "kube-apiserver": "new" });
