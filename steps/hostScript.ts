@@ -25,6 +25,8 @@ export interface HostScript {
     /** Names the step in logs on the host: `prepare`, `load-balancer`. */
     readonly step: string;
     readonly settings?: ShellSettings;
+    /** Bash, run before the files are replaced. */
+    readonly prelude?: string;
     readonly files?: readonly HostFile[];
     /** Bash, run after the files are in place. */
     readonly body: string;
@@ -82,6 +84,7 @@ export function renderHostScript(script: HostScript, owner?: Owner): string {
         ...(script.alone ? [] : [functionsOf(script), `begin ${script.step}${whose}`]),
         ...renderSettings({ ...script.settings, ...(script.hasBaseline && { has_baseline: true }) }),
         ...(script.usesRelease || script.files?.some(({ isVersioned }) => isVersioned) ? [RELEASE_LIBRARY] : []),
+        ...(script.prelude === undefined ? [] : [script.prelude.trimEnd()]),
         ...(script.files ?? []).map(renderFile),
         script.body.trimEnd(),
         ...(script.alone ? [] : [script.output === "own" ? "settle" : "finish"]),

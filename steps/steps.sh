@@ -103,10 +103,10 @@ declares() {
     printf '%s\n' "$*" >>"$baseline/$step.new"
 }
 
-# keep_copy FILE PATH: FILE is what PATH has to hold from now on. Any step that writes it updates the copy.
+# keep_copy PATH: it has to stay as it is now. Any step that writes it updates the copy.
 keep_copy() {
-    local copy=$baseline/files$2
-    declares file "$2"
+    local copy=$baseline/files$1
+    declares file "$1"
     [ -n "${has_baseline-}" ] || [ -e "$copy" ] || return 0
     mkdir -p "${copy%/*}"
     cp -p "$1" "$copy.new"
@@ -145,20 +145,56 @@ finish() {
 # settle: nothing is pending any more; the last thing that a step does.
 settle() { rm -f "$pending"; }
 
-# put_file MODE PATH: makes PATH hold standard input, atomically, and remembers it for the reset.
+# put_file MODE PATH [FILTER...]: makes PATH hold standard input, atomically, and remembers it for the reset. As with dpkg's
+# configuration files, an edit by hand is kept while the input equals the baseline, and is otherwise saved first. FILTER makes the
+# changes that quorate itself has made to the file since then.
 put_file() {
-    local mode=$1 path=$2 staged
+    local mode=$1 path=$2 copy=$baseline/files$2 staged
+    shift 2
     staged=$(staged_beside "$path")
     mkdir -p "${path%/*}"
     rm -f "$staged"
     (umask 077; cat >"$staged") || refuse "could not write $staged; see whether the disk is full: df ${path%/*}"
     chmod "$mode" "$staged"
-    keep_copy "$staged" "$path"
-    if [ -f "$path" ] && cmp -s "$staged" "$path" && [ "$(stat -c %a "$path")" = "$(stat -c %a "$staged")" ]; then
-        rm -f "$staged"
-        return
+    if [[ ! -f $path ]] || ! is_same "$staged" "$path"; then
+        if [[ -f $path && -f $copy ]] && ! is_same "$path" "$copy" "$@"; then
+            # After an interruption, the difference may be this step's own.
+            if keeps_edits && ! is_pending "$path" && is_same "$staged" "$copy" "$@" && "${@:-cat}" <"$path" | cmp -s - "$path"; then
+                rm "$staged"
+                declares file "$path"
+                keep_edit "$path"
+                return
+            fi
+            save_edit "$path" "$path" "$path"
+        fi
+        put_staged "$path"
     fi
-    put_staged "$path"
+    rm -f "$staged"
+    keep_copy "$path"
+}
+
+# is_same FILE FILE [FILTER...]: in content and mode.
+is_same() {
+    local filter=("${@:3}")
+    [ "$(stat -L -c %a "$1")" = "$(stat -L -c %a "$2")" ] || return 1
+    cmp -s "$1" "$2" || { [ $# -gt 2 ] && cmp -s <("${filter[@]}" <"$1") <("${filter[@]}" <"$2"); }
+}
+
+# `quorate reconcile` sets QUORATE_REVERT to the directory for its copies.
+keeps_edits() { [ -z "${QUORATE_REVERT-}" ]; }
+
+# keep_edit NAME
+keep_edit() {
+    echo "$(hostname): warning: $1 was edited by hand and is kept; quorate diff shows the edit, and quorate reconcile reverts it" >&4
+}
+
+# save_edit NAME FILE PATH: copies FILE to PATH below a new directory of /var/lib/quorate/edits.
+save_edit() {
+    local saved=${QUORATE_REVERT:-/var/lib/quorate/edits/$(date -u +%Y%m%dT%H%M%SZ)}$3
+    (umask 077; mkdir -p "${saved%/*}")
+    cp -p --backup=numbered "$2" "$saved" || refuse "could not save your edit of $1; check whether the disk is full: df /var/lib/quorate"
+    sync -d "$saved"
+    echo "$(hostname): warning: $1 was edited by hand and is replaced; it is saved as $saved, so that you can move the edit into the stack's configuration or repeat it" | tee -a "$log" >&4
 }
 
 # staged_beside PATH: where its new content lies before it is moved into place. Hidden: readers of whole folders skip it.

@@ -25,5 +25,6 @@ export interface Comparison {
 export interface DriftControl {
     /** Never throws: an unreachable host is unknown. */
     compare(host: string): Promise<Comparison>;
-    repair(host: string, drift: readonly Drift[], report: Report): Promise<void>;
+    /** @returns the paths on the host at which it has saved the edits that it reverted */
+    repair(host: string, drift: readonly Drift[], report: Report): Promise<readonly string[]>;
 }

@@ -2,6 +2,9 @@
 # podSubnet.sh and rebuild_pod_network.
 set -euo pipefail
 baseline=/var/lib/quorate/baseline
+# Where edits are saved. The steps revert edits only if it is set (steps.sh).
+QUORATE_REVERT=/var/lib/quorate/edits/$(date -u +%Y%m%dT%H%M%SZ)
+export QUORATE_REVERT
 
 # The step `found` could bootstrap a cluster, so only its files, and the manifests made from them, are restored.
 restore_control_plane() {
@@ -33,6 +36,11 @@ restore_control_plane() {
 
 # install_restored PATH: kubelet ignores hidden files among the manifests.
 install_restored() {
+    if [ -f "$1" ] && ! cmp -s "$1" "${1%/*}/.restored"; then
+        (umask 077; mkdir -p "$QUORATE_REVERT${1%/*}")
+        cp -p "$1" "$QUORATE_REVERT$1"
+        sync -d "$QUORATE_REVERT$1"
+    fi
     sync "${1%/*}/.restored"
     mv -f "${1%/*}/.restored" "$1"
 }
@@ -60,3 +68,4 @@ for step in "${steps[@]}"; do
     esac
 done
 for unit in "${units[@]}"; do timeout 180 systemctl enable --now --quiet "$unit"; done
+[ ! -d "$QUORATE_REVERT" ] || find "$QUORATE_REVERT" -type f -printf 'saved %p\n'

@@ -1,11 +1,6 @@
-# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs steps.sh.
+# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs applyObjects.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
-# Nodes join meanwhile: a balancer may take this API server for dead for a moment and cut the connection.
-apply() {
-    wait_for 120 "the add-ons to be applied" kubectl apply --request-timeout=30s --server-side --force-conflicts --field-manager=quorate -f "$1"
-    declares objects "$1"
-}
-apply "$manifest"
+apply_objects "$manifest"
 
 # find_foreign FILE: notes the objects of this manifest that exist, but are not quorate's.
 foreign=/run/quorate-foreign
@@ -24,11 +19,11 @@ for item in "${enabled[@]}"; do
     elif [ -z "$(limited 60 ctr -n k8s.io images ls -q "name==$image")" ]; then
         why="the bundle or mirror has no $image. Add it"
     else
-        apply "$file"
+        apply_objects "$file"
         continue
     fi
     # A restore applies the files that are here.
-    rm -f "$file"
+    rm -f "$file"{,.applied}
     [[ " ${required[*]} " != *" $name "* ]] || refuse "$name cannot be installed: $why, or set $key: false"
     echo "$(hostname): warning: $name was not installed: $why and set $key: true, or set $key: false" >&4
 done
@@ -36,7 +31,7 @@ rm -f $foreign
 
 # The APIService goes first: without a backend, it would break API discovery.
 for name in "${disabled[@]}"; do
-    rm -f "${manifest%.yaml}-$name.yaml"
+    rm -f "${manifest%.yaml}-$name.yaml"{,.applied}
     wait_for 120 "$name to be deleted" kubectl delete --request-timeout=30s --namespace kube-system --wait=false -l "$addon_label=$name" \
         apiservices,deployments,daemonsets,poddisruptionbudgets,services,rolebindings,clusterrolebindings,clusterroles,serviceaccounts
 done

@@ -37,6 +37,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
             // Reruns the step when the operator has followed its warning.
             required: enabled.flatMap(({ name, isExplicit }) => (isExplicit ? [name] : [])),
         },
+        prelude: loadScript(__dirname, "keepApplied.sh"),
         files: [
             { path: manifest, mode: "0600", content: yamlDocuments(objects), isVersioned: true },
             ...enabled.map(({ name }) => ({
@@ -45,6 +46,6 @@ export function renderAddons(config: ClusterConfig): HostScript {
                 content: yamlDocuments(OBJECTS[name](config, imageOf(name))),
             })),
         ],
-        body: loadScript(__dirname, "addons.sh"),
+        body: loadScript(__dirname, "applyObjects.sh") + loadScript(__dirname, "addons.sh"),
     };
 }

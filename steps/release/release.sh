@@ -23,7 +23,7 @@ with_release() {
 put_versioned() {
     local text
     text=$(with_release "$active_release")
-    put_file "$@" <<<"$text"
+    put_file "$@" with_release "$active_release" <<<"$text"
 }
 
 # recorded_release: turns kubeadm's ClusterConfiguration on standard input into the lines of a release that it determines.

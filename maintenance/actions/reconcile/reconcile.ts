@@ -128,12 +128,11 @@ const repair: Phase<Scope> = {
     name: "repair",
     purpose: "change",
     title: ({ host }) => `run the steps of \`pulumi up\` that have drifted on ${host.name}`,
-    run: ({ host, ports, settings, progress }) =>
-        ports.drift.repair(
-            host.name,
-            settings.drift.filter((drift) => drift.host === host.name),
-            (line) => progress.report(line),
-        ),
+    async run({ host, ports, settings, progress }) {
+        const drift = settings.drift.filter((each) => each.host === host.name);
+        const copies = await ports.drift.repair(host.name, drift, (line) => progress.report(line));
+        for (const copy of copies) progress.warn(`a reverted edit is saved as ${copy}`);
+    },
 };
 
 const verify: Phase<Scope> = {

@@ -3,6 +3,8 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Comparison, Drift, DriftControl } from "../../cluster/drift";
+import { runDetached } from "../ssh/detachedStep";
+import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
@@ -12,18 +14,20 @@ const REPAIR_DEADLINE = Duration.parse("45m");
 
 /** Over SSH. */
 export function openDriftControl(remote: Remote, inventory: ClusterInventory): DriftControl {
-    const { run, change } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
+    const { run } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
     return {
         compare: (host) =>
             run(host, COMPARE, "comparing it with its baseline").then(
                 (output) => parseComparison(host, output),
                 (error: unknown) => ({ drift: [], unknown: [errorLine(error)] }),
             ),
-        repair(host, drift, report) {
+        async repair(host, drift, report) {
             const steps = drift.flatMap(({ step }) => step ?? []);
             const units = drift.filter(({ kind }) => kind === "unit").map(({ name }) => name);
             const step = { unit: "quorate-reconcile", what: "repairing its drift", deadline: REPAIR_DEADLINE };
-            return change(host, { ...step, script: reconcileScript(steps, units) }, report);
+            const script = reconcileScript(steps, units);
+            const output = await runDetached(remote, inventoryHost(inventory, host), { ...step, script }, { report });
+            return output.match(/(?<=^saved ).+/gm) ?? [];
         },
     };
 }

@@ -36,7 +36,7 @@ describe("a host's comparison with its baseline", () => {
         ]);
     });
 
-    it("shows a missing file and another mode until the step runs again", () => {
+    it("shows a missing file and another mode until the step reverts them", () => {
         apply();
         rmSync(host().at("/etc/open.conf"));
         host().write("/etc/secret.conf", files[1].content, 0o666);
@@ -44,7 +44,7 @@ describe("a host's comparison with its baseline", () => {
             ["/etc/open.conf", "is missing"],
             ["/etc/secret.conf", "has mode 666, expected 600"],
         ]);
-        apply();
+        apply({ settings: { QUORATE_REVERT: "/var/lib/quorate/edits/now" } });
         assert.deepEqual(drift(), []);
     });
 

@@ -29,15 +29,16 @@ describe("quorate reconcile", () => {
                 repaired.push(host);
                 drifted.delete(host);
                 world.hosts.get(host).readyAt = 0;
+                return [`/edits/${host}.conf`];
             },
         };
-        const { io } = fakeIo({ environment: { XDG_STATE_HOME: state } });
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
         const never = () => Promise.reject(new Error("not observed"));
         const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
         const cluster = { inventory, ports: () => ports, drift: () => drift, laneSources: () => sources };
         const reconcile = () => run(reconcileJob(cluster, io), { io, stop: new StopRequest() });
         const breakHost = (host) => (world.hosts.get(host).readyAt = Infinity);
-        return { reconcile, repaired, drift, breakHost, world };
+        return { reconcile, repaired, drift, breakHost, world, printed };
     }
 
     it("repairs hosts that are out of service first, and control planes last", async () => {
@@ -76,6 +77,7 @@ describe("quorate reconcile", () => {
         all.drift.repair = async (host) => {
             await repair(host);
             if (host === "cp1") all.world.hosts.get("cp2").ingressReadyAt = 0;
+            return [];
         };
         return { ...all, keepIngressDown: () => (all.drift.repair = repair) };
     }
@@ -96,9 +98,15 @@ describe("quorate reconcile", () => {
         await assert.rejects(unrepaired.reconcile(), /ingress-http\/cp2 is down/);
     });
 
+    it("names the copy of each edit that it reverts", async () => {
+        const { reconcile, printed } = setUp("w1");
+        await reconcile();
+        assert.match(printed().out + printed().err, /w1: .*a reverted edit is saved as \/edits\/w1.conf/);
+    });
+
     it("stops at a host whose drift is still there after its repair", async () => {
         const { reconcile, repaired, drift } = setUp("w1", "w2");
-        drift.repair = async (host) => void repaired.push(host);
+        drift.repair = async (host) => (repaired.push(host), []);
         await assert.rejects(reconcile(), /a\.conf was edited, also after the repair/);
         assert.deepEqual(repaired, ["w1"]);
     });

@@ -1,0 +1,55 @@
+# Applies a manifest server-side, and treats objects that were edited by hand as put_file treats files. Needs steps.sh.
+scratch=/run/quorate-objects
+owned=(--request-timeout=30s --server-side --force-conflicts --field-manager=quorate)
+
+# select_objects MANIFEST only|except KIND/NAME...: prints those documents of a manifest that quorate has rendered.
+select_objects() {
+    awk -v only="$([ "$2" = only ] && echo 1 || echo 0)" -v names=" ${*:3} " '
+        function emit() {
+            if (text != "" && (index(names, " " kind "/" name " ") > 0) == only) printf "%s%s", count++ ? "---\n" : "", text
+            text = ""
+        }
+        $0 == "---" { emit(); next }
+        { text = text $0 "\n" }
+        /^[a-z]/ { section = $1 }
+        /^kind: / { kind = $2 }
+        /^  name: / && section == "metadata:" { name = $2 }
+        END { emit() }' "$1"
+}
+
+# find_edited MANIFEST: lists the objects that exist and differ from it. kubectl names its files GROUP.VERSION.KIND.NAMESPACE.NAME.
+find_edited() {
+    kubectl diff "${owned[@]}" -f "$1" >$scratch/diff || { [ $? = 1 ] && [ -s $scratch/diff ]; } || return 1
+    sed -nE -e 's|^diff -u -N .*[/.]v[[:alnum:]]+\.([A-Z][[:alnum:]]*)\.[^.]*\.([^ ]+)$|\1/\2|' -e T \
+        -e 'h; n; n; n; /^@@ -0,0 /!{x;p}' $scratch/diff >$scratch/edited
+}
+
+# read_object MANIFEST KIND/NAME
+read_object() {
+    select_objects "$1" only "$2" >$scratch/object.yaml
+    kubectl get --request-timeout=30s -o yaml -f $scratch/object.yaml >$scratch/live.yaml
+}
+
+# apply_objects MANIFEST: MANIFEST.applied is what was applied before. Without that, an object that differs is saved and replaced.
+apply_objects() {
+    local applied=$1.applied object edited=() kept=()
+    [ -s "$applied" ] || applied=$1
+    rm -rf $scratch
+    mkdir -m 0700 $scratch
+    wait_for 120 "the add-ons to be compared with the cluster" find_edited "$applied"
+    mapfile -t edited <$scratch/edited
+    for object in "${edited[@]}"; do
+        if keeps_edits && [[ $applied != "$1" && $(select_objects "$applied" only "$object") == "$(select_objects "$1" only "$object")" ]]; then
+            kept+=("$object")
+            keep_edit "$object"
+        else
+            wait_for 120 "$object to be read" read_object "$applied" "$object"
+            save_edit "$object" $scratch/live.yaml "/$object.yaml"
+        fi
+    done
+    select_objects "$1" except "${kept[@]}" >"$scratch/${1##*/}"
+    # Nodes join meanwhile: a load balancer may take this API server for dead for a moment, and close the connection.
+    [ ! -s "$scratch/${1##*/}" ] || wait_for 120 "the add-ons to be applied" kubectl apply "${owned[@]}" -f "$scratch/${1##*/}"
+    declares objects "$1"
+    rm -rf $scratch "$1.applied"
+}
