@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
+import { checkArguments } from "./checkArguments";
 import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
 import { completionCommand } from "./commands/completionCommand";
@@ -38,6 +39,7 @@ export function program(io: Io): Command {
     const quorate = new Command("quorate")
         .description("Maintains highly available Kubernetes clusters that `pulumi up` has created.")
         .version(version)
+        .enablePositionalOptions()
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
@@ -80,7 +82,9 @@ export async function run(args: readonly string[], given: Io): Promise<number> {
     const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
     let code: number = EXIT.ok;
     try {
-        await program({ ...io, exit: (status) => (code = status) }).parseAsync(args, { from: "user" });
+        const quorate = program({ ...io, exit: (status) => (code = status) });
+        checkArguments(quorate, args);
+        await quorate.parseAsync(args, { from: "user" });
         return code;
     } catch (error) {
         const message = messageOf(error);

@@ -1,0 +1,57 @@
+import type { Command, Option } from "commander";
+
+const VERSION_FLAG = /^(-V|--version)(=|$)/;
+const HELP_FLAGS = ["-h", "--help"];
+const ABOUT_VERSION =
+    "--version only prints the version of quorate; to select a Kubernetes version, set `versions.kubernetes` in the stack file";
+
+/**
+ * Catches two mistakes that commander would accept: an option that takes the next option for its value, as with an unset shell
+ * variable, and `--version` after a command.
+ * @throws CommanderError after it has printed a usage error, or the version if `--version` is the last word
+ */
+export function checkArguments(quorate: Command, args: readonly string[]): void {
+    const { command, words } = selectCommand(quorate, args);
+    if (command === quorate) return;
+    for (const [index, word] of words.entries()) {
+        if (word === "--") return;
+        const next = words[index + 1];
+        if (VERSION_FLAG.test(word)) {
+            if (next !== undefined || word.includes("=")) command.error(`error: ${ABOUT_VERSION}`);
+            quorate.configureOutput().writeErr?.(`quorate: warning: the command was not run: ${ABOUT_VERSION}\n`);
+            quorate.parse([word], { from: "user" });
+        }
+        const option = optionAwaitingValue(command, word);
+        const flag = next === undefined ? undefined : flagOf(command, next);
+        if (option !== undefined && flag !== undefined) {
+            const remedy = `to use it as the value, write ${option.long}=${flag}`;
+            command.error(`error: option '${option.flags}' argument missing: '${flag}' is an option; ${remedy}`);
+        }
+    }
+}
+
+/** The innermost command that the words name, and the words after its name. */
+function selectCommand(command: Command, words: readonly string[]): { command: Command; words: readonly string[] } {
+    const subcommand = command.commands.find((each) => each.name() === words[0]);
+    return subcommand === undefined ? { command, words } : selectCommand(subcommand, words.slice(1));
+}
+
+function findOption(command: Command, flag: string): Option | undefined {
+    return command.options.find(({ short, long }) => flag === short || flag === long);
+}
+
+/** The option that takes the next word as its value; it may be the last of a group such as `-Rf`. */
+function optionAwaitingValue(command: Command, word: string): Option | undefined {
+    const option = findOption(command, word);
+    if (option !== undefined) return option.required ? option : undefined;
+    const first = findOption(command, word.slice(0, 2));
+    return first?.required === false ? optionAwaitingValue(command, `-${word.slice(2)}`) : undefined;
+}
+
+/** The flag, without its value, if the word is an option of the command: `--yes`, `--stack=prod`, `-ojson`. */
+function flagOf(command: Command, word: string): string | undefined {
+    const [flag = ""] = word.split("=");
+    if (findOption(command, flag) !== undefined || HELP_FLAGS.includes(flag) || VERSION_FLAG.test(flag)) return flag;
+    const short = findOption(command, word.slice(0, 2));
+    return short?.argChoices?.includes(word.slice(2)) ? short.short : undefined;
+}

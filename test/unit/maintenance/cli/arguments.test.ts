@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import type { Command } from "commander";
+import { EXIT } from "../../../../maintenance/base/exitCodes";
+import { checkArguments } from "../../../../maintenance/cli/checkArguments";
+import { program, run } from "../../../../maintenance/cli/main";
+import { fakeIo } from "../../../fakes/fakeIo";
+
+const NO_CLUSTER = /--outputs or --stack: one is needed/;
+
+async function quorate(...args: string[]): Promise<{ code: number; out: string; err: string }> {
+    const { io, printed } = fakeIo();
+    const code = await run(args, io);
+    return { code, ...printed() };
+}
+
+/** Every command below this one, with the words that lead to it. */
+function commandsOf(parent: Command, path: readonly string[] = []): { words: string[]; command: Command }[] {
+    return parent.commands.flatMap((command) => {
+        const words = [...path, command.name()];
+        return [{ words, command }, ...commandsOf(command, words)];
+    });
+}
+
+const flagsOf = (options: Command["options"]) =>
+    options.flatMap(({ short, long }) => [short, long]).filter((flag) => flag !== undefined);
+
+describe("--version after a command", () => {
+    it("is refused when more follows, and names versions.kubernetes", async () => {
+        const lines = [
+            ...commandsOf(program(fakeIo().io)).map(({ words }) => [...words, "--version", "v1.37.1"]),
+            ["upgrade", "--version", "v1.37.1", "--yes"],
+            ["upgrade", "--yes", "--version=v1.37.1"],
+            ["upgrade", "-V", "v1.37.1"],
+            ["upgrade", "--version", "--yes"],
+        ];
+        for (const args of lines) {
+            const { code, out, err } = await quorate(...args);
+            assert.deepEqual({ code, out }, { code: EXIT.usage, out: "" }, args.join(" "));
+            assert.match(err, /versions\.kubernetes/);
+        }
+    });
+
+    it("prints the version as the last word, with a warning", async () => {
+        const version = (await quorate("--version")).out;
+        for (const args of [
+            ["status", "--version"],
+            ["certs", "-V"],
+            ["upgrade", "--yes", "--version"],
+        ]) {
+            const { code, out, err } = await quorate(...args);
+            assert.deepEqual({ code, out }, { code: EXIT.ok, out: version });
+            assert.match(err, /^quorate: warning: the command was not run.*versions\.kubernetes/);
+        }
+    });
+
+    it("is not found in the value of another option", async () => {
+        assert.match((await quorate("snapshot", "create", "--label", "-Very-old")).err, NO_CLUSTER);
+    });
+});
+
+describe("an option whose value is missing, as with an unset variable", () => {
+    it("does not take the next option for its value", async () => {
+        for (const [args, message] of [
+            [["drill", "--junit", "--dry-run", "--yes"], /'--junit <file>' argument missing: '--dry-run' is an option/],
+            [["doctor", "--bundle", "--timeout=5s"], /'--bundle <file>' argument missing: '--timeout' is an option/],
+            [["doctor", "--bundle", "-ojson"], /'--bundle <file>' argument missing: '-o' is an option/],
+            [["import", "-Rf", "--dry-run"], /'-f, --filename <path>' argument missing/],
+        ] as const) {
+            const { code, err } = await quorate(...args);
+            assert.equal(code, EXIT.usage);
+            assert.match(err, message);
+        }
+    });
+
+    it("is refused for every pair of options of every command", () => {
+        const root = program(fakeIo().io);
+        let pairs = 0;
+        for (const { words, command } of commandsOf(root)) {
+            for (const flag of flagsOf(command.options.filter(({ required }) => required))) {
+                for (const next of [...flagsOf(command.options), "--help", "-h", "--version"]) {
+                    const args = [...words, flag, next];
+                    assert.throws(() => checkArguments(root, args), /argument missing/, args.join(" "));
+                    pairs++;
+                }
+            }
+        }
+        assert.ok(pairs > 1000, String(pairs));
+    });
+
+    it("accepts other values with a dash, an option after =, and anything after --", async () => {
+        for (const args of [
+            ["snapshot", "create", "--label", "-old"],
+            ["snapshot", "create", "--label", "--before"],
+            ["snapshot", "create", "--label=--json"],
+            ["status", "--identity", "-"],
+            ["drill", "--junit=--dry-run", "--dry-run"],
+            ["reboot", "--", "--stack", "--version", "--yes"],
+        ]) {
+            assert.match((await quorate(...args)).err, NO_CLUSTER, args.join(" "));
+        }
+    });
+});
