@@ -67,9 +67,17 @@ export function program(io: Io): Command {
         command
             .exitOverride()
             .showHelpAfterError("(run with --help for all options)")
-            .configureOutput({ writeOut, writeErr });
+            .configureOutput({ writeOut, writeErr, outputError: (text) => writeErr(withoutSecrets(text)) });
     }
     return quorate;
+}
+
+/** Removes from commander's errors the values that may hold a secret: URLs, and the value of an unknown option. */
+function withoutSecrets(error: string): string {
+    return error
+        .replace(/^(error: option '[^']*<url>' argument) '.*'(?= is invalid\.)/s, "$1")
+        .replace(/^(error: option '[^']*<url>' value) '.*'(?= from env )/s, "$1")
+        .replace(/^(error: unknown option '[^'=\s]*[=\s]).*'/s, "$1...'");
 }
 
 function withSubcommands(command: Command): Command[] {

@@ -1,3 +1,4 @@
+import { unescape } from "node:querystring";
 import { errorLine } from "../base/errorLine";
 
 const TIMEOUT_MILLISECONDS = 5000;
@@ -13,9 +14,10 @@ export interface Notice {
 /** POSTs a notice as JSON. Failures are warnings: a run must not depend on who listens. */
 export async function notify(url: string, notice: Notice, warn: (line: string) => void): Promise<void> {
     try {
-        const answer = await fetch(url, {
+        const { target, headers } = withBasicAuthentication(url);
+        const answer = await fetch(target, {
             method: "POST",
-            headers: { "content-type": "application/json" },
+            headers: { ...headers, "content-type": "application/json" },
             body: JSON.stringify(notice),
             signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
         });
@@ -23,4 +25,14 @@ export async function notify(url: string, notice: Notice, warn: (line: string) =
     } catch (error) {
         warn(`the webhook did not respond (${errorLine(error)}); the notice "${notice.text}" is lost`);
     }
+}
+
+/** Moves a URL's user and password into a header: fetch rejects such a URL, with an error that quotes it. */
+function withBasicAuthentication(url: string): { target: URL; headers: Record<string, string> } {
+    const target = new URL(url);
+    const credentials = `${target.username}:${target.password}`;
+    if (credentials === ":") return { target, headers: {} };
+    target.username = "";
+    target.password = "";
+    return { target, headers: { authorization: `Basic ${Buffer.from(unescape(credentials)).toString("base64")}` } };
 }

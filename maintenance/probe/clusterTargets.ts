@@ -101,8 +101,9 @@ function directly(name: string, { backendRate }: ProbePlan) {
 function questionOf(text: string, host: string | undefined): Question {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url === undefined || !/^https?:$/.test(url.protocol)) {
+        // The text may hold a password or a token.
         throw new ConfigError("command line", [
-            { path: "--ingress-url", message: `${text} is not a valid URL; use for example http://10.89.0.10/` },
+            { path: "--ingress-url", message: "is not a valid URL; use for example http://10.89.0.10/" },
         ]);
     }
     const secure = url.protocol === "https:";

@@ -100,3 +100,35 @@ describe("an option whose value is missing, as with an unset variable", () => {
         }
     });
 });
+
+describe("a usage error", () => {
+    const URL = "https://hooks.example.org/s3cret";
+    afterEach(() => delete process.env.QUORATE_NOTIFY);
+
+    async function assertHidden(args: readonly string[], message: RegExp): Promise<void> {
+        const { code, out, err } = await quorate(...args);
+        assert.equal(code, EXIT.usage);
+        assert.doesNotMatch(out + err, /s3cret/);
+        assert.match(err, message);
+    }
+
+    it("does not repeat an invalid URL", async () => {
+        for (const value of ["hooks.example.org/s3cret", "a' is invalid. 's3cret", "a\ns3cret"]) {
+            await assertHidden(["reboot", "--notify", value], /'--notify <url>' argument is invalid\. expected/);
+        }
+        process.env.QUORATE_NOTIFY = "hooks.example.org/s3cret";
+        await assertHidden(["drill"], /'--notify <url>' value from env 'QUORATE_NOTIFY' is invalid\. expected/);
+    });
+
+    it("does not repeat the value of an unknown or misplaced option", async () => {
+        await assertHidden(["reboot", `--notfy=${URL}`], /unknown option '--notfy=\.\.\.'/);
+        await assertHidden(["status", `--notify=${URL}`], /unknown option '--notify=\.\.\.'/);
+        await assertHidden([`--notify=${URL}`, "reboot"], /unknown option '--notify=\.\.\.'/);
+        await assertHidden(["reboot", `--hook-before curl '${URL}'`], /unknown option '--hook-before \.\.\.'/);
+        await assertHidden(["reboot", "--timeout", `--notify=${URL}`], /argument missing/);
+    });
+
+    it("still suggests a similar option", async () => {
+        assert.match((await quorate("reboot", "--notfy", URL)).err, /option '--notfy'\n\(Did you mean --notify\?\)/);
+    });
+});

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { restoreJob } from "../../../../maintenance/actions/restore/restore";
-import type { Notice } from "../../../../maintenance/engine/notify";
+import { type Notice, notify } from "../../../../maintenance/engine/notify";
 import { type EtcdFate, EtcdWorld, failing, SNAPSHOT } from "./simulation/etcdWorld";
 
 /** What a webhook receives after the notice of a restore's start. */
@@ -41,5 +41,23 @@ describe("the webhook of a run that takes the host lock", () => {
 
     it("is notified why it has stopped", async () => {
         assert.match(await noticesOf(failing(/^settle/)), /^stopped: .*it failed/);
+    });
+});
+
+describe("a webhook with a user and password in its URL", () => {
+    it("gets them as basic authentication, and no warning shows them", async () => {
+        const received: unknown[] = [];
+        const server = createServer((request, response) => {
+            received.push([request.url, request.headers.authorization]);
+            response.writeHead(500).end();
+        });
+        await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+        const url = `http://robot:s3cret%40@127.0.0.1:${(server.address() as AddressInfo).port}/hook?key=s3cret`;
+        const warnings: string[] = [];
+        await notify(url, { cluster: "c", runId: "r", state: "started", text: "t" }, (line) => warnings.push(line));
+        server.closeAllConnections();
+        server.close();
+        assert.deepEqual(warnings, ['the webhook responded with 500; the notice "t" may be lost']);
+        assert.deepEqual(received, [["/hook?key=s3cret", `Basic ${btoa("robot:s3cret@")}`]]);
     });
 });

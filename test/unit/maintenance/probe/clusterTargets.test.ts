@@ -62,11 +62,11 @@ describe("what is probed", () => {
         );
     });
 
-    for (const text of ["10.89.0.10", "ftp://10.89.0.10/", ""]) {
-        it(`is refused for the address "${text}"`, () => {
+    for (const text of ["10.89.0.10", "ftp://10.89.0.10/", "shop.test/?token=s3cret", ""]) {
+        it(`is refused for the address "${text}", which the error does not repeat`, () => {
             assert.throws(
                 () => ingressTargets(INVENTORY, { ...PLAN, ingressUrl: text }),
-                /--ingress-url: .* is not a valid URL/,
+                /--ingress-url: is not a valid URL/,
             );
         });
     }
