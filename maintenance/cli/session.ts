@@ -19,6 +19,7 @@ import { accessTo } from "./clusterAccess";
 import { outputsSource, sshIdentity } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { withHosts } from "./hostsOfCluster";
+import { withPoolHosts } from "./poolSelection";
 import { startProber } from "./proberProcess";
 import type { RunOptions, SessionOptions } from "./options/runOptions";
 import { refuseUnknownHosts } from "../engine/rolling";
@@ -92,7 +93,7 @@ export async function rebootCluster(
     options: RebootRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(actions.rebootJob(cluster, options, io), sessionOf(options, io));
+    return run(actions.rebootJob(cluster, withPoolHosts(options, cluster.inventory), io), sessionOf(options, io));
 }
 
 /** `quorate upgrade`; returns the exit status. */
@@ -101,7 +102,7 @@ export function upgradeCluster(
     options: UpgradeRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(actions.upgradeJob(cluster, options, io), sessionOf(options, io));
+    return run(actions.upgradeJob(cluster, withPoolHosts(options, cluster.inventory), io), sessionOf(options, io));
 }
 
 /** `quorate certs renew`; returns the exit status. */
@@ -110,8 +111,9 @@ export async function renewCerts(
     options: CertsRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    refuseUnknownHosts(options.host, cluster.inventory);
-    if (await actions.needsExpiredRenewal(cluster, options.host))
-        return run(actions.expiredCertificatesJob(cluster, options), sessionOf({ ...options, probe: false }, io));
-    return run(actions.certsJob(cluster, options, io), sessionOf(options, io));
+    const request = withPoolHosts(options, cluster.inventory);
+    refuseUnknownHosts(request.host, cluster.inventory);
+    if (await actions.needsExpiredRenewal(cluster, request.host))
+        return run(actions.expiredCertificatesJob(cluster, request), sessionOf({ ...options, probe: false }, io));
+    return run(actions.certsJob(cluster, request, io), sessionOf(options, io));
 }

@@ -1,15 +1,25 @@
 import { Command, Option } from "commander";
 import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
 import type { Io } from "../../base/io";
+import { addFormatOptions, type ClusterOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
+import { oneOf } from "../options/optionValues";
 
 /** Options of `quorate bundle create` and `quorate bundle list`. */
 export interface BundleOptions {
     readonly stack: string;
     readonly cwd: string;
     readonly arch: Architecture;
-    readonly json?: boolean;
 }
+
+/** Options of `quorate bundle list`. */
+export type BundleListOptions = BundleOptions & Pick<ClusterOptions, "format" | "json">;
+
+/** The architectures as `uname -m` prints them. */
+const MACHINE_NAMES = new Map<string, Architecture>([
+    ["x86_64", "amd64"],
+    ["aarch64", "arm64"],
+]);
 
 const implementation = (): typeof import("./runBundle") => require("./runBundle") as typeof import("./runBundle");
 
@@ -28,11 +38,10 @@ export function bundleCommand(io: Io): Command {
         "after",
         examples(create, [["bundle-1.36 --stack prod --arch arm64", "a bundle for arm64 hosts"]]),
     );
-    const list = withStack(new Command("list"))
+    const list = addFormatOptions(withStack(new Command("list")))
         .summary("list the files and images that a mirror must hold")
         .description("Lists each file with its checksum and each image with its digest, and its path on a mirror.")
-        .option("--json", "print JSON")
-        .action((options: BundleOptions) => implementation().runList(options, io));
+        .action((options: BundleListOptions) => implementation().runList(options, io));
     list.addHelpText("after", examples(list, [["--stack prod", "what a mirror for amd64 hosts must hold"]]));
     const verify = new Command("verify")
         .summary("check a bundle's files against its checksums")
@@ -59,5 +68,10 @@ function withStack(command: Command): Command {
                 .default(process.cwd(), "the current directory")
                 .env("QUORATE_CWD"),
         )
-        .addOption(new Option("--arch <name>", "the hosts' CPU architecture").choices(ARCHITECTURES).default("amd64"));
+        .addOption(
+            new Option("--arch <name>", "the hosts' CPU architecture, by this name or as `uname -m` prints it")
+                .choices(ARCHITECTURES)
+                .argParser((text) => oneOf(ARCHITECTURES, MACHINE_NAMES.get(text) ?? text))
+                .default("amd64"),
+        );
 }

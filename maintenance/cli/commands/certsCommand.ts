@@ -9,6 +9,7 @@ import {
     addHostArguments,
     hostOption,
     NEW_RUN_OPTIONS,
+    poolOption,
     RUN_OPTIONS,
     type RunOptions,
     takeOverOption,
@@ -48,6 +49,7 @@ function renewCommand(io: Io): Command {
     [
         ...inGroup("Which hosts:", [
             hostOption(),
+            poolOption(),
             outOfServiceOption(),
             durationOption(
                 "--within <duration>",

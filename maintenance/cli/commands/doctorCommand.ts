@@ -2,11 +2,25 @@ import { Argument, Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
+import { oneOf } from "../options/optionValues";
 
 /** Options of `quorate doctor`. */
 export interface DoctorOptions extends ClusterOptions {
     readonly namespace?: string;
     readonly bundle?: string;
+}
+
+const KINDS = ["pod", "node", "service"];
+const SHORT_NAMES = new Map([
+    ["po", "pod"],
+    ["no", "node"],
+    ["svc", "service"],
+]);
+
+/** The first argument: a kind, and a name if it has the form KIND/NAME. */
+interface Subject {
+    readonly kind: string;
+    readonly name: string | undefined;
 }
 
 /** `quorate doctor`: from a symptom to its cause. */
@@ -17,7 +31,12 @@ export function doctorCommand(io: Io): Command {
             "Inspects pods, Services, nodes, events and the hosts themselves, and reports causes before their symptoms, each with its evidence and the next command. Changes nothing.\nExits with 0 if it finds nothing, and 4 otherwise.",
         )
         .addArgument(
-            new Argument("[kind]", "what to examine (default: everything)").choices(["pod", "node", "service"]),
+            new Argument(
+                "[kind]",
+                "what to examine, also as KIND/NAME or by kubectl's short name (default: everything)",
+            )
+                .choices(KINDS)
+                .argParser(parseSubject),
         )
         .argument("[name]", "its name, or NAMESPACE/NAME");
     addClusterOptions(command, { meaning: "timeout of each query", value: "10s" });
@@ -33,8 +52,20 @@ export function doctorCommand(io: Io): Command {
             ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],
         ]),
     );
-    return command.action(async (kind: string | undefined, name: string | undefined, options: DoctorOptions) => {
+    return command.action(async (subject: Subject | undefined, name: string | undefined, options: DoctorOptions) => {
+        if (subject?.name !== undefined && name !== undefined)
+            command.error("error: too many arguments for 'doctor'; write KIND NAME or KIND/NAME");
         const { runDoctor } = require("./runDoctor") as typeof import("./runDoctor");
-        io.exit(await runDoctor(kind, name, options, io));
+        io.exit(await runDoctor(subject?.kind, subject?.name ?? name, options, io));
     });
+}
+
+/** Accepts a kind as kubectl does: singular, plural or short, in any case. @throws InvalidArgumentError */
+function parseSubject(text: string): Subject {
+    const [written = "", ...name] = text.split("/");
+    const kind = written.toLowerCase();
+    return {
+        kind: oneOf(KINDS, SHORT_NAMES.get(kind) ?? kind.replace(/s$/, "")),
+        name: name.length === 0 ? undefined : name.join("/"),
+    };
 }

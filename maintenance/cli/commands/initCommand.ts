@@ -48,7 +48,7 @@ export function initCommand(io: Io): Command {
         new Option("--cwd <dir>", "directory of the Pulumi project")
             .default(process.cwd(), "the current directory")
             .env("QUORATE_CWD"),
-        new Option("--yes", "do not prompt, and accept the host key fingerprints").default(false),
+        new Option("-y, --yes", "do not prompt, and accept the host key fingerprints").default(false),
         new Option("--replace", "overwrite a cluster that the file already defines").default(false),
     ]).forEach((option) => command.addOption(option));
     command.addHelpText(

@@ -73,7 +73,7 @@ const OPTIONS: readonly Option[] = [
     new Option("--no-api", "do not probe the API; needs no kubeconfig"),
     rateOption("--api-rate <number>", "API reads and writes per second", 8),
     rateOption("--backend-rate <number>", "direct requests per second to each backend server", 1),
-    new Option("--namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default(
+    new Option("-n, --namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default(
         "default",
     ),
     limitOption("--duration <duration>", "how long to probe (default: until stopped)"),

@@ -4,11 +4,12 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { addHostArguments, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+import { addHostArguments, NEW_RUN_OPTIONS, poolOption, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
 
 const REBOOT_OPTIONS: readonly Option[] = [
     ...inGroup("Which hosts:", [
         ...selectionOptions(),
+        poolOption(),
         new Option("--only-required", "only hosts whose packages or kernel require a reboot").default(false),
     ]),
     ...NEW_RUN_OPTIONS,

@@ -7,7 +7,8 @@ import type { Io } from "../../base/io";
 import { bundleFiles, bundleImages, readBundleSpec } from "../../bundle/bundleContents";
 import { createBundle, verifyBundle } from "../../bundle/bundleDirectory";
 import { dataText } from "../../report/dataText";
-import type { BundleOptions } from "./bundleCommand";
+import { dataFormat } from "../options/commonOptions";
+import type { BundleListOptions, BundleOptions } from "./bundleCommand";
 
 /** `quorate bundle create`. */
 export async function runCreate(directory: string, { cwd, stack, arch }: BundleOptions, io: Io): Promise<void> {
@@ -18,7 +19,7 @@ export async function runCreate(directory: string, { cwd, stack, arch }: BundleO
 }
 
 /** `quorate bundle list`. */
-export function runList({ cwd, stack, arch, json }: BundleOptions, io: Io): void {
+export function runList({ cwd, stack, arch, ...output }: BundleListOptions, io: Io): void {
     // What a mirror is filled from is never the mirror itself.
     const { artifacts, ...rest } = readBundleSpec(cwd, stack);
     const { checksums, digests } = artifacts;
@@ -29,7 +30,8 @@ export function runList({ cwd, stack, arch, json }: BundleOptions, io: Io): void
         ...files.map(({ url, mirrorPath, sha256 }) => `file ${url} ${mirrorPath} ${sha256}`),
         ...pulled.map(({ source, mirrorPath }) => `image ${source} ${mirrorPath}`),
     ];
-    io.stdout.write(json ? dataText({ files, images: pulled }, "json") : `${lines.join("\n")}\n`);
+    const format = dataFormat(output);
+    io.stdout.write(format ? dataText({ files, images: pulled }, format) : `${lines.join("\n")}\n`);
 }
 
 /** `quorate bundle verify`. */

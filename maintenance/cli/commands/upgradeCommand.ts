@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { addHostArguments, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+import { addHostArguments, NEW_RUN_OPTIONS, poolOption, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
 
 const WHAT: readonly Option[] = [
     new Option("--packages <scope>", "also install these updates of the operating system, with apt or dnf").choices([
@@ -30,7 +30,7 @@ export function upgradeCommand(io: Io): Command {
     const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);
     [
         ...inGroup("What to upgrade:", WHAT),
-        ...inGroup("Which hosts:", selectionOptions()),
+        ...inGroup("Which hosts:", [...selectionOptions(), poolOption()]),
         ...NEW_RUN_OPTIONS,
         ...drainOptions(policy),
         ...RUN_OPTIONS,

@@ -20,6 +20,7 @@ export type SessionOptions = ChangeOptions & Partial<RunOptions>;
 
 /** Options of rolling runs. */
 export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
+    readonly pool?: readonly string[];
     readonly notify?: string;
     readonly probe: boolean;
     readonly probeIngress?: string;
@@ -52,7 +53,7 @@ export function notifyOption(): Option {
 
 /** `--yes` */
 export function yesOption(): Option {
-    return new Option("--yes", "do not ask for confirmation; implied without a terminal, and by -o").default(false);
+    return new Option("-y, --yes", "do not ask for confirmation; implied without a terminal, and by -o").default(false);
 }
 
 /** `--take-over` */
@@ -120,6 +121,11 @@ export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
 /** `--host`, for everything that goes from host to host. */
 export function hostOption(): Option {
     return listOption("--host <name...>", "only these hosts, separated by commas or spaces", "all");
+}
+
+/** `--pool`, for a command with {@link hostOption}. */
+export function poolOption(): Option {
+    return listOption("--pool <name...>", "only workers of these pools, separated by commas or spaces", "all");
 }
 
 /** Lets a command with {@link hostOption} take hosts as arguments, too: `quorate reboot w1`. */

@@ -153,6 +153,14 @@ describe("quorate bundle", () => {
         );
     });
 
+    it("lists the same data with -o as with --json", async () => {
+        writeStack({ versions: { kubernetes: "v1.36.3" } });
+        const data = JSON.parse((await bundle("list", "--json")).stdout);
+        assert.ok(data.files.length > 0);
+        assert.deepEqual(JSON.parse((await bundle("list", "-o", "json")).stdout), data);
+        assert.match((await bundle("list", "-o", "yaml")).stdout, /^files:\n/);
+    });
+
     it("refuses an additional image that kubelet would not find under its reference", async () => {
         const images = ["nginx:1.27", "docker.io/nginx:1.27", "ghcr.io/a/b"].map((reference) => ({
             name: "a",

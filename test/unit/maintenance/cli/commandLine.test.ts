@@ -168,6 +168,44 @@ describe("the habits of kubectl and k0sctl", () => {
         assert.match((await quorate("status", "--output", "wide")).err, /Allowed choices are json, yaml/);
     });
 
+    it("-y is --yes", () => {
+        for (const words of ["upgrade", "reboot", "drill", "init", "resume", "restore", "etcd defrag"]) {
+            assert.equal(optionsOf(...words.split(" "), "-y").yes, true, words);
+        }
+    });
+
+    it("-n is --namespace", () => {
+        assert.equal(optionsOf("probe", "-n", "shop").namespace, "shop");
+    });
+
+    it("--arch takes the output of uname -m", async () => {
+        const arch = (name: string) => optionsOf("bundle", "list", "--stack", "prod", "--arch", name).arch;
+        assert.deepEqual(["x86_64", "aarch64", "amd64", "arm64"].map(arch), ["amd64", "arm64", "amd64", "arm64"]);
+        assert.match((await quorate("bundle", "list", "--arch", "i686")).err, /Allowed choices are amd64, arm64/);
+    });
+
+    it("hosts can be selected by pool", () => {
+        for (const words of [["upgrade"], ["reboot"], ["certs", "renew"]]) {
+            assert.deepEqual(optionsOf(...words, "--pool", "gpu,default").pool, ["gpu", "default"]);
+        }
+    });
+
+    it("doctor takes kubectl's names of kinds, and KIND/NAME", async () => {
+        for (const [line, message] of [
+            ["svc web", /one is needed/],
+            ["pod/web-0", /one is needed/],
+            ["Services/web -n shop", /one is needed/],
+            ["no w1", /one is needed/],
+            ["svc", /service: needs a name/],
+            ["nodes/w1 -n shop", /--namespace: needs `pod NAME`/],
+            ["po/shop/web-0 -n other", /contradicts shop\/web-0/],
+            ["pod/web-0 web-1", /too many arguments/],
+            ["deploy/web", /Allowed choices are pod, node, service/],
+        ] as const) {
+            assert.match((await quorate("doctor", ...line.split(" "))).err, message, line);
+        }
+    });
+
     it("lists have commas or spaces", async () => {
         assert.deepEqual(optionsOf("reboot", "--role", "worker,etcd").role, ["worker", "etcd"]);
         assert.deepEqual(optionsOf("reboot", "--host", "w1,", "w2", "--host", "w3").host, ["w1", "w2", "w3"]);
