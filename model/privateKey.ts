@@ -24,6 +24,6 @@ export function privateKeyProblem(text: string): string | undefined {
     const message = parsed?.message ?? "";
     if (/passphrase/i.test(message)) return "is protected by a passphrase";
     if (/private key type: sk-/.test(message))
-        return "belongs to a hardware security key, which only the SSH agent can use";
+        return "belongs to a hardware security key, which quorate does not support, even in the SSH agent";
     return CAUSES.find(([looks]) => looks.test(text.trim()))?.[1] ?? "is not an SSH private key";
 }
