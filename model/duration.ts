@@ -67,6 +67,11 @@ export class Duration {
     }
 }
 
+/** Whether Go's `time.ParseDuration` reads a text. It has no unit above hours. */
+export function isGoDuration(text: string): boolean {
+    return /^[-+]?(0|((\d+(\.\d*)?|\.\d+)([nuµμm]?s|m|h))+)$/.test(text);
+}
+
 function millisecondsOf(unit: string): number {
     return UNITS.find(([names]) => new RegExp(`^(${names})$`).test(unit))?.[1] ?? NaN;
 }

@@ -133,7 +133,7 @@ export function ordinaryNetworks(config: ClusterConfig): ConfigProblem[] {
 }
 
 /** Bits of the network of pods that kube-controller-manager gives each node (--node-cidr-mask-size-ipv4, its default). */
-const NODE_PREFIX = 24;
+export const NODE_PREFIX = 24;
 /** It counts at most 2^16 nodes; kubeadm refuses what is bigger (cmd/kubeadm, ValidatePodSubnetNodeMask). */
 const WIDEST_PODS = 8;
 

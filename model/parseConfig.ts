@@ -35,8 +35,11 @@ function coercedAt(parent: unknown, [key, ...rest]: readonly PropertyKey[], expe
     return Array.isArray(parent) ? parent.with(Number(key), coerced) : { ...parent, [key]: coerced };
 }
 
-/** Never the other way round: a number has lost how it was written (`3.10`, `0644`). */
-function unquoted(value: unknown, expected: string): unknown {
+/**
+ * A quoted number or boolean as the expected type, and any other value unchanged. Never the other way round: a number has lost
+ * how it was written (`3.10`, `0644`).
+ */
+export function unquoted(value: unknown, expected: string): unknown {
     if (typeof value !== "string") return value;
     if (expected === "number" && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value)) return Number(value);
     if (expected === "boolean" && /^(true|yes|on|false|no|off)$/i.test(value)) return /^(true|yes|on)$/i.test(value);

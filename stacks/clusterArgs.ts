@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
+import { clusterWarnings } from "../model/clusterWarnings";
 import { isInService } from "../model/hosts";
 import { formedCluster } from "../steps/machines";
 import { requireCliLogin } from "./cliLogin";
@@ -30,6 +31,7 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
     if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun())
         await requireCliLogin({ ssh: config.ssh, hosts: config.hosts.filter(isInService) }, agent);
+    for (const { path, message } of clusterWarnings(config)) await pulumi.log.warn(`${path}: ${message}`);
     const notice = stagingNotice(config, recorded);
     if (notice !== undefined) await pulumi.log.warn(notice);
     for (const line of serviceNotices(config, recorded)) await pulumi.log.warn(line);

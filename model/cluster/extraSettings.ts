@@ -1,7 +1,10 @@
 import { z } from "zod";
 import type { ClusterConfig } from "../clusterConfig";
 import type { ConfigProblem } from "../configError";
+import { Duration, isGoDuration } from "../duration";
 import { problem } from "../rule";
+import { parses } from "../storedValues";
+import { typedKubeletFields } from "./kubeletFields";
 
 /** The control plane components that take extra settings, by their section of the configuration. */
 export const EXTENSIBLE = ["apiServer", "controllerManager", "scheduler", "etcd"] as const;
@@ -78,6 +81,25 @@ const OWNED_KUBELET_FIELDS: Owned = {
     "nodeLeaseDurationSeconds|nodeStatus(Update|Report)Frequency": "use failureDetection",
 };
 
+/** Lists of names. A component does not start with a space in one of them. */
+const NAME_LISTS = /^((enable|disable)-admission-plugins|authorization-mode|controllers|(tls-)?cipher-suites)$/;
+
+type Flags = Record<string, string | number | boolean>;
+
+function withTrimmedLists(flags: Flags): Flags {
+    const trimmed = (list: string): string =>
+        list
+            .split(",")
+            .map((item) => item.trim())
+            .join(",");
+    return Object.fromEntries(
+        Object.entries(flags).map(([name, value]) => [
+            name,
+            typeof value === "string" && NAME_LISTS.test(name) ? trimmed(value) : value,
+        ]),
+    );
+}
+
 /** Values that would turn off what the cluster relies on. */
 function valueProblem(name: string, value: string): string | undefined {
     const items = value.split(",");
@@ -138,6 +160,7 @@ export function extraSettingsFields(component: Extensible) {
     return {
         extraArgs: z
             .record(z.string(), flagValueSchema)
+            .overwrite(withTrimmedLists)
             .superRefine(eachEntry((name, value) => flagProblem(component, name, value)))
             .optional()
             .meta({
@@ -167,6 +190,7 @@ export function extraSettingsFields(component: Extensible) {
 /** Fields of a KubeletConfiguration. */
 export const kubeletFieldsSchema = z
     .record(z.string(), z.unknown())
+    .overwrite(typedKubeletFields)
     .superRefine(
         eachEntry((name) =>
             /^[a-z][A-Za-z0-9]*$/.test(name)
@@ -187,4 +211,20 @@ export function extraFilesExist(config: ClusterConfig): ConfigProblem[] {
             ];
         });
     });
+}
+
+/** Flag values that are probably wrong. They are passed on as written, because quorate does not know the flags' types. */
+export function flagWarnings(config: ClusterConfig): ConfigProblem[] {
+    return EXTENSIBLE.flatMap((component) =>
+        Object.entries(config[component]?.extraArgs ?? {}).flatMap(([flag, value]) => {
+            const message = valueWarning(String(value));
+            return message === undefined ? [] : [problem(`${component}.extraArgs.${flag}`, message)];
+        }),
+    );
+}
+
+function valueWarning(value: string): string | undefined {
+    if (/, | ,/.test(value)) return "has a space next to a comma, which most flags read as part of an item; remove it";
+    if (isGoDuration(value) || !parses(() => Duration.parse(value))) return undefined;
+    return `is not a duration that the component can read; write ${Duration.parse(value)}`;
 }

@@ -1,0 +1,46 @@
+import { flagWarnings } from "./cluster/extraSettings";
+import { kubeletFieldWarnings } from "./cluster/kubeletFields";
+import type { ClusterConfig } from "./clusterConfig";
+import type { ConfigProblem } from "./configError";
+import { NODE_PREFIX } from "./networkRules";
+import { type Rule, problem } from "./rule";
+
+const WARNINGS: readonly Rule[] = [kubeletSettings, poolsInUse, flagWarnings];
+
+/** What is accepted in a configuration, but probably does not do what it is meant to. */
+export function clusterWarnings(config: ClusterConfig): ConfigProblem[] {
+    return WARNINGS.flatMap((rule) => rule(config));
+}
+
+/** Without the network, gateway and broadcast addresses. */
+const POD_ADDRESSES = 2 ** (32 - NODE_PREFIX) - 3;
+
+function kubeletSettings({ kubelet, pools, network }: ClusterConfig): ConfigProblem[] {
+    const sections = [
+        ["kubelet.extraConfig", kubelet.extraConfig] as const,
+        ...pools.map((pool, index) => [`pools[${index}].kubelet`, pool.kubelet] as const),
+    ];
+    const tooMany =
+        `exceeds the ${POD_ADDRESSES} pod addresses of a node's /${NODE_PREFIX}, so further pods would be ` +
+        `scheduled but not start; write ${POD_ADDRESSES} or less`;
+    return sections.flatMap(([path, fields = {}]) => [
+        ...kubeletFieldWarnings(path, fields),
+        ...(network.mode !== "none" && Number(fields["maxPods"]) > POD_ADDRESSES
+            ? [problem(`${path}.maxPods`, tooMany)]
+            : []),
+    ]);
+}
+
+function poolsInUse({ hosts, pools }: ClusterConfig): ConfigProblem[] {
+    const used = new Set(hosts.filter(({ role }) => role === "worker").map(({ pool = "default" }) => pool));
+    return pools.flatMap(({ name }, index) =>
+        used.has(name)
+            ? []
+            : [
+                  problem(
+                      `pools[${index}]`,
+                      `has no host, so it has no effect; set pool: ${name} on a worker, or remove it`,
+                  ),
+              ],
+    );
+}
