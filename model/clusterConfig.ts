@@ -11,6 +11,7 @@ import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
 import { healthChecksSchema } from "./cluster/healthChecks";
 import { hostSchema, sshSchema } from "./cluster/hosts";
+import { clusterKeyAdvice } from "./cluster/keyAdvice";
 import { networkSchema, proxySchema } from "./cluster/network";
 import { registriesSchema } from "./cluster/registries";
 import { securitySchema } from "./cluster/security";
@@ -125,7 +126,7 @@ export type Ingress = ClusterConfig["endpoint"]["ingress"][number];
  * @throws ConfigError with every problem at once, each with its key path and what to write instead
  */
 export function parseClusterConfig(input: unknown, subject = "quorate:cluster"): ClusterConfig {
-    return parseConfig(clusterSchema, input, subject);
+    return parseConfig(clusterSchema, input, subject, clusterKeyAdvice);
 }
 
 /** The rules between fields; they also look at what is right beside a field that is wrong. */

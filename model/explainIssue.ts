@@ -1,4 +1,7 @@
 import type { z } from "zod";
+import { keyPath } from "./configError";
+import type { KeyAdvice } from "./misplacedKeys";
+import { isSimilarKey } from "./similarKey";
 
 /** zod's types in the terms of a YAML file. */
 const TYPES: Readonly<Record<string, string>> = {
@@ -12,11 +15,13 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** What to write, for the problems that zod finds itself; a schema's own message comes first. Quotes no value: it may be a secret. */
-export function explainIssue(issue: z.core.$ZodRawIssue): string | undefined {
+export function explainIssue(issue: z.core.$ZodRawIssue, adviceFor: KeyAdvice): string | undefined {
     const cause = (otherwise: string) => (issue.input === undefined ? "is missing" : otherwise);
     switch (issue.code) {
-        case "unrecognized_keys":
-            return unknownKeys(issue.keys, Object.keys((issue.inst as Partial<z.ZodObject> | undefined)?.shape ?? {}));
+        case "unrecognized_keys": {
+            const known = Object.keys((issue.inst as Partial<z.ZodObject> | undefined)?.shape ?? {});
+            return unknownKeys(issue.keys, known, (key) => adviceFor(keyPath(issue.path ?? []), key));
+        }
         case "invalid_type":
             return wrongType(issue.input, issue.expected);
         case "invalid_value":
@@ -49,11 +54,15 @@ function unitOf(origin: string, count: number | bigint): string {
     return `${origin === "array" ? "item" : "character"}${count === 1 ? "" : "s"}`;
 }
 
-function unknownKeys(keys: readonly string[], known: readonly string[]): string {
-    const letters = (key: string) => key.toLowerCase().replace(/[-_]|s$/g, "");
+function unknownKeys(
+    keys: readonly string[],
+    known: readonly string[],
+    adviceFor: (key: string) => string | undefined,
+): string {
     const named = keys.map((key) => {
-        const meant = known.find((other) => letters(other) === letters(key));
-        return meant === undefined ? `"${key}"` : `"${key}" (did you mean "${meant}"?)`;
+        const meant = known.find((other) => isSimilarKey(other, key));
+        const advice = meant === undefined ? adviceFor(key) : `did you mean "${meant}"?`;
+        return advice === undefined ? `"${key}"` : `"${key}" (${advice})`;
     });
     return `unknown ${named.join(", ")}; remove it, or correct its name`;
 }

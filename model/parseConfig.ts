@@ -1,20 +1,29 @@
 import type { z } from "zod";
 import { ConfigError, keyPath } from "./configError";
 import { explainIssue } from "./explainIssue";
+import { type KeyAdvice, keyElsewhere } from "./misplacedKeys";
 
 /**
  * Reads a configuration by its schema and fills in the defaults. A quoted number or boolean is read as one, and a key that is left
  * empty counts as omitted unless it takes text. The input is not changed.
+ * @param ownAdvice for unknown keys whose place the schema does not show
  * @throws ConfigError with every problem at once, each with its key path and what to write instead
  */
-export function parseConfig<T extends z.ZodType>(schema: T, input: unknown, subject: string): z.output<T> {
-    const parsed = schema.safeParse(input, { error: explainIssue });
+export function parseConfig<T extends z.ZodType>(
+    schema: T,
+    input: unknown,
+    subject: string,
+    ownAdvice?: KeyAdvice,
+): z.output<T> {
+    const elsewhere = keyElsewhere(schema);
+    const adviceFor: KeyAdvice = (section, key) => ownAdvice?.(section, key) ?? elsewhere(section, key);
+    const parsed = schema.safeParse(input, { error: (issue) => explainIssue(issue, adviceFor) });
     if (parsed.success) return parsed.data;
     const coerced = parsed.error.issues.reduce<unknown>(
         (value, issue) => (issue.code === "invalid_type" ? coercedAt(value, issue.path, issue.expected) : value),
         input,
     );
-    if (coerced !== input) return parseConfig(schema, coerced, subject);
+    if (coerced !== input) return parseConfig(schema, coerced, subject, ownAdvice);
     const problems = parsed.error.issues.map(({ path, message }) => ({
         path: keyPath(path) || "(top level)",
         message,
