@@ -201,16 +201,27 @@ export function completeVersions(component: Component): readonly string[] {
         .map(({ versions }) => String(versions[component]));
 }
 
-/** The problem that precedes a version's missing values. It offers the newest complete release of each minor version. */
-export function incompleteVersion(versions: Versions, component: Component): ConfigProblem {
+/** The release within a version that has the suffix of a package or image, such as `1.36.3-1.1`. No upstream file has that version. */
+export function withoutPackageSuffix(versions: Versions, component: Component): string | undefined {
+    return /^([^-]+)-(?!alpha|beta|rc)/.exec(String(versions[component]))?.[1];
+}
+
+/** A version's missing values, after a problem that offers the newest complete release of each minor version. */
+export function incompleteVersion(
+    versions: Versions,
+    component: Component,
+    missing: readonly ConfigProblem[],
+): ConfigProblem[] {
+    const [path, version] = [`versions.${component}`, String(versions[component])];
+    const release = withoutPackageSuffix(versions, component);
+    if (release !== undefined)
+        return [{ path, message: `${version} has the suffix of a package or image; write ${release}` }];
     const byMinor = groupBy(completeVersions(component), (version) => version.split(".", 2).join("."));
     const offered = [...byMinor.values()].map(([newest]) => newest);
-    return {
-        path: `versions.${component}`,
-        message:
-            `quorate's catalogue lacks checksums or digests for ${String(versions[component])}; set the keys below, ` +
-            `write a version that needs none (${offered.join(", ")}), or use artifacts.source: bundle`,
-    };
+    const message =
+        `quorate's catalogue lacks checksums or digests for ${version}; set the keys below, ` +
+        `write a version that needs none (${offered.join(", ")}), or use artifacts.source: bundle`;
+    return [{ path, message }, ...missing];
 }
 
 /** The files that have a checksum neither in the catalogue nor in the configuration. */
@@ -228,13 +239,16 @@ export function releaseProblems({
     const missing = groupBy(filesWithoutChecksum(versions, checksums), ({ component }) => component);
     const files = upstreamFiles(versions);
     return [
-        ...[...missing].flatMap(([component, itsFiles]) => [
-            incompleteVersion(versions, component),
-            ...itsFiles.map(({ url, checksumUrl }) => ({
-                path: checksumKey(url),
-                message: `is missing; copy it from ${checksumUrl}`,
-            })),
-        ]),
+        ...[...missing].flatMap(([component, itsFiles]) =>
+            incompleteVersion(
+                versions,
+                component,
+                itsFiles.map(({ url, checksumUrl }) => ({
+                    path: checksumKey(url),
+                    message: `is missing; copy it from ${checksumUrl}`,
+                })),
+            ),
+        ),
         ...Object.entries(checksums).flatMap(([url, checksum]) => {
             const file = files.find((each) => each.url === url);
             const message =

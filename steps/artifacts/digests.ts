@@ -10,6 +10,7 @@ import {
     filesWithoutChecksum,
     images,
     incompleteVersion,
+    withoutPackageSuffix,
 } from "./catalogue";
 
 type Digests = Readonly<Record<string, string>>;
@@ -45,13 +46,14 @@ export function digestProblems(config: Settings): ConfigProblem[] {
     // releaseProblems reports these versions.
     const reported = filesWithoutChecksum(versions, artifacts.checksums).map(({ component }) => component);
     return [
-        ...[...groupBy(missing, ({ version }) => version)].flatMap(([component, itsImages]) => [
-            ...(reported.includes(component) ? [] : [incompleteVersion(versions, component)]),
-            ...itsImages.map(({ reference }) => ({
+        ...[...groupBy(missing, ({ version }) => version)].flatMap(([component, itsImages]) => {
+            const digests = itsImages.map(({ reference }) => ({
                 path: digestKey(reference),
                 message: `is missing; ${lookUp(reference)}`,
-            })),
-        ]),
+            }));
+            if (!reported.includes(component)) return incompleteVersion(versions, component, digests);
+            return withoutPackageSuffix(versions, component) === undefined ? digests : [];
+        }),
         ...Object.keys(artifacts.digests)
             .filter((reference) => !references.includes(reference))
             .map((reference) => ({
