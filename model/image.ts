@@ -73,8 +73,10 @@ export const imageTagSchema = z.string().regex(TAG, {
 /** A registry, and if need be a path in it, which stand in for another registry. */
 export const registrySchema = z.string().refine(isRegistry, {
     error: ({ input }) =>
-        `${JSON.stringify(input)} is not a registry; omit https:// and the trailing "/", for example ` +
-        "registry.example.org",
+        String(input).includes("@")
+            ? "contains a user or password; remove it, and add the host to `registries`, with a `username`"
+            : `${JSON.stringify(input)} is not a registry; omit https:// and the trailing "/", for example ` +
+              "registry.example.org",
 });
 
 function isRegistry(text: string): boolean {

@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import { ConfigError, keyPath } from "./configError";
+import { redactor } from "./credentials";
 import { explainIssue } from "./explainIssue";
 import { type KeyAdvice, keyElsewhere } from "./misplacedKeys";
 
@@ -7,7 +8,8 @@ import { type KeyAdvice, keyElsewhere } from "./misplacedKeys";
  * Reads a configuration by its schema and fills in the defaults. A quoted number or boolean is read as one, and a key that is left
  * empty counts as omitted unless it takes text. The input is not changed.
  * @param ownAdvice for unknown keys whose place the schema does not show
- * @throws ConfigError with every problem at once, each with its key path and what to write instead
+ * @throws ConfigError with every problem at once, each with its key path and what to write instead, and without
+ * credentials in a value that it quotes
  */
 export function parseConfig<T extends z.ZodType>(
     schema: T,
@@ -17,16 +19,25 @@ export function parseConfig<T extends z.ZodType>(
 ): z.output<T> {
     const elsewhere = keyElsewhere(schema);
     const adviceFor: KeyAdvice = (section, key) => ownAdvice?.(section, key) ?? elsewhere(section, key);
-    const parsed = schema.safeParse(input, { error: (issue) => explainIssue(issue, adviceFor) });
+    const parsed = schema.safeParse(input, { error: (issue) => explainIssue(issue, adviceFor), reportInput: true });
     if (parsed.success) return parsed.data;
     const coerced = parsed.error.issues.reduce<unknown>(
         (value, issue) => (issue.code === "invalid_type" ? coercedAt(value, issue.path, issue.expected) : value),
         input,
     );
     if (coerced !== input) return parseConfig(schema, coerced, subject, ownAdvice);
-    const problems = parsed.error.issues.map(({ path, message }) => ({
-        path: keyPath(path) || "(top level)",
-        message,
+    const { issues } = parsed.error;
+    // A rule between keys may quote the wrong value of another key.
+    const redacted = redactor(
+        issues.flatMap((issue): unknown[] => [
+            issue.input,
+            ...issue.path,
+            ...(issue.code === "unrecognized_keys" ? issue.keys : []),
+        ]),
+    );
+    const problems = issues.map(({ path, message }) => ({
+        path: redacted(keyPath(path)) || "(top level)",
+        message: redacted(message),
     }));
     throw new ConfigError(subject, problems);
 }

@@ -1,7 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type ClusterConfigInput, parseClusterConfig } from "../model/clusterConfig";
 import { ConfigError } from "../model/configError";
+import { SECRET_FILES } from "../model/cluster/extraSettings";
 import { parseRegistryPasswords, REGISTRY_PASSWORDS, type RegistryPasswords } from "../model/cluster/registries";
+import { parseSecretFiles, parseWithSecretFiles } from "../model/cluster/secretFiles";
 import { withPresetOf } from "../model/cluster/security";
 import { takesSnapshots } from "../model/cluster/snapshots";
 import { domainSchema } from "../model/fields";
@@ -20,7 +22,7 @@ export interface ClusterSettings {
 }
 
 /**
- * Reads the stack's configuration: `quorate:cluster`, and `quorate:sshPrivateKey` if the SSH agent is not to sign.
+ * Reads the stack's configuration: `quorate:cluster` with `quorate:secretFiles`, and `quorate:sshPrivateKey` if the SSH agent is not to sign.
  * @param recorded what the last `up` that finished recorded
  * @param cluster in place of `quorate:cluster`
  * @throws ConfigError with every problem at once
@@ -29,7 +31,9 @@ export function readClusterSettings(
     recorded: ClusterInventory | undefined,
     cluster?: ClusterConfigInput,
 ): ClusterSettings {
-    const parsed = parseWithRecordedDomain(withRecordedVersions(cluster ?? configuredCluster(), recorded), recorded);
+    const input = withRecordedVersions(cluster ?? configuredCluster(), recorded);
+    const secretFiles = parseSecretFiles(secretMap(pulumi.runtime.getConfig(SECRET_FILES)));
+    const parsed = parseWithSecretFiles(input, secretFiles, (whole) => parseWithRecordedDomain(whole, recorded));
     const config = withPresetOf(recorded, parsed);
     const problems = [...releaseProblems(config), ...digestProblems(config), ...rsaHostKeyProblems(config, recorded)];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
@@ -51,15 +55,18 @@ function configuredCluster(): unknown {
 export function readSnapshotSecrets(config: ClusterConfig): SnapshotSecrets | undefined {
     if (!takesSnapshots(config)) return undefined;
     // pulumi.Config would give an output, whose problems come after the first resources.
-    const text = pulumi.runtime.getConfig(SNAPSHOT_SECRETS);
-    return parseSnapshotSecrets(config.snapshots, text ? JSON.parse(text) : {});
+    return parseSnapshotSecrets(config.snapshots, secretMap(pulumi.runtime.getConfig(SNAPSHOT_SECRETS)));
 }
 
 /** `quorate:registryPasswords`, in the clear. It must become a secret of every resource. @throws ConfigError without any value */
 export function readRegistryPasswords({ registries = [] }: ClusterConfig): RegistryPasswords {
-    const text = pulumi.runtime.getConfig(REGISTRY_PASSWORDS) || "{}";
-    // JSON.parse would quote a password that was set without --path.
-    return parseRegistryPasswords(registries, parses(() => JSON.parse(text)) ? JSON.parse(text) : []);
+    return parseRegistryPasswords(registries, secretMap(pulumi.runtime.getConfig(REGISTRY_PASSWORDS)));
+}
+
+/** A secret that was set without `--path` stays text, for its schema to refuse: the error of JSON.parse would quote it. */
+function secretMap(text: string | undefined): unknown {
+    if (!text) return {};
+    return parses(() => JSON.parse(text)) ? JSON.parse(text) : text;
 }
 
 /** A default is for new clusters: one that runs keeps what it was made with where its configuration names no version. */

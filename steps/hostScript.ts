@@ -7,7 +7,7 @@ export const LIBRARY_DIRECTORY = "/usr/local/lib/quorate";
 
 const FILE_END = "QUORATE_FILE";
 
-/** A file a step puts onto its host; no secret may stand in it, because previews show it. */
+/** A file a step puts onto its host; previews show it, so only a component's `files` may hold a secret (`hasExtraFiles`). */
 export interface HostFile {
     readonly path: string;
     /** Octal permissions, for example `0644`. */

@@ -2,6 +2,7 @@ import { remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { sshLogin } from "../../model/hosts";
+import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
 import { connectionTo } from "./connection";
@@ -53,7 +54,10 @@ export function hostCommand(
 ): remote.Command {
     const { host, access, secretInput, on = "create" } = args;
     const owner = { cluster: access.cluster, host: host.name };
-    const script = pulumi.output(args.script).apply((text) => renderHostScript(text, owner));
+    const script = pulumi.output(args.script).apply((step): pulumi.Output<string> => {
+        const text = renderHostScript(step, owner);
+        return hasExtraFiles(step) ? pulumi.secret(text) : pulumi.output(text);
+    });
     return new remote.Command(
         name,
         {

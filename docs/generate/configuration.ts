@@ -89,6 +89,8 @@ const INTRODUCTION =
     "workloads](#quorateworkloads) |\n" +
     "| `quorate:sshPrivateKey` | the SSH agent | SSH private key in OpenSSH format; a secret |\n" +
     "| `quorate:registryPasswords` | none | passwords of [private registries](../guide/registries.md), by host; secrets |\n" +
+    "| `quorate:secretFiles` | none | [files with credentials](../guide/settings.md#pass-a-secret-file) for control " +
+    "plane components, by component and name; secrets |\n" +
     "| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +
     "webhook URL; secrets |\n\n" +
     "Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { EXTENSIBLE } from "../../model/cluster/extraSettings";
 import { clusterSchema } from "../../model/clusterConfig";
 import type { Later } from "../../model/later";
 import { workloadsSchema } from "../../model/workloadsConfig";
@@ -90,6 +91,15 @@ export function stackSchema(): object {
             description: "Passwords of `registries`, by host; set them with `pulumi config set --secret --path`.",
             type: "object",
             additionalProperties: ENCRYPTED,
+        },
+        "quorate:secretFiles": {
+            description:
+                "Files with credentials, by component and name; set them with `pulumi config set --secret --path`.",
+            type: "object",
+            additionalProperties: false,
+            properties: Object.fromEntries(
+                EXTENSIBLE.map((component) => [component, { type: "object", additionalProperties: ENCRYPTED }]),
+            ),
         },
         "quorate:snapshotSecrets": {
             description:

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { ClusterConfig } from "../clusterConfig";
 import type { ConfigProblem } from "../configError";
+import { withoutCredentials } from "../credentials";
 import { Duration, isGoDuration } from "../duration";
 import { problem } from "../rule";
 import { parses } from "../storedValues";
@@ -12,6 +13,9 @@ export type Extensible = (typeof EXTENSIBLE)[number];
 
 /** Where a component finds its `files`. */
 export const EXTRA_FILES = "/etc/kubernetes/extra";
+
+/** The stack's secret with further `files`, by component and name. */
+export const SECRET_FILES = "quorate:secretFiles";
 
 const MAX_FILE_KIB = 256;
 
@@ -149,9 +153,20 @@ function fileProblem(name: string, value: unknown): string | undefined {
     const content = String(value);
     if (!/^\w[\w.-]{0,99}$/.test(name)) return "is not a file name; write it without a directory, as in `policy.yaml`";
     if (Buffer.byteLength(content) > MAX_FILE_KIB * 1024) return `is larger than ${MAX_FILE_KIB} KiB`;
-    if (content.includes("\0")) return "contains a NUL character; remove it";
-    if (!/PRIVATE KEY-|client-key-data/.test(content)) return undefined;
-    return "holds a private key, which previews would show; copy the file to /etc/kubernetes/pki/extra on the hosts yourself";
+    return content.includes("\0") ? "contains a NUL character; remove it" : undefined;
+}
+
+/** The content of files, by name. */
+export const filesSchema = z
+    .record(z.string(), z.string({ error: "is not text; write the file's content as a block after `|`" }))
+    .superRefine(eachEntry(fileProblem));
+
+function privateKeyProblem(component: Extensible, name: string, content: unknown): string | undefined {
+    if (!/PRIVATE KEY-|client-key-data/.test(String(content))) return undefined;
+    return (
+        "holds a private key, which the stack file would show; remove it, and run: " +
+        `pulumi config set --stack STACK --secret --path '${SECRET_FILES}.${component}["${name}"]' < FILE`
+    );
 }
 
 /** The keys `extraArgs`, `featureGates` and `files` of a component. */
@@ -174,14 +189,13 @@ export function extraSettingsFields(component: Extensible) {
             )
             .optional()
             .meta({ description: "Feature gates, as `Name: true`.", later }),
-        files: z
-            .record(z.string(), z.string({ error: "is not text; write the file's content as a block after `|`" }))
-            .superRefine(eachEntry(fileProblem))
+        files: filesSchema
+            .superRefine(eachEntry((name, content) => privateKeyProblem(component, name, content)))
             .optional()
             .meta({
                 description:
                     `The content of files by name, up to ${MAX_FILE_KIB} KiB each. The component reads them as ` +
-                    `\`${EXTRA_FILES}/NAME\`. Previews show them, so they must not hold secrets.`,
+                    `\`${EXTRA_FILES}/NAME\`. Put a file with credentials in \`${SECRET_FILES}\` instead.`,
                 later,
             }),
     };
@@ -224,6 +238,8 @@ export function flagWarnings(config: ClusterConfig): ConfigProblem[] {
 }
 
 function valueWarning(value: string): string | undefined {
+    if (value.includes("@") && withoutCredentials(value) !== value)
+        return `appears to contain a password, which previews and the component's pod show; use a file in ${SECRET_FILES}`;
     if (/, | ,/.test(value)) return "has a space next to a comma, which most flags read as part of an item; remove it";
     if (isGoDuration(value) || !parses(() => Duration.parse(value))) return undefined;
     return `is not a duration that the component can read; write ${Duration.parse(value)}`;

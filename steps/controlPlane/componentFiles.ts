@@ -4,11 +4,13 @@ import type { OidcIssuer } from "../../model/cluster/oidc";
 import { securityOf } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { certificatesIn } from "../../model/caCertificates";
-import type { HostFile } from "../hostScript";
+import type { HostFile, HostScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 
 /** Folder on control planes with what the API server reads beside its certificates. */
 export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
+
+const EXTRA_DIRECTORY = `${SETTINGS_DIRECTORY}/files`;
 
 /** The hashes of the files of 0.1.0. They keep their plain names, or existing API servers would restart for nothing. */
 const RELEASED = ["106731474a3b", "0b13b16a43e5"];
@@ -46,9 +48,14 @@ export function extraFiles(
 ): { readonly directory: string; readonly files: readonly HostFile[] } | undefined {
     const entries = Object.entries(config[component]?.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
     if (entries.length === 0) return undefined;
-    const directory = `${SETTINGS_DIRECTORY}/files/${hashOf(JSON.stringify(entries))}`;
+    const directory = `${EXTRA_DIRECTORY}/${hashOf(JSON.stringify(entries))}`;
     const files = entries.map(([name, content]) => ({ path: `${directory}/${name}`, mode: "0600", content }));
     return { directory, files };
+}
+
+/** Whether a step contains a component's `files`. Any of them may hold credentials, so its text is a secret. */
+export function hasExtraFiles({ files = [] }: HostScript): boolean {
+    return files.some(({ path }) => path.startsWith(`${EXTRA_DIRECTORY}/`));
 }
 
 /** Anonymous requests reach the health paths only: load balancers ask without credentials (TRAPS 19), nobody else may. */

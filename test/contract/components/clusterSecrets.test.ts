@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readInput } from "../../../steps/remoteCommand";
-import { IDENTITY, REMOTE, SECRETS, TOKEN, commands, settledCluster, usual } from "./support/recordedCluster";
+import { withExternalEtcd } from "../../unit/model/sampleConfig";
+import { IDENTITY, REMOTE, SECRETS, TOKEN, commands, record, settledCluster, usual } from "./support/recordedCluster";
 import { type RecordedProgram, isSecret, plain, publicText } from "./support/recordedProgram";
 
 describe("secrets of a cluster", () => {
@@ -51,6 +52,19 @@ describe("secrets of a cluster", () => {
             given.map(({ name }) => name).sort(),
             ["cp1-identity", "cp2-identity", "cp3-identity", "w1-joined", "w2-joined", "w3-joined"].sort(),
         );
+    });
+
+    it("include the components' files, which may hold credentials", async () => {
+        const files = { "webhook.conf": "token: hunter2" };
+        const { program: withFiles } = await record((input) => {
+            withExternalEtcd(input);
+            input.apiServer = { files };
+            input.etcd = { ...input.etcd, files };
+        });
+        for (const { name, inputs } of withFiles.resources.values())
+            assert.ok(!publicText(inputs).includes("hunter2"), `${name} shows the file`);
+        for (const name of ["cp1-found", "e1-found"])
+            assert.match(plain<string>(withFiles.get(name).inputs["stdin"]), /^token: hunter2$/m);
     });
 
     it("that are fresh start no step again of a host that has joined", async () => {
