@@ -28,7 +28,8 @@ const registrySchema = z.strictObject({
         .default([])
         .meta({
             description:
-                "URLs that are tried in order, before the registry itself. A path is put before each repository. " +
+                "URLs that are tried in order, before the registry itself. A path is put before each repository, " +
+                "unless it ends in `/v2`, which makes it the root of the API. " +
                 "A mirror's CA and credentials are those of the entry with its host.",
             later: "yes",
         }),
@@ -51,10 +52,42 @@ export type RegistryConfig = z.output<typeof registrySchema>;
 /** By the registry's host. */
 export type RegistryPasswords = Readonly<Record<string, string>>;
 
+/** The name by which containerd pulls images of Docker Hub. */
+export const DOCKER_HUB = "docker.io";
+/** containerd replaces it by {@link DOCKER_HUB} in image references (distribution/reference). */
+const LEGACY_HUB = "index.docker.io";
+
+/** Whether two hosts are the same registry, over HTTPS. */
+export function isSameRegistry(one: string, other: string): boolean {
+    const canonical = (host: string): string => {
+        const name = host.toLowerCase().replace(/:443$/, "");
+        return name === LEGACY_HUB ? DOCKER_HUB : name;
+    };
+    return canonical(one) === canonical(other);
+}
+
 /** The host of a mirror as it is written, and the one spelling of its API's URL. */
 export function parseMirror(url: string): { readonly host: string; readonly api: string } {
-    const [, origin = "", host = "", path = ""] = /^(\w+:\/\/([^/]+))(?:\/v2(?=\/|$))?(.*?)\/*$/.exec(url) ?? [];
-    return { host, api: `${origin}/v2${path}` };
+    const [, origin = "", host = "", path = ""] = /^(\w+:\/\/([^/]+))(.*?)\/*$/.exec(url) ?? [];
+    const isApi = path.startsWith("/v2/") || path.endsWith("/v2");
+    return { host, api: `${origin}${isApi ? "" : "/v2"}${path}` };
+}
+
+/** Entries under another name of Docker Hub, which do not apply, or not completely, to its images. */
+export function registryWarnings({ registries = [] }: ClusterConfig): ConfigProblem[] {
+    const hasHub = registries.some(({ host }) => host === DOCKER_HUB);
+    return registries.flatMap(({ host }, index) => {
+        const path = `registries[${index}].host`;
+        if (hasHub && host === LEGACY_HUB)
+            return [problem(path, `is the same registry as ${DOCKER_HUB}; merge the two`)];
+        if (!/^(registry(-1)?\.docker\.io|(registry\.)?hub\.docker\.com)$/.test(host)) return [];
+        return [
+            problem(
+                path,
+                `applies only to images that name ${host}; for all images of Docker Hub, write ${DOCKER_HUB}`,
+            ),
+        ];
+    });
 }
 
 /** A registry has one entry, and no password travels unencrypted. */

@@ -1,5 +1,11 @@
 import { certificatesIn } from "../../model/caCertificates";
-import { parseMirror, type RegistryConfig, type RegistryPasswords } from "../../model/cluster/registries";
+import {
+    DOCKER_HUB,
+    isSameRegistry,
+    parseMirror,
+    type RegistryConfig,
+    type RegistryPasswords,
+} from "../../model/cluster/registries";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { images } from "../artifacts/catalogue";
 import { type HostScript, loadScript } from "../hostScript";
@@ -19,14 +25,28 @@ export const REMOVE_REGISTRIES = {
 };
 
 /** `registries`, with `artifacts.imageRegistry` as the first mirror of the registries that quorate's own images come from. */
-export function effectiveRegistries({ artifacts, registries = [], versions }: Settings): readonly RegistryConfig[] {
-    if (artifacts.source !== "mirror") return registries;
+export function effectiveRegistries({
+    artifacts,
+    registries: written = [],
+    versions,
+}: Settings): readonly RegistryConfig[] {
+    if (artifacts.source !== "mirror") return withEntryFor(DOCKER_HUB, written);
+    const [mirror = "", ...prefix] = artifacts.imageRegistry.split("/");
+    const api = [`https://${mirror}/v2`, ...prefix].join("/");
+    const registries = withEntryFor(mirror, withEntryFor(DOCKER_HUB, written));
     const upstream = new Set(images(versions, "control-plane").map(({ reference }) => reference.replace(/\/.*/, "")));
     const mirrored = [...upstream].map((host) => {
         const entry = registries.find((registry) => registry.host === host);
-        return { ...entry, host, mirrors: [`https://${artifacts.imageRegistry}`, ...(entry?.mirrors ?? [])] };
+        return { ...entry, host, mirrors: [api, ...(entry?.mirrors ?? [])] };
     });
     return [...mirrored, ...registries.filter(({ host }) => !upstream.has(host))];
+}
+
+/** containerd looks a registry up by its exact name, so an entry with another spelling of `host` is repeated under that name. */
+function withEntryFor(host: string, registries: readonly RegistryConfig[]): readonly RegistryConfig[] {
+    const other = registries.find((entry) => isSameRegistry(entry.host, host));
+    if (other === undefined || registries.some((entry) => entry.host === host)) return registries;
+    return [...registries, { host, mirrors: other.mirrors }];
 }
 
 /** The step that tells a node's containerd about registries. It reads {@link registryFiles} from its standard input. */
@@ -60,20 +80,25 @@ function hostsFile(
     registries: readonly RegistryConfig[],
     passwords: RegistryPasswords,
 ): string {
-    const access = (name: string): string[] => {
-        const { ca, username } = registries.find((entry) => entry.host === name) ?? {};
-        const basic = Buffer.from(`${username}:${passwords[name]}`).toString("base64");
+    const access = (name: string, isTls = true): string[] => {
+        const entries = [
+            ...registries.filter((entry) => entry.host === name),
+            ...registries.filter((entry) => isTls && isSameRegistry(entry.host, name)),
+        ];
+        const trusted = entries.find(({ ca }) => ca !== undefined);
+        const login = entries.find(({ username }) => username !== undefined);
+        const basic = login && Buffer.from(`${login.username}:${passwords[login.host]}`).toString("base64");
         return [
-            ...(ca === undefined ? [] : [`ca = "${HOSTS_DIRECTORY}/${caFile(name)}"`]),
-            ...(username === undefined ? [] : [`header = { Authorization = "Basic ${basic}" }`]),
+            ...(trusted === undefined ? [] : [`ca = "${HOSTS_DIRECTORY}/${caFile(trusted.host)}"`]),
+            ...(basic === undefined ? [] : [`header = { Authorization = "Basic ${basic}" }`]),
         ];
     };
     // A table that is defined twice would make containerd ignore the whole file.
     const endpoints = new Map(mirrors.map(parseMirror).map(({ api, host: name }) => [api, name]));
     const tables = [...endpoints].flatMap(([api, name]) => [
         ...["", `[host."${api}"]`, 'capabilities = ["pull", "resolve"]', "override_path = true"],
-        ...access(name),
+        ...access(name, api.startsWith("https:")),
     ]);
-    const server = `server = "https://${host === "docker.io" ? "registry-1.docker.io" : host}"`;
+    const server = `server = "https://${host === DOCKER_HUB ? "registry-1.docker.io" : host}"`;
     return [MARKER, server, ...access(host), ...tables, ""].join("\n");
 }
