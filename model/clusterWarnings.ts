@@ -1,12 +1,13 @@
 import { flagWarnings } from "./cluster/extraSettings";
 import { kubeletFieldWarnings } from "./cluster/kubeletFields";
+import { claimWarnings } from "./cluster/oidcClaims";
 import { registryWarnings } from "./cluster/registries";
 import type { ClusterConfig } from "./clusterConfig";
 import type { ConfigProblem } from "./configError";
 import { NODE_PREFIX } from "./networkRules";
 import { type Rule, problem } from "./rule";
 
-const WARNINGS: readonly Rule[] = [kubeletSettings, poolsInUse, flagWarnings, registryWarnings];
+const WARNINGS: readonly Rule[] = [kubeletSettings, poolsInUse, flagWarnings, registryWarnings, claimWarnings];
 
 /** What is accepted in a configuration, but probably does not do what it is meant to. */
 export function clusterWarnings(config: ClusterConfig): ConfigProblem[] {

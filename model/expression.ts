@@ -31,6 +31,16 @@ export function expressionProblem(text: string): string | undefined {
     return `${error.summary} at ${position}; write a CEL expression over ${VARIABLES.join(", ")}`;
 }
 
+/** Why a text is not a CEL expression that can be put in parentheses; undefined if it is. Names and types are not checked. */
+export function syntaxProblem(text: string): string | undefined {
+    try {
+        for (const expression of [text, `(${text})`]) cel().parse(expression);
+        return undefined;
+    } catch (error) {
+        return `${(error as Error).message.split("\n", 1).join()}; write a CEL expression, without comments`;
+    }
+}
+
 /** Compiles a condition into a function that says why an object does not meet it, or returns undefined. @throws ParseError */
 export function compileCondition(text: string): (object: Fields) => string | undefined {
     const evaluate = cel().parse(text);

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { caSchema } from "../caCertificates";
+import { syntaxProblem } from "../expression";
 import { urlLike } from "../fields";
+import { nestedGroups, typedClaimRule } from "./oidcClaims";
 
 const wordSchema = z.string().regex(/^\P{Cc}+$/u, { error: "write one line of text" });
 const prefixSchema = z
@@ -9,7 +11,21 @@ const prefixSchema = z
     .refine((prefix) => prefix !== "-", { error: 'would be taken literally; write "" for no prefix' })
     .default("oidc:");
 
-const issuerSchema = z.strictObject({
+const expressionSchema = z
+    .string()
+    .trim()
+    .regex(/^\P{Cc}+$/u, { error: "write a CEL expression in one line, or folded after `>`", abort: true })
+    .superRefine((text, context) => {
+        const message = syntaxProblem(text);
+        if (message !== undefined) context.addIssue({ code: "custom", message });
+    });
+
+const ruleSchema = z.strictObject({
+    expression: expressionSchema.meta({ description: "A CEL condition on `claims`.", later: "yes" }),
+    message: wordSchema.optional().meta({ description: "What the API server logs if it is false.", later: "yes" }),
+});
+
+const issuerFields = z.strictObject({
     issuer: urlLike(
         /^https:\/\/[A-Za-z0-9.:-]+(\/[\w.~%/-]*)?$/,
         // Without the value: it may hold a password.
@@ -28,13 +44,51 @@ const issuerSchema = z.strictObject({
         later: "yes",
     }),
     usernameClaim: wordSchema.default("sub").meta({ description: "The claim with the user name.", later: "yes" }),
+    usernameExpression: expressionSchema.optional().meta({
+        description: "A CEL expression over `claims` that returns the user name; replaces `usernameClaim`.",
+        later: "yes",
+    }),
     usernamePrefix: prefixSchema.meta({ description: "Put before each user name.", later: "yes" }),
-    groupsClaim: wordSchema.optional().meta({ description: "The claim with the user's groups.", later: "yes" }),
+    groupsClaim: wordSchema.optional().meta({
+        description:
+            "The top-level claim with the user's groups, or Keycloak's `realm_access.roles` or `resource_access.CLIENT.roles`.",
+        later: "yes",
+    }),
+    groupsExpression: expressionSchema.optional().meta({
+        description: "A CEL expression over `claims` that returns the list of groups; replaces `groupsClaim`.",
+        later: "yes",
+    }),
     groupsPrefix: prefixSchema.meta({ description: "Put before each group.", later: "yes" }),
     requiredClaims: z
-        .record(wordSchema, wordSchema)
+        .record(
+            wordSchema,
+            z.union([wordSchema, z.boolean(), z.int()], {
+                error: "write one line of text, true, false or a whole number; for other values, use claimValidationRules",
+            }),
+        )
         .default({})
         .meta({ description: "Claims that a token must have, with their values.", later: "yes" }),
+    claimValidationRules: z
+        .array(ruleSchema)
+        .optional()
+        .meta({ description: "Further conditions that a token must meet.", later: "yes" }),
+});
+
+/** Rewrites as CEL what the API server cannot do with a claim's name: compare a value that is not text, and read a nested claim. */
+const issuerSchema = issuerFields.transform((issuer) => {
+    const requiredClaims: Record<string, string> = {};
+    const rules = [...(issuer.claimValidationRules ?? [])];
+    for (const [claim, value] of Object.entries(issuer.requiredClaims)) {
+        if (typeof value === "string") requiredClaims[claim] = value;
+        else rules.push(typedClaimRule(claim, value));
+    }
+    const groupsExpression = issuer.groupsExpression ?? nestedGroups(issuer.groupsClaim);
+    return {
+        ...issuer,
+        requiredClaims,
+        ...(rules.length > 0 && { claimValidationRules: rules }),
+        ...(groupsExpression !== undefined && { groupsExpression }),
+    };
 });
 
 /** The API server accepts no more. */

@@ -69,7 +69,7 @@ function authentication(issuers: readonly OidcIssuer[]): object {
 }
 
 function jwtAuthenticator(oidc: OidcIssuer): object {
-    const { issuer, audiences, ca, groupsClaim, requiredClaims } = oidc;
+    const { issuer, audiences, ca, requiredClaims, claimValidationRules = [] } = oidc;
     const message = "names that start with system: are reserved";
     return {
         issuer: {
@@ -78,20 +78,28 @@ function jwtAuthenticator(oidc: OidcIssuer): object {
             audienceMatchPolicy: "MatchAny",
             ...(ca !== undefined && { certificateAuthority: certificatesIn(ca).join("") }),
         },
-        claimValidationRules: Object.entries(requiredClaims).map(([claim, requiredValue]) => ({
-            claim,
-            requiredValue,
-        })),
-        claimMappings: {
-            username: { claim: oidc.usernameClaim, prefix: oidc.usernamePrefix },
-            ...(groupsClaim !== undefined && { groups: { claim: groupsClaim, prefix: oidc.groupsPrefix } }),
-        },
+        claimValidationRules: [
+            ...Object.entries(requiredClaims).map(([claim, requiredValue]) => ({ claim, requiredValue })),
+            ...claimValidationRules,
+        ],
+        claimMappings: { username: usernameMapping(oidc), ...groupsMapping(oidc) },
         // With an empty prefix, the issuer could otherwise name system:masters.
         userValidationRules: [
             { expression: "!user.username.startsWith('system:')", message },
             { expression: "user.groups.all(group, !group.startsWith('system:'))", message },
         ],
     };
+}
+
+/** The API server takes no prefix with an expression, so the expression adds it. */
+function usernameMapping({ usernameClaim: claim, usernameExpression, usernamePrefix: prefix }: OidcIssuer): object {
+    if (usernameExpression === undefined) return { claim, prefix };
+    return { expression: `${JSON.stringify(prefix)} + (${usernameExpression})` };
+}
+
+function groupsMapping({ groupsClaim: claim, groupsExpression, groupsPrefix: prefix }: OidcIssuer): object {
+    if (groupsExpression === undefined) return claim === undefined ? {} : { groups: { claim, prefix } };
+    return { groups: { expression: `dyn(${groupsExpression}).map(group, ${JSON.stringify(prefix)} + group)` } };
 }
 
 /** Who did what: bodies only where something changes, never of secrets; the noise of watches and leases left out. */

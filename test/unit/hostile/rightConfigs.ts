@@ -112,6 +112,12 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                     ca: testAuthority().pem,
                     groupsClaim: "groups",
                     requiredClaims: { hd: "example.org" },
+                    // Not where claims are tried: an expression replaces its claim.
+                    ...(index === 1 && {
+                        usernameExpression: "claims.sub",
+                        groupsExpression: "claims.groups",
+                        claimValidationRules: [{ expression: "claims.level > 1", message: "too low" }],
+                    }),
                 },
             ],
         },
