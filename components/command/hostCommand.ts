@@ -56,7 +56,7 @@ export function hostCommand(
     const owner = { cluster: access.cluster, host: host.name };
     const script = pulumi.output(args.script).apply((step): pulumi.Output<string> => {
         const text = renderHostScript(step, owner);
-        return hasExtraFiles(step) ? pulumi.secret(text) : pulumi.output(text);
+        return hasExtraFiles(text) ? pulumi.secret(text) : pulumi.output(text);
     });
     return new remote.Command(
         name,

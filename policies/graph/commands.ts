@@ -1,3 +1,4 @@
+import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { readInput } from "../../steps/remoteCommand";
 import type { GraphResource, Typed } from "./resource";
 import { UNKNOWN, type Value, at, isAbsent, isRecord, text } from "./value";
@@ -35,9 +36,13 @@ export function bringsText(resource: Typed): boolean {
 /**
  * Texts that a preview shows and the state keeps in the clear: commands, files given as text, and scripts that quorate's own
  * steps have on standard input, where a secret stands behind them if there is one. Of other standard input nobody tells a
- * rule whether it is a secret.
+ * rule whether it is a secret. A script with a component's `files` is always one.
  */
 export function publicTexts(resource: GraphResource): readonly HostText[] {
+    return commandsAndScripts(resource).filter((found) => found.place !== SCRIPT || !hasExtraFiles(found.text));
+}
+
+function commandsAndScripts(resource: GraphResource): readonly HostText[] {
     if (!bringsText(resource)) return [];
     const places: readonly (readonly string[])[] = isCommand(resource)
         ? [["create"], ["update"], ["delete"]]
@@ -53,7 +58,7 @@ export function publicTexts(resource: GraphResource): readonly HostText[] {
 /** All texts, those on standard input included; they may be secret and are for reading settings out of them only. */
 export function hostTexts(resource: GraphResource): readonly HostText[] {
     const stdin = stdinOf(resource)?.stdin ?? "";
-    return [...publicTexts(resource), ...(stdin === "" ? [] : [{ resource, place: "stdin", text: stdin }])];
+    return [...commandsAndScripts(resource), ...(stdin === "" ? [] : [{ resource, place: "stdin", text: stdin }])];
 }
 
 /** Standard input of a command: the script of a step of quorate's, if it is one, and what the command itself reads. */

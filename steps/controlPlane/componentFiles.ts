@@ -4,7 +4,7 @@ import type { OidcIssuer } from "../../model/cluster/oidc";
 import { securityOf } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { certificatesIn } from "../../model/caCertificates";
-import type { HostFile, HostScript } from "../hostScript";
+import type { HostFile } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 
 /** Folder on control planes with what the API server reads beside its certificates. */
@@ -53,9 +53,9 @@ export function extraFiles(
     return { directory, files };
 }
 
-/** Whether a step contains a component's `files`. Any of them may hold credentials, so its text is a secret. */
-export function hasExtraFiles({ files = [] }: HostScript): boolean {
-    return files.some(({ path }) => path.startsWith(`${EXTRA_DIRECTORY}/`));
+/** Whether a step's text writes a component's `files`. Any of them may hold credentials, so that text is a secret. */
+export function hasExtraFiles(script: string): boolean {
+    return new RegExp(`^put_file \\d+ '?${EXTRA_DIRECTORY}/`, "m").test(script);
 }
 
 /** Anonymous requests reach the health paths only: load balancers ask without credentials (TRAPS 19), nobody else may. */

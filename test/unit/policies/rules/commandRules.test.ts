@@ -6,7 +6,10 @@ import { deleteWithTriggers } from "../../../../policies/rules/deleteWithTrigger
 import { etcdProtected } from "../../../../policies/rules/etcdProtected";
 import { hostKeyPinned } from "../../../../policies/rules/hostKeyPinned";
 import { findingsOf } from "../../../../policies/rules/rule";
+import { renderFound } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderHostScript } from "../../../../steps/hostScript";
 import { remoteCommand, remoteInput } from "../../../../steps/remoteCommand";
+import { configWith } from "../../model/sampleConfig";
 import { assertFindings, command, file, pinned, resource } from "../sample";
 
 describe("host-key-pinned", () => {
@@ -67,6 +70,14 @@ describe("no-secret-in-command-text", () => {
             assert.doesNotMatch(found[0]!.message, /hunter|AKIA|eyJ|abcdef\.|LS0t/);
         });
     }
+
+    it("accepts a component's files, whose step is a secret, and other rules still read that step", () => {
+        const config = configWith((input) => (input.apiServer = { files: { a: "password=hunter2hunter2" } }));
+        const script = renderHostScript(renderFound(config, config.hosts[2]!));
+        const step = command("cp1", { create: remoteCommand("root"), stdin: remoteInput(script) });
+        assertFindings(commandSecrets, [step], []);
+        assert.ok(hostTexts(step).some(({ text }) => text === script));
+    });
 
     it("looks into update, delete, files given as text, and local commands", () => {
         const text = "password=hunter2hunter2";
