@@ -24,6 +24,7 @@ import { hostsReachable } from "./hostsReachable";
 import { leases } from "./leases";
 import { goingNodes, nodes } from "./nodesReady";
 import { outOfService } from "./outOfService";
+import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
@@ -69,6 +70,8 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     excludedNodes,
     undeclared,
     versions,
+    packageInstallation,
+    deletedLibraries,
     expiredCertificates,
     certificates,
     daemonSets,

@@ -17,12 +17,23 @@ export interface IngressRoute {
     readonly path: string;
 }
 
+/** What package updates have left undone on a host. */
+export interface PackageState {
+    /** systemd services that map a deleted library, without `.service`; `systemd` is PID 1. */
+    readonly staleServices: readonly string[];
+    /** Packages whose installation dpkg has not finished. */
+    readonly unconfigured: readonly string[];
+    /** Why its next boot may fail. */
+    readonly bootFaults: readonly string[];
+}
+
 /** What hosts tell of themselves. */
 export interface HostReadings {
     /** @throws UnreachableError while the host does not answer */
     bootId(host: string): Promise<string>;
-    /** Whether the host's packages ask for a reboot, or a new kernel does; undefined when the host cannot tell. */
+    /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
     rebootRequired(host: string): Promise<boolean | undefined>;
+    packageState(host: string): Promise<PackageState>;
     /** The step of `pulumi up` that is at work on the host now; empty when none is. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */

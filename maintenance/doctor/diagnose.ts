@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
+import { packageInstallation } from "../checks/packages";
 import type { ReportedFinding } from "../report/statusShape";
 import { type Diagnosis, isIgnored, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
@@ -64,9 +65,13 @@ export async function diagnose(
         ),
         ...services.flat(),
     ];
+    // It threatens the next boot, and accounts for no present symptom.
+    const latent = status
+        .filter(({ check, subject }) => check === packageInstallation.name && isWanted(`host ${subject}`))
+        .map(fromStatus);
     // A finding about a pod or a Service does not account for a missing Node.
-    if (found.length > 0) return [...found, ...symptoms.filter(({ rule }) => rule === "nodes")];
-    return [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)])];
+    if (found.length > 0) return [...found, ...symptoms.filter(({ rule }) => rule === "nodes"), ...latent];
+    return [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)]), ...latent];
 }
 
 function isBeside(subject: string, [service = ""]: readonly string[] = []): boolean {

@@ -53,6 +53,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
     hosts: {
         bootId: true,
         rebootRequired: true,
+        packageState: true,
         stepUnderWay: true,
         hostLock: true,
         unreadyApiServer: true,

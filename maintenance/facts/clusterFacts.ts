@@ -2,6 +2,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import type { Release } from "../../model/release";
 import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { CertificateFacts } from "../cluster/certificates";
+import type { PackageState } from "../cluster/hosts";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { SandboxFailure } from "../adapters/kubernetes/apiInspection";
@@ -48,6 +49,7 @@ export interface ClusterFacts {
     readonly dnsFailures: ByHost<string>;
     /** Of nodes and etcd hosts; undefined where none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
+    readonly packages: ByHost<PackageState>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }
 

@@ -54,6 +54,7 @@ export async function gatherFacts(
         activeReleases: askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
             ports.hosts.activeRelease(host),
         ),
+        packages: askEach(inventory.hosts, timeout, (host) => ports.hosts.packageState(host)),
         apiServers,
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
         balancerAddresses: askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),

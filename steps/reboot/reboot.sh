@@ -1,7 +1,10 @@
 # The reboot belongs to systemd before the command returns, so it does not need the connection (F50). One that is under way is not
-# ordered twice.
+# ordered twice. Needs packageState.sh.
 unit=quorate-reboot
 timeout 120 systemctl is-active --quiet $unit && exit 0
+# An update may have failed since the run was planned.
+faults=$(unconfigured_packages | boot_faults)
+[ -z "$faults" ] || { echo "its next boot may fail: ${faults//$'\n'/, }; $finish_installation" >&2; exit 1; }
 # From systemd 257 on, a block inhibitor also stops root's reboot, and nobody would see the unit fail.
 if [ "$(timeout 10 systemctl --version | awk 'NR == 1 { print $2 + 0 }')" -ge 257 ] 2>/dev/null; then
     inhibitors=$(timeout 5 systemd-inhibit --list --no-legend --no-pager 2>/dev/null | awk '$NF == "block" && /[ :]shutdown[ :]/ { $1 = $1; print }')

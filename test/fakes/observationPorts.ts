@@ -46,6 +46,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             lock: async (host) => given(facts.hostLocks[host.name]),
             hasEtcdData: async (host) => given(facts.etcdData[host.name]),
             activeRelease: async (host) => given(facts.activeReleases[host.name]),
+            packageState: async (host) => given(facts.packages[host.name]),
             dnsFailure: async (host) => given(facts.dnsFailures[host.name]),
             podBridge: async (host) => given(facts.podBridges[host.name]),
         },

@@ -10,6 +10,7 @@ import type { BackupSchedule } from "../../maintenance/adapters/kubernetes/backu
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
+import { CLEAN_PACKAGES } from "./sampleReleases";
 
 /** The moment at which the sample cluster is observed. */
 export const NOW = new Date("2026-11-21T12:00:00Z");
@@ -139,6 +140,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 answered(undefined),
             ]),
         ),
+        packages: Object.fromEntries(inventory.hosts.map(({ name }) => [name, answered(CLEAN_PACKAGES)])),
         dnsFailures: Object.fromEntries(
             nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),
         ),

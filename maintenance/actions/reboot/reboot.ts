@@ -1,6 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
+import { bootObjections } from "../../checks/packages";
 import type { Sequences } from "../../engine/action";
 import {
     DRAIN,
@@ -10,11 +11,12 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../engine/draining";
+import { plannedHosts } from "../../engine/plan";
 import { rollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
@@ -116,6 +118,11 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             const facts = await settleBefore(gather, ports, report);
             const selection = { hosts, roles, onlyRequired };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
+            const going = planned.kind === "plan" ? plannedHosts(planned.plan) : [];
+            // A host that does not respond here is checked again when its reboot is ordered.
+            const { answers } = await askEach(going, (name) => ports.hosts.packageState(name));
+            const objections = Object.entries(answers).flatMap(([name, state]) => bootObjections(name, state));
+            if (objections.length > 0) return { kind: "refused", objections };
             return { ...planned, baseline: facts.baseline };
         },
     );

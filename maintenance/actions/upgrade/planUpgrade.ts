@@ -12,6 +12,7 @@ import { plannedHosts, type Step } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
+import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
 import type { HostFacts, UpgradeFacts, UpgradeWishes } from "./upgradeFacts";
 import { stagingObjections, versionObjections, versionWarnings } from "./upgradeRules";
@@ -39,6 +40,8 @@ export interface UpgradePlan {
         readonly host: string;
         readonly changes: readonly VersionChange[];
         readonly packages: readonly string[];
+        /** Services that map a deleted library. */
+        readonly staleServices: readonly string[];
         readonly reboot: HostWork["reboot"];
     }[];
     /** Of kubeadm's configuration and the add-ons. */
@@ -78,7 +81,8 @@ interface Turn extends HostFacts {
 export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts, wishes: UpgradeWishes): Turn[] {
     const members = inventoryMembers(inventory);
     return hosts.flatMap((facts) => {
-        const { host, from = to, updates, needsReboot } = facts;
+        const { host, from = to, needsReboot } = facts;
+        const updates = packagesToInstall(facts, wishes);
         const changed = changedKeys(from, to);
         const isOutOfService =
             needsReboot ||
@@ -110,7 +114,7 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
             reboot: needsReboot ? "always" : isOutOfService ? wishes.reboot : "never",
             isIrreversible: false,
         };
-        return [{ ...facts, sequence: isOutOfService ? host.role : inPlace, work }];
+        return [{ ...facts, updates, sequence: isOutOfService ? host.role : inPlace, work }];
     });
 }
 
@@ -155,6 +159,7 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
             : []),
         ...steps.flatMap(({ hosts }) => reasons(GATE, { ...judged, runId: options.runId, going: hosts })),
         ...drains.objections,
+        ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
     ]);
     if (objections.size > 0) return { kind: "refused", objections: [...objections] };
     const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
@@ -174,7 +179,10 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
             surged,
         },
         upgrade: { to, hosts: Object.fromEntries(work) },
-        warnings: steps.length === 0 ? [] : [...new Set([...versionWarnings(to), ...known, ...drains.warnings])],
+        warnings: [
+            ...new Set(steps.length === 0 ? [] : [...versionWarnings(to), ...known, ...drains.warnings]),
+            ...facts.hosts.flatMap((host) => remainingFaults(host, options)),
+        ],
     };
 }
 
@@ -241,7 +249,7 @@ function lastOfEtcdMinor(
     return behind.length === hosts.filter(isBehind).length ? behind.at(-1)?.host : undefined;
 }
 
-function describe({ host, from, updates, work }: Turn, to: Release): UpgradePlan["hosts"][number] {
+function describe({ host, from, updates, packageState, work }: Turn, to: Release): UpgradePlan["hosts"][number] {
     const isUsed = (key: ReleaseKey): boolean => {
         if (key === "etcd" || key === "etcdSettings") return work.restarts.includes("etcd");
         return key !== "coredns" && key !== "flannel" && (isNode(host) || key === "kubernetes");
@@ -249,7 +257,8 @@ function describe({ host, from, updates, work }: Turn, to: Release): UpgradePlan
     const changes = (from ? changedKeys(from, to) : [])
         .filter(isUsed)
         .map((key) => ({ component: key, from: from?.[key] ?? "", to: to[key] }));
-    return { host: host.name, changes, packages: updates, reboot: work.reboot };
+    const staleServices = packageState?.staleServices ?? [];
+    return { host: host.name, changes, packages: updates, staleServices, reboot: work.reboot };
 }
 
 function manifestDiff(turns: readonly Turn[]): readonly string[] {

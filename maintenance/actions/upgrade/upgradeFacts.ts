@@ -5,6 +5,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { errorLine } from "../../base/errorLine";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { PackageState } from "../../cluster/hosts";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
 import type { RebootMode } from "./settings";
 
@@ -28,6 +29,8 @@ export interface HostFacts {
     readonly from?: Release;
     readonly updates: readonly string[];
     readonly needsReboot: boolean;
+    /** Missing unless the host is selected. */
+    readonly packageState?: PackageState | undefined;
 }
 
 /** What the plan of an upgrade is made from, besides the cluster's health. */
@@ -80,7 +83,9 @@ async function askHost(
     const needsReboot =
         isSelected &&
         (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
-    if (host.role === "load-balancer") return { host, updates, needsReboot };
+    const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
+    const facts = { host, updates, needsReboot, packageState };
+    if (host.role === "load-balancer") return facts;
     const [releases, running] = await Promise.all([
         ports.releases.inspect(host.name, to),
         ports.releases.running(host.name),
@@ -91,5 +96,5 @@ async function askHost(
         ...releases.active,
         ...Object.fromEntries(stale.map(({ key, version }) => [key, version])),
     };
-    return { host, releases, ...(from && { from }), updates, needsReboot };
+    return { ...facts, releases, ...(from && { from }) };
 }

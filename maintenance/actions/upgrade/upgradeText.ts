@@ -29,7 +29,8 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     const changes = groupBy(hosts, (host) => {
         const lines = [
             ...host.changes.map(changeText),
-            ...(host.packages.length === 0 ? [] : [`packages: ${host.packages.join(", ")}`]),
+            ...labeled("packages", host.packages),
+            ...labeled("services with deleted libraries", host.staleServices),
             ...REBOOTS[host.reboot],
         ];
         return indented(lines.length > 0 ? lines : ["command-line tools only"]);
@@ -50,6 +51,10 @@ function stepText({ hosts, role, sequence = "" }: Step): string {
 
 function changeText({ component, from, to }: VersionChange): string {
     return SETTINGS[component] ?? `${component}: ${from} -> ${to}`;
+}
+
+function labeled(label: string, names: readonly string[]): string[] {
+    return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
 }
 
 function indented(lines: readonly string[]): string {

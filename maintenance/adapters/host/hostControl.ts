@@ -9,6 +9,7 @@ import {
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
+import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
@@ -25,9 +26,12 @@ import { unreadyApiServer } from "./apiServerOnHost";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
+import { parsePackageState } from "./packageOutput";
 import { parseTraces } from "./restoreOutput";
 
 const SHORT = Duration.seconds(10);
+/** For scripts that query the package manager. */
+const PACKAGES = Duration.seconds(90);
 /** Asked again and again while a host boots; one that hangs is asked anew. */
 const BOOT_ID_TIMEOUT = Duration.seconds(2);
 
@@ -62,9 +66,11 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
             return text.trim();
         },
         async rebootRequired(host) {
-            const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot")).trim();
+            const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot", PACKAGES)).trim();
             return answer === "unknown" ? undefined : answer === "yes";
         },
+        packageState: async (host) =>
+            parsePackageState(await run(host, SHOW_PACKAGE_STATE, "checking its packages", PACKAGES)),
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();
         },

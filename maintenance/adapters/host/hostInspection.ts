@@ -2,12 +2,15 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { Release } from "../../../model/release";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { dnsScript } from "../../../steps/doctor/doctorScripts";
+import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { lookForDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import type { PackageState } from "../../cluster/hosts";
 import type { RestoreClaim } from "../../cluster/restore";
 import { parseAddresses } from "../keepalived/addressOutput";
 import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
+import { parsePackageState } from "./packageOutput";
 import { parseReleases } from "./releaseOutput";
 import { parseTraces } from "./restoreOutput";
 
@@ -23,6 +26,7 @@ export interface HostInspection {
     dnsFailure(host: RemoteHost): Promise<string>;
     /** Undefined on a host that has not recorded one. */
     activeRelease(host: RemoteHost): Promise<Release | undefined>;
+    packageState(host: RemoteHost): Promise<PackageState>;
 }
 
 /** Reads it over SSH. */
@@ -50,6 +54,8 @@ export function openHostInspection(remote: Remote, inventory: ClusterInventory):
             const output = await execOk(remote, host, SHOW_ACTIVE, { what: "reading its active release" });
             return parseReleases(output, host.name).active;
         },
+        packageState: async (host) =>
+            parsePackageState(await execOk(remote, host, SHOW_PACKAGE_STATE, { what: "checking its packages" })),
         dnsFailure: async (host) => (await execOk(remote, host, dnsScript(inventory), { what: "querying DNS" })).trim(),
         async podBridge(host) {
             const { code, stdout } = await remote.exec(host, "ip -j -4 addr show dev cni0");

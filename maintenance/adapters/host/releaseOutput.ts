@@ -68,7 +68,8 @@ function versionIn(text: string): string {
     return /\d+\.\d+\.\d+(-[\w.]+)?/.exec(text)?.[0] ?? text;
 }
 
-function linesOf(output: string, word: string): string[] {
+/** The rest of each line that starts with this word. */
+export function linesOf(output: string, word: string): string[] {
     return output.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
 }
 

@@ -45,6 +45,7 @@ import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingres
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
 import { packageScript } from "../../../steps/packages/packageScript";
+import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import * as release from "../../../steps/release/releaseScripts";
 import * as members from "../../../steps/members/memberScripts";
@@ -185,6 +186,7 @@ export const SENT: readonly string[] = [
     ingressScript([target]),
     ingressChoiceScript([target]),
     REBOOT_REQUIRED,
+    SHOW_PACKAGE_STATE,
     STEP_UNDER_WAY,
     REBOOT,
     release.showRunningScript(sampleInventory(), controlPlane),

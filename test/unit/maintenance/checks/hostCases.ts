@@ -1,6 +1,7 @@
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { sampleLook } from "../../../fakes/sampleFacts";
+import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 import { days, kubeconfig, readiness, api, type Case } from "./changes";
 
 /** What a control plane, or each of them, says of snapshots. */
@@ -69,6 +70,29 @@ export const hostCases: readonly Case[] = [
         change: ({ units }) => ({ units: { ...units, cp2: answered({ containerd: "active", kubelet: "inactive" }) } }),
         severity: "problem",
         says: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
+    },
+    {
+        check: "deleted-libraries",
+        when: "services still map one",
+        change: () => ({ packages: { lb1: answered({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),
+        severity: "warning",
+        says: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
+    },
+    {
+        check: "package-installation",
+        when: "one is unfinished",
+        change: () => ({ packages: { w1: answered({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),
+        severity: "warning",
+        says: /^w1: the installation of editor is unfinished; .*dpkg --configure -a/,
+    },
+    {
+        check: "package-installation",
+        when: "a kernel has no initramfs",
+        change: () => ({
+            packages: { w1: answered({ ...CLEAN_PACKAGES, bootFaults: ["kernel 6 has no initramfs"] }) },
+        }),
+        severity: "warning",
+        says: /^w1: its next boot may fail: kernel 6 has no initramfs; /,
     },
     {
         check: "certificates",

@@ -89,6 +89,18 @@ describe("quorate doctor", () => {
         });
     }
 
+    it("names an unfinished package installation last, and blames no pod's failure on it", async () => {
+        const warning = { severity: "warning", causedBy: null, subject: "w1", found: "", expected: "", next: "" };
+        const status = ["package-installation", "deleted-libraries"].map((check) => ({ ...warning, check }));
+        const found = async (focus?) => {
+            const examined = cluster({ pods: [crashed({ reason: "OOMKilled", exitCode: 137 })] });
+            return (await diagnose(examined, status, probes, focus)).map(({ rule }) => rule);
+        };
+        assert.deepEqual(await found(), ["out-of-memory", "package-installation"]);
+        assert.deepEqual(await found({ kind: "node", name: "w1" }), ["package-installation"]);
+        assert.deepEqual(await found({ kind: "node", name: "w2" }), []);
+    });
+
     it("names the host whose clock differs from the others", async () => {
         const [{ subject, evidence }] = await diagnose(cluster({ offset: -90 }), [], probes);
         assert.deepEqual([subject, evidence], ["node w1", ["it is 90.0 s behind the median of all hosts"]]);

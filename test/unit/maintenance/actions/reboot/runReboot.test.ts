@@ -11,6 +11,7 @@ import type { RunOptions } from "../../../../../maintenance/cli/options/runOptio
 import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
@@ -77,6 +78,18 @@ describe("a reboot from its first request on", () => {
         assert.equal(await reboot({ onlyRequired: true }), EXIT.ok);
         assert.equal(world.lease?.holder, "");
         assert.match(printed().out, /Nothing to reboot/);
+    });
+
+    it("refuses a host that may not boot before it drains any, and reboots the others", async () => {
+        const { world, ports, reboot } = setUp();
+        const faulty = { ...CLEAN_PACKAGES, bootFaults: ["linux-image-6 is half-configured"] };
+        ports.hosts.packageState = async (host) => (host === "w1" ? faulty : CLEAN_PACKAGES);
+        await assert.rejects(
+            reboot(),
+            /w1: its next boot may fail: linux-image-6 is half-configured.*dpkg --configure/,
+        );
+        assert.equal(world.lease?.holder, "");
+        assert.equal(await reboot({ host: ["w2"] }), EXIT.ok);
     });
 
     it("waits before its plan for an API server that is away for a moment, and refuses for one that stays away", async () => {

@@ -4,7 +4,7 @@ import { versionWarnings } from "../../../../../maintenance/actions/upgrade/upgr
 import { upgradeText } from "../../../../../maintenance/actions/upgrade/upgradeText";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
-import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
+import { CLEAN_PACKAGES, NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
@@ -43,6 +43,35 @@ const onHost = (name, change) => (facts) => ({
     hosts: facts.hosts.map((each) => (each.host.name === name ? { ...each, ...change(each) } : each)),
 });
 const reporting = (name, found) => onHost(name, ({ releases }) => ({ releases: { ...releases, ...found } }));
+
+describe("the plan of an upgrade after earlier package updates", () => {
+    const left = (state, options = {}) => {
+        const needsReboot = options.reboot !== "never";
+        const edit = onHost("lb1", () => ({ needsReboot, packageState: { ...CLEAN_PACKAGES, ...state } }));
+        return plan({ options, edit });
+    };
+    const KERNEL = { unconfigured: ["linux-image-6"], bootFaults: ["linux-image-6 is half-configured"] };
+
+    it("names the services that map a deleted library, in a warning if their host is not rebooted", async () => {
+        const rebooting = await left({ staleServices: ["haproxy"] });
+        assert.match(upgradeText(rebooting.plan), /^lb1:\n {2}services with deleted libraries: haproxy\n {2}reboot$/m);
+        assert.doesNotMatch(rebooting.warnings.join(), /haproxy/);
+        const { warnings } = await left({ staleServices: ["haproxy"] }, { reboot: "never" });
+        assert.match(warnings.join(), /^lb1: a deleted library is still mapped by haproxy/);
+    });
+
+    it("refuses a reboot into a half-configured kernel, unless --packages finishes its installation first", async () => {
+        assert.match((await left(KERNEL)).objections.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
+        assert.match((await left(KERNEL, { reboot: "never" })).warnings.join(), /^lb1: its next boot may fail/);
+        for (const reboot of ["required", "never"]) {
+            const planned = await left(KERNEL, { packages: "security", reboot });
+            assert.equal(planned.upgrade.hosts.lb1.packages, "security");
+            assert.deepEqual(planned.plan.hosts[0].packages, ["linux-image-6"]);
+        }
+        const withoutInitramfs = await left({ bootFaults: ["kernel 6 has no initramfs"] }, { packages: "all" });
+        assert.equal(withoutInitramfs.kind, "refused");
+    });
+});
 
 describe("the plan of an upgrade", () => {
     for (const [title, given, expected] of [

@@ -2,6 +2,7 @@ import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPor
 import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
 import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
+import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import type { Random } from "./random";
 import { pods } from "./simPods";
 import { withReleases } from "./simReleases";
@@ -234,6 +235,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             return String(host(name).boots);
         }),
         rebootRequired: request(() => true),
+        packageState: () => Promise.resolve(CLEAN_PACKAGES),
         stepUnderWay: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),

@@ -1,0 +1,30 @@
+import { bootObjections, packageWarnings } from "../../checks/packages";
+import type { HostFacts, UpgradeWishes } from "./upgradeFacts";
+
+/** With `--packages`, an unfinished installation is finished before the reboot, or the run stops there. */
+function packagesToFinish({ packageState }: HostFacts, { packages }: UpgradeWishes): readonly string[] {
+    return packages === undefined ? [] : (packageState?.unconfigured ?? []);
+}
+
+/** Names of the packages that the upgrade updates or finishes installing on a host. */
+export function packagesToInstall(facts: HostFacts, wishes: UpgradeWishes): string[] {
+    return [...new Set([...facts.updates, ...packagesToFinish(facts, wishes)])];
+}
+
+/** Why a host that the upgrade would reboot must not be rebooted. */
+export function rebootObjections(facts: HostFacts, wishes: UpgradeWishes): string[] {
+    const { host, packageState, needsReboot } = facts;
+    if (packageState === undefined || !needsReboot || packagesToFinish(facts, wishes).length > 0) return [];
+    return bootObjections(host.name, packageState);
+}
+
+/** Warnings for what earlier updates have left on a host and the upgrade does not fix. */
+export function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
+    const { host, packageState, needsReboot } = facts;
+    if (packageState === undefined) return [];
+    return packageWarnings(host.name, {
+        ...packageState,
+        ...(needsReboot && { staleServices: [] }),
+        ...(packagesToFinish(facts, wishes).length > 0 && { unconfigured: [], bootFaults: [] }),
+    });
+}

@@ -1,0 +1,11 @@
+import type { PackageState } from "../../cluster/hosts";
+import { linesOf } from "./releaseOutput";
+
+/** Reads showState.sh. */
+export function parsePackageState(output: string): PackageState {
+    return {
+        staleServices: linesOf(output, "stale"),
+        unconfigured: linesOf(output, "unconfigured").map((line) => line.replace(/ .*/, "")),
+        bootFaults: linesOf(output, "boot"),
+    };
+}

@@ -1,0 +1,5 @@
+# Needs packageState.sh.
+unconfigured=$(unconfigured_packages)
+stale_services | sed 's/^/stale /'
+sed -n 's/^./unconfigured &/p' <<<"$unconfigured"
+boot_faults <<<"$unconfigured" | sed 's/^/boot /'
