@@ -43,13 +43,20 @@ export interface ClusterRelease {
     readonly images: Readonly<Partial<Record<Addon, string>>>;
 }
 
+/** The updates that a host's repositories offer. */
+export interface PackageUpdates {
+    readonly names: readonly string[];
+    /** Why some may be missing. */
+    readonly warnings: readonly string[];
+}
+
 /** What an upgrade reads. */
 export interface ReleaseReadings {
     inspect(host: string, to: Release): Promise<HostReleases>;
     running(host: string): Promise<RunningComponents>;
     cluster(controlPlane: string): Promise<ClusterRelease>;
-    /** Names of the packages that have an update. Refreshes the host's package lists. */
-    updates(host: string, scope: PackageScope): Promise<readonly string[]>;
+    /** Refreshes the host's package lists. @param report told who holds the package manager's lock */
+    updates(host: string, scope: PackageScope, report: Report): Promise<PackageUpdates>;
     /** Why workloads would break: webhooks without a backend and, before a new minor version, removed APIs in use. */
     apiObstacles(newMinor: string | undefined): Promise<readonly string[]>;
 }

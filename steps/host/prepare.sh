@@ -1,7 +1,8 @@
-# Second step on every host, once it carries the cluster's mark: lays the ground. Needs steps.sh and missingPackages.sh.
+# Second step on every host, once it carries the cluster's mark: lays the ground. Needs steps.sh, missingPackages.sh and
+# packageManager.sh.
 
 # --- packages ---
-apt() { DEBIAN_FRONTEND=noninteractive timeout --kill-after=10 "$1" apt-get -q -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "${@:2}"; }
+apt() { DEBIAN_FRONTEND=noninteractive with_package_lock timeout --kill-after=10 "$1" apt-get -q -o Dpkg::Options::=--force-confold "${@:2}"; }
 
 # install PACKAGES: one repository that cannot be reached does not matter, when the others have what is needed.
 install() {
@@ -9,6 +10,8 @@ install() {
         apt 300 update || echo "apt-get update failed; trying with what is known"
         apt 1800 -y --no-install-recommends install "$@"
     elif command -v dnf >/dev/null; then
+        # A package may bring a newer OpenSSL, which needs a matching OpenSSH.
+        ! is_installed openssh-server || set -- "$@" openssh-server
         timeout --kill-after=10 1800 dnf -q -y --setopt='*.skip_if_unavailable=True' --best --disableexcludes=main install "$@"
     else
         echo "neither apt-get nor dnf is here"
@@ -16,12 +19,13 @@ install() {
 }
 
 ensure_packages() {
-    local missing said left
+    local missing said left sshd_fault
     mapfile -t missing < <(missing_packages)
     [ ${#missing[@]} -gt 0 ] || return 0
     changed "packages ${missing[*]}"
     said=$(with_proxy install "${missing[@]}" 2>&1) || true
     printf '%s\n' "$said"
+    command -v apt-get >/dev/null || sshd_fault=$(with_proxy ensure_sshd) || refuse "$sshd_fault"
     mapfile -t left < <(missing_packages)
     if [ "${left[*]}" = haproxy ] && is_installed haproxy; then
         refuse "HAProxy $(haproxy_version) is installed and could not be upgraded; $oldest_haproxy or newer is needed: add a repository that has it"

@@ -3,6 +3,7 @@ import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts } from ".
 import { isNode } from "../../model/hosts";
 import { Version } from "../../model/version";
 import { type HostFile, type HostScript, LIBRARY_DIRECTORY, loadScript, stepLibrary } from "../hostScript";
+import { PACKAGE_MANAGER } from "../packages/packageState";
 import { proxyEnvironment } from "../proxy";
 import { NODE_MODULES } from "./acceptScript";
 import { MISSING_PACKAGES, packageSettings } from "./hostPackages";
@@ -72,7 +73,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             sysctls({ ...(balances && !node && BALANCER_SYSCTLS), ...(node && NODE_SYSCTLS) }),
             ...(modules.length === 0 ? [] : [modulesFile(modules)]),
         ],
-        body: [MISSING_PACKAGES, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
+        body: [MISSING_PACKAGES, PACKAGE_MANAGER, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
     };
 }
 

@@ -1,4 +1,5 @@
 # Lists or installs the updates of $scope, `security` or `all`. Of held packages, only those in $held, which quorate holds, are upgraded.
+# Needs packageManager.sh.
 set -euo pipefail
 proxy=()
 [ ! -e /var/lib/quorate/proxy ] || mapfile -t proxy </var/lib/quorate/proxy
@@ -6,7 +7,7 @@ proxy=()
 # needrestart would restart services that the run has not taken out of rotation, and this script's own unit.
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l
 # With a pseudo-terminal, the errors of dpkg would go to standard output.
-apt_options=(-q -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
+apt_options=(-q -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
 dnf_options=(-q -y --refresh '--setopt=*.skip_if_unavailable=False')
 [ "$scope" = all ] || dnf_options+=(--security)
 
@@ -21,16 +22,18 @@ in_scope() {
 
 # apt_updates OPTION...: an unreachable repository is an error, because it would look like one without updates.
 apt_updates() {
-    timeout 300 apt-get "${apt_options[@]}" -o APT::Update::Error-Mode=any update >/dev/null || return
+    with_package_lock timeout 300 apt-get "${apt_options[@]}" -o APT::Update::Error-Mode=any update >/dev/null || return
     timeout 120 apt-get --simulate --with-new-pkgs "$@" upgrade | awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' | in_scope
 }
 
 # mark hold|unhold
-mark() { [ ${#held[@]} = 0 ] || timeout 60 apt-mark "$1" "${held[@]}" >/dev/null; }
+mark() { [ ${#held[@]} = 0 ] || with_package_lock timeout 60 apt-mark "$1" "${held[@]}" >/dev/null; }
 
 list_apt() {
     apt_updates --ignore-hold | awk -v all=" $(timeout 60 apt-mark showhold | xargs) " -v own=" ${held[*]} " \
         '!index(all, " " $1 " ") || index(own, " " $1 " ")'
+    [ "$scope" = all ] || timeout 120 apt-cache policy | awk '$3 ~ /-security(\/|$)/ { found = 1 } END { exit !found }' ||
+        echo "warning no repository has a security suite, so no security update is ever found; add one, or use --packages all"
 }
 
 install_apt() {
@@ -38,13 +41,14 @@ install_apt() {
     trap 'mark hold' EXIT
     mark unhold
     # Finishes an installation that was interrupted.
-    [ -z "$(timeout 60 dpkg --audit)" ] || timeout 1800 dpkg --force-confdef --force-confold --configure --pending >/dev/null
+    [ -z "$(timeout 60 dpkg --audit)" ] ||
+        with_package_lock timeout 1800 dpkg --force-confdef --force-confold --configure --pending >/dev/null
     listed=$(apt_updates)
     [ -n "$listed" ] || return 0
     mapfile -t packages <<<"$listed"
     # apt-get marks what it is asked for as manually installed, which autoremove would then keep forever.
     automatic=$(timeout 60 apt-mark showauto "${packages[@]}")
-    timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null || status=$?
+    with_package_lock timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null || status=$?
     xargs -r timeout 60 apt-mark auto <<<"$automatic" >/dev/null
     return $status
 }
@@ -58,11 +62,15 @@ dnf_updates() {
 # quorate holds a package by excluding it in dnf.conf.
 list_dnf() {
     { dnf_updates && { [ ${#held[@]} = 0 ] || dnf_updates --disableexcludes=main "${held[@]}"; }; } | awk '!seen[$0]++'
+    # Advisories for other packages may come from EPEL alone.
+    [ "$scope" = all ] || timeout 120 dnf updateinfo -q list --all | grep -E ' (kernel|glibc|openssl|systemd)-' >/dev/null ||
+        echo "warning its repositories have no advisories (updateinfo) for the operating system, so its security updates are never found; use --packages all"
 }
 
 install_dnf() {
     timeout 2700 dnf upgrade "${dnf_options[@]}" >/dev/null
     [ ${#held[@]} = 0 ] || timeout 600 dnf upgrade "${dnf_options[@]}" --disableexcludes=main "${held[@]}" >/dev/null
+    ensure_sshd >&2
 }
 
 # Packages restart their own units at most, and the node-local load balancer has another one.

@@ -7,6 +7,10 @@
 if command -v needs-restarting >/dev/null; then
     needs-restarting -r >/dev/null 2>&1
     case $? in 0) echo no; exit ;; 1) echo yes; exit ;; esac
+elif command -v dnf >/dev/null; then
+    # dnf also exits with 1 if it lacks the plugin.
+    said=$(LC_ALL=C timeout 45 dnf --disablerepo='*' needs-restarting -r 2>/dev/null) && { echo no; exit; }
+    [[ $said != *"Reboot is required"* ]] || { echo yes; exit; }
 fi
 systemd-detect-virt --quiet --container && { echo no; exit; }
 newest=$(stat -c %Z /boot/vmlinuz-* /lib/modules/*/vmlinuz 2>/dev/null | sort -n | tail -n 1)

@@ -18,13 +18,14 @@ export function rebootObjections(facts: HostFacts, wishes: UpgradeWishes): strin
     return bootObjections(host.name, packageState);
 }
 
-/** Warnings for what earlier updates have left on a host and the upgrade does not fix. */
+/** Warnings for updates that a host may miss, and for what earlier ones have left there that the upgrade does not fix. */
 export function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
-    const { host, packageState, needsReboot } = facts;
+    const { host, packageState, needsReboot, updateWarnings = [] } = facts;
     if (packageState === undefined) return [];
-    return packageWarnings(host.name, {
+    const left = packageWarnings(host.name, {
         ...packageState,
         ...(needsReboot && { staleServices: [] }),
         ...(packagesToFinish(facts, wishes).length > 0 && { unconfigured: [], bootFaults: [] }),
     });
+    return [...updateWarnings.map((text) => `${host.name}: ${text}`), ...left];
 }

@@ -154,7 +154,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         }
         const selected = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
         const options = { ...request, selected, runId };
-        const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports);
+        const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
         const turns = turnsOf(inventory, facts, options);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };

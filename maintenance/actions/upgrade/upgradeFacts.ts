@@ -7,6 +7,7 @@ import { errorLine } from "../../base/errorLine";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
+import type { Report } from "../../cluster/report";
 import type { RebootMode } from "./settings";
 
 /** Hosts that are asked at once. */
@@ -28,6 +29,8 @@ export interface HostFacts {
     /** Its active release, with the versions that its components report where those are not the declared ones. */
     readonly from?: Release;
     readonly updates: readonly string[];
+    /** Why updates may be missing. */
+    readonly updateWarnings?: readonly string[];
     readonly needsReboot: boolean;
     /** Missing unless the host is selected. */
     readonly packageState?: PackageState | undefined;
@@ -49,6 +52,7 @@ export async function gatherUpgradeFacts(
     to: Release,
     wishes: UpgradeWishes,
     ports: ClusterPorts,
+    report: Report = () => undefined,
 ): Promise<UpgradeFacts> {
     const obstacles: string[] = [];
     const noted = (error: unknown): undefined => {
@@ -59,7 +63,7 @@ export async function gatherUpgradeFacts(
     const [controlPlane] = inventoryHosts(inventory, "control-plane");
     const [cluster, ...answers] = await Promise.all([
         ports.releases.cluster(controlPlane?.name ?? "").catch(noted),
-        ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports).catch(noted))),
+        ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports, report).catch(noted))),
     ]);
     const hosts = answers.filter((answer) => answer !== undefined);
     const before = hosts.flatMap(({ host, from }) => (host.role === "control-plane" && from ? [from] : []));
@@ -76,15 +80,19 @@ async function askHost(
     to: Release,
     wishes: UpgradeWishes,
     ports: ClusterPorts,
+    report: Report,
 ): Promise<HostFacts> {
     const { packages, reboot, selected } = wishes;
     const isSelected = selected.includes(host.name);
-    const updates = isSelected && packages ? await ports.releases.updates(host.name, packages) : [];
+    const { names: updates, warnings: updateWarnings } =
+        isSelected && packages
+            ? await ports.releases.updates(host.name, packages, report)
+            : { names: [], warnings: [] };
     const needsReboot =
         isSelected &&
         (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
     const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
-    const facts = { host, updates, needsReboot, packageState };
+    const facts = { host, updates, updateWarnings, needsReboot, packageState };
     if (host.role === "load-balancer") return facts;
     const [releases, running] = await Promise.all([
         ports.releases.inspect(host.name, to),

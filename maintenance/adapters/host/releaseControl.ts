@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { Version } from "../../../model/version";
-import { packageScript } from "../../../steps/packages/packageScript";
+import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import * as scripts from "../../../steps/release/releaseScripts";
 import { findSnapshot } from "../../cluster/findSnapshot";
 import type { ReleaseControl } from "../../cluster/releases";
@@ -13,11 +13,14 @@ import { webhooksWithoutBackend } from "../kubernetes/webhookBackends";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
+import { parseUpdates } from "./packageOutput";
 import { parseClusterRelease, parseReleases, parseRunning } from "./releaseOutput";
 
 const SHORT = Duration.seconds(90);
-/** For scripts that read or copy a release's binaries, or refresh package lists. */
+/** For scripts that read or copy a release's binaries. */
 const LONG = Duration.parse("10m");
+/** For scripts that wait for the package manager's lock, and refresh package lists. */
+const PACKAGES = Duration.parse("15m");
 const INSTALLATION = Duration.parse("1h");
 
 /** What it needs besides SSH. */
@@ -34,6 +37,10 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
     const at = (name: string): InventoryHost => inventoryHost(inventory, name);
     const detached = (host: string, unit: string, what: string, script: string, report: Report, deadline = LONG) =>
         change(host, { unit: `quorate-${unit}`, what, script, deadline }, report);
+    const reportLockHolder = async (host: string, report: Report): Promise<void> => {
+        const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
+        if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);
+    };
     // Over SSH: the operator's machine may reach only the endpoint, and each API server counts for itself.
     const metrics = (): Promise<string[]> =>
         Promise.all(
@@ -50,9 +57,10 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             parseRunning(await run(host, scripts.showRunningScript(inventory, at(host)), "checking its components")),
         cluster: async (host) =>
             parseClusterRelease(await run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions")),
-        async updates(host, scope) {
+        async updates(host, scope, report) {
+            await reportLockHolder(host, report);
             const script = packageScript("list", scope, inventory, at(host));
-            return (await run(host, script, "listing package updates", LONG)).split("\n").filter(Boolean);
+            return parseUpdates(await run(host, script, "listing package updates", PACKAGES));
         },
         apiObstacles: async (newMinor) => [
             ...(newMinor === undefined ? [] : await removedApisInUse(api, await metrics(), Version.parse(newMinor))),
@@ -98,17 +106,13 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 report,
             ),
         canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
-        installUpdates: (host, scope, report) =>
-            detached(
-                host,
-                "install-packages",
-                "installing packages",
-                packageScript("install", scope, inventory, at(host)),
-                report,
-                INSTALLATION,
-            ),
+        async installUpdates(host, scope, report) {
+            await reportLockHolder(host, report);
+            const script = packageScript("install", scope, inventory, at(host));
+            await detached(host, "install-packages", "installing packages", script, report, INSTALLATION);
+        },
         holdPackages: async (host) =>
-            void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages")),
+            void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages", PACKAGES)),
         configureCluster: (host, report) =>
             detached(host, "configure-cluster", "updating kubeadm's objects", scripts.CONFIGURE_CLUSTER, report),
         setImage: async (host, addon, image) =>

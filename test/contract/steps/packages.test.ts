@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { type PackageScope, packageScript } from "../../../steps/packages/packageScript";
+import { type PackageScope, packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
+import { renderHostScript } from "../../../steps/hostScript";
+import { renderPrepare } from "../../../steps/host/prepareScript";
 import { sampleInventory } from "../../fakes/sampleCluster";
+import { configWith } from "../../unit/model/sampleConfig";
 import { bashHost } from "../../unit/steps/bashHost";
 import { aptHost, installed, runWithApt, type TestPackage } from "./aptHost";
 import { freePort } from "./freePort";
@@ -68,6 +71,94 @@ describe("package updates with apt", () => {
         assert.doesNotMatch(host().read("/var/lib/dpkg/status"), /half-configured/);
     });
 
+    it("come with a warning if no repository has a security suite", () => {
+        aptHost(host(), BALANCER);
+        const list = host()
+            .read("/etc/apt/sources.list")
+            .split("\n")[0]
+            .replace("file:", `file:${host().at("")}`);
+        host().write("/etc/apt/sources.list", `${list}\n`);
+        assert.match(run(script("list", "security")).join(), /^warning no repository has a security suite/);
+        assert.deepEqual(run(script("list", "all")), ["keepalived"]);
+    });
+
+    describe("while another apt holds a lock", () => {
+        const HOLDERS = {
+            lists: "apt-get update -o APT::Update::Pre-Invoke::=",
+            dpkg: "apt-get update >/dev/null; apt-get -y install editor -o DPkg::Pre-Invoke::=",
+        };
+        const TIMEOUT = "SECONDS=$((SECONDS + 999))";
+        /** Runs a script while the lock is held. Its first pause releases the lock, or uses up its time. */
+        const whileLocked = (lock: keyof typeof HOLDERS, pause: "release" | typeof TIMEOUT, text: string) =>
+            runWithApt(
+                host(),
+                `mkfifo /run/locked /run/release
+                release() { [ ! -p /run/release ] || { echo >/run/release; rm /run/release; }; }
+                sleep() { ${pause}; }
+                { ${HOLDERS[lock]}'[ ! -p /run/locked ] || { echo >/run/locked; rm /run/locked; cat /run/release; }'; } >/dev/null 2>&1 &
+                read -r </run/locked
+                (\n${text}\n)
+                status=$?; release; wait; exit $status`,
+            );
+        const prepare = () => {
+            const config = configWith();
+            const { body, settings } = renderPrepare(config.hosts[0], config);
+            const holds = body.slice(body.indexOf("# Keeps the distribution's"), body.indexOf("    # After a library"));
+            const functions = body.slice(0, body.indexOf("# Second step"));
+            const { held } = settings;
+            return renderHostScript({
+                step: "test",
+                bringsLibrary: true,
+                settings: { held },
+                body: `${functions}${holds}fi`,
+            });
+        };
+        beforeEach(() => {
+            aptHost(host(), [
+                ...BALANCER.map((each) => ({ ...each, isHeld: false })),
+                { name: "editor", suite: "stable" },
+            ]);
+            host().fake("dpkg-query", `exec /usr/bin/dpkg-query --admindir=${host().at("/var/lib/dpkg")} "$@"`);
+        });
+
+        for (const lock of ["lists", "dpkg"] as const) {
+            it(`are installed once the lock of ${lock} is released`, () => {
+                const { code, stderr } = whileLocked(lock, "release", script("install", "security"));
+                assert.equal(code, 0, stderr);
+                assert.equal(installed(host())["haproxy"], "2 held");
+            });
+
+            it(`can tell who holds the lock of ${lock}`, () => {
+                assert.match(whileLocked(lock, "release", SHOW_LOCK_HOLDER).stdout, /^process \d+ \(apt-get\)\n$/);
+                assert.deepEqual(run(SHOW_LOCK_HOLDER), []);
+            });
+
+            it(`name the holder of the lock of ${lock} at the timeout`, () => {
+                const { code, stderr } = whileLocked(lock, TIMEOUT, script("install", "security"));
+                assert.notEqual(code, 0);
+                assert.match(
+                    stderr,
+                    /timed out after 300 s waiting for the package manager's lock: .*(process|pid) \d+/,
+                );
+            });
+        }
+
+        it("are held by pulumi up once it is released", () => {
+            const { code, stderr } = whileLocked("dpkg", "release", prepare());
+            assert.deepEqual([code, stderr], [0, ""]);
+            assert.equal(installed(host())["haproxy"], "1 held");
+        });
+
+        it("fail pulumi up at the timeout, unless they are held already", () => {
+            assert.match(
+                whileLocked("dpkg", TIMEOUT, prepare()).stderr,
+                /could not hold haproxy keepalived: timed out .*pid \d+/,
+            );
+            aptHost(host(), [...BALANCER, { name: "editor", suite: "stable" }]);
+            assert.equal(whileLocked("dpkg", TIMEOUT, prepare()).code, 0);
+        });
+    });
+
     it("leave quorate's packages held after an interrupted installation is rolled back", () => {
         aptHost(
             host(),
@@ -94,7 +185,7 @@ describe("package updates with dnf", () => {
     const run = (text: string, dnf: string) => {
         host().fake("systemctl", "echo 0");
         host().fake("dnf", dnf);
-        return host().runWith(["awk", "cat", "flock", "readlink", "timeout"], text);
+        return host().runWith(["awk", "cat", "flock", "grep", "readlink", "timeout"], text);
     };
     const dnfCalls = () =>
         host()
@@ -120,6 +211,22 @@ describe("package updates with dnf", () => {
         const [others, held] = dnfCalls();
         assert.doesNotMatch(others, /disableexcludes/);
         assert.match(held, / --disableexcludes=main haproxy keepalived$/);
+    });
+
+    it("come with a warning if the repositories have no advisories for the operating system", () => {
+        const listed = (advisories: string) =>
+            run(script("list", "security"), `[ "$1" != updateinfo ] || echo '${advisories}'`).stdout;
+        assert.match(listed("FEDORA-EPEL-2026-1 bugfix rclone-1.57.0-1.el9.x86_64"), /^warning .* no advisories/);
+        assert.equal(listed("i RLSA-2026:1 Important/Sec. glibc-2.34-100.el9.x86_64"), "");
+    });
+
+    it("upgrade OpenSSH if sshd no longer starts, and fail if that does not help", () => {
+        host().fake("sshd", `[ -e ${host().at("/repaired")} ] || { echo "OpenSSL version mismatch" >&2; exit 255; }`);
+        const { code, stderr } = run(script("install", "security"), "");
+        assert.equal(code, 1);
+        assert.match(stderr, /sshd -t fails.*OpenSSL version mismatch/);
+        const repairing = `[[ $* != *openssh* || $* == *--security* ]] || : >${host().at("/repaired")}`;
+        assert.equal(run(script("install", "security"), repairing).code, 0);
     });
 
     it("come from fresh metadata, and an unreachable repository is an error whatever its configuration says", () => {

@@ -45,7 +45,7 @@ function endless(script: string): readonly string[] {
         return calls.some(({ index }) => {
             const before = line.slice(0, index);
             const isCall =
-                /(^|[;({!|&]|\b(then|do|else|if|until|while|with_proxy)|limited \S+|bounded \S+|wait_for \d+ ("[^"]*"|\S+)|(?<![-\w=])\w+=\S*)\s*$/.test(
+                /(^|[;({!|&]|\b(then|do|else|if|until|while|with_proxy|with_package_lock)|limited \S+|bounded \S+|wait_for \d+ ("[^"]*"|\S+)|(?<![-\w=])\w+=\S*)\s*$/.test(
                     before,
                 );
             return isCall && !LIMITED.test(before) && !OWN_LIMIT.test(line.slice(index));

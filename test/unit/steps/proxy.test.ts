@@ -77,7 +77,7 @@ describe("with_proxy", () => {
         const used = stepFiles(".sh")
             .filter(({ name }) => !name.endsWith("steps.sh"))
             .flatMap(({ name, text }) =>
-                [...text.matchAll(/\bwith_proxy (?:limited \d+ )?([a-z-]+( init phase \S+| \w+)?)/g)].map(
+                [...text.matchAll(/\bwith_proxy (?:limited \d+ )?([a-z_-]+( init phase \S+| \w+)?)/g)].map(
                     ([, command]) => `${path.basename(name)}: ${command}`,
                 ),
             );
@@ -88,6 +88,7 @@ describe("with_proxy", () => {
             "foundBeside.sh: kubeadm init",
             "install.sh: curl",
             "joining.sh: kubeadm join",
+            "prepare.sh: ensure_sshd",
             "prepare.sh: install",
             "reverted.sh: kubeadm init phase control-plane",
         ]);

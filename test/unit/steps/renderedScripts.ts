@@ -44,7 +44,7 @@ import { renderAddons } from "../../../steps/network/addonsScript";
 import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
-import { packageScript } from "../../../steps/packages/packageScript";
+import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import * as release from "../../../steps/release/releaseScripts";
@@ -187,6 +187,7 @@ export const SENT: readonly string[] = [
     ingressChoiceScript([target]),
     REBOOT_REQUIRED,
     SHOW_PACKAGE_STATE,
+    SHOW_LOCK_HOLDER,
     STEP_UNDER_WAY,
     REBOOT,
     release.showRunningScript(sampleInventory(), controlPlane),

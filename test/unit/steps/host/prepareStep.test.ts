@@ -77,6 +77,21 @@ describe("packages of a host that is prepared", () => {
         assert.doesNotMatch(stdout, /packages/);
     });
 
+    it("are installed by dnf together with OpenSSH, and the step fails if sshd no longer starts", () => {
+        for (const name of ["modprobe", "sysctl", "sshd"]) host().fake(name);
+        host().fake("dnf", `: >${host().at("/installed")}`);
+        host().fake("rpm", `[ "\${!#}" != socat ] || [ -e ${host().at("/installed")} ]`);
+        const tools = "awk cat chmod cmp cp date flock grep hostname mkdir mv rm sed sort stat sync tail timeout tr";
+        const onRocky = () => host().runWith(tools.split(" "), renderHostScript(prepare("w1")));
+        assert.equal(onRocky().code, 0);
+        assert.match(host().read("/calls"), /^dnf .* install socat openssh-server$/m);
+        host().run(`rm ${host().at("/installed")}`);
+        host().fake("sshd", "echo 'OpenSSL version mismatch' >&2; exit 255");
+        const { code, stderr } = onRocky();
+        assert.equal(code, 1);
+        assert.match(stderr, /sshd -t fails.*OpenSSL version mismatch/);
+    });
+
     it("do not replace an rclone that the operator installed", () => {
         debian();
         host().fake("rclone");

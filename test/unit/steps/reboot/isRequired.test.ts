@@ -16,6 +16,7 @@ describe("whether a host needs a reboot", () => {
         root = mkdtempSync(path.join(os.tmpdir(), "quorate-host-"));
         booted(NOW - 3600);
         program("systemd-detect-virt", "exit 1");
+        program("dnf", "echo 'No such command: needs-restarting.' >&2; exit 1");
     });
     afterEach(() => rmSync(root, { recursive: true, force: true }));
 
@@ -57,6 +58,14 @@ describe("whether a host needs a reboot", () => {
         assert.equal(answer(), "yes");
         program("needs-restarting", "exit 3");
         assert.equal(answer(), "yes", "it failed, and a kernel is new");
+    });
+
+    it("is told by dnf's plugin without that program, but not by dnf's own failure", () => {
+        assert.equal(answer(), "unknown");
+        program("dnf", "echo 'Reboot is required to fully utilize these updates.'; exit 1");
+        assert.equal(answer(), "yes");
+        program("dnf", "exit 0");
+        assert.equal(answer(), "no");
     });
 
     it("is a matter of packages alone in a container, which has no kernel of its own", () => {

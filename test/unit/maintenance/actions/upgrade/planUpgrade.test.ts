@@ -60,6 +60,11 @@ describe("the plan of an upgrade after earlier package updates", () => {
         assert.match(warnings.join(), /^lb1: a deleted library is still mapped by haproxy/);
     });
 
+    it("passes on why a host may miss updates, also when there is nothing to upgrade", async () => {
+        const { warnings } = await plan({ edit: onHost("w1", () => ({ updateWarnings: ["no advisories"] })) });
+        assert.deepEqual(warnings, ["w1: no advisories"]);
+    });
+
     it("refuses a reboot into a half-configured kernel, unless --packages finishes its installation first", async () => {
         assert.match((await left(KERNEL)).objections.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
         assert.match((await left(KERNEL, { reboot: "never" })).warnings.join(), /^lb1: its next boot may fail/);

@@ -230,7 +230,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             })),
             running: script((_own, name) => components(world, name)),
             cluster: script(() => ({ recorded: releases.recorded, images: { ...releases.images } })),
-            updates: script((own) => own.updates),
+            updates: script((own) => ({ names: own.updates, warnings: [] })),
             apiObstacles: request(() => []),
             rollout: script(() => ""),
             snapshot: request(() => `snapshot-${++releases.snapshots}`),
