@@ -11,7 +11,7 @@ import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
-import { connectScript, examineScript } from "../../steps/doctor/doctorScripts";
+import { connectScript, examineScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
@@ -124,7 +124,7 @@ async function examineHost(inventory: ClusterInventory, remote: Remote, host: In
     const script = examineScript(inventory, { isNode: isNode(host), units: unitsOf(inventory, host) });
     const output = await execOk(remote, host, script, { timeout: HOST_TIMEOUT, what: "examining it" });
     const before = Date.now();
-    const time = Number(await execOk(remote, host, "date +%s%3N", { what: "reading its clock" }));
+    const time = Number(await execOk(remote, host, SHOW_CLOCK, { what: "reading its clock" })) * 1000;
     const after = Date.now();
     const clock = { offset: (time - (before + after) / 2) / 1000, error: (after - before) / 2000 };
     return { lines: parseLines(output), clock };

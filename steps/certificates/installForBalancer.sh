@@ -3,7 +3,7 @@ cd "$folder" || exit 1
 umask 077
 for name in "${names[@]}"; do
     [ -s "renewal-$name.crt" ] && [ -s "renewal-$name.key" ] || continue
-    cat "renewal-$name.crt" "renewal-$name.key" >"new-$name" && sync "new-$name" || exit 1
+    cat "renewal-$name.crt" "renewal-$name.key" >"new-$name" && sync -d "new-$name" || exit 1
     # One of a run that broke off here stays.
     [ -e "before-$name" ] || ln "$name.pem" "before-$name" || exit 1
     mv -T "new-$name" "$name.pem" || exit 1

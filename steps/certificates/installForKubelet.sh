@@ -7,7 +7,7 @@ before=$(readlink -f kubelet-client-current.pem)
 use() { ln -sfn "$1" kubelet-client-new.pem && mv -T kubelet-client-new.pem kubelet-client-current.pem; }
 if [ -s "$prepared.crt" ] && [ -s "$prepared.key" ]; then
     new="$PWD/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem"
-    cat "$prepared.crt" "$prepared.key" >"$new" && sync "$new" && use "$new" || exit 1
+    cat "$prepared.crt" "$prepared.key" >"$new" && sync -d "$new" && use "$new" || exit 1
     rm -f "$prepared.crt" "$prepared.key" kubelet.crt kubelet.key kubelet-server-*.pem
 fi
 

@@ -3,4 +3,4 @@ cd "$pki" || exit 1
 authority=/etc/kubernetes/pki/ca
 request | openssl x509 -req -CA $authority.crt -CAkey $authority.key -set_serial "0x$(openssl rand -hex 16)" -days "$days" -sha256 \
     -extfile <(printf 'keyUsage=critical,digitalSignature\nextendedKeyUsage=clientAuth\n') -out "$prepared.part" &&
-    sync "$prepared.part" && mv "$prepared.part" "$prepared.crt"
+    sync -d "$prepared.part" && mv "$prepared.part" "$prepared.crt"

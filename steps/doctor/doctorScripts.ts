@@ -32,6 +32,9 @@ export function examineScript(
     return maintenanceScript("examine", settings, RETRY, ...DNS, activeFault, loadScript(__dirname, "examine.sh"));
 }
 
+/** Prints the seconds since 1970, with a fraction. bash 4 has no EPOCHREALTIME. */
+export const SHOW_CLOCK = 'echo "${EPOCHREALTIME:-$(date +%s.%N)}" | tr , .';
+
 /** Exits with 0 if a TCP connection opens, with 124 after a timeout, and otherwise with 1. */
 export function connectScript(address: string, port: number): string {
     const connect = `timeout 3 bash -c ': <>"/dev/tcp/$1/$2"' connect "$address" "$port"`;

@@ -41,7 +41,7 @@ install_restored() {
         cp -p "$1" "$QUORATE_REVERT$1"
         sync -d "$QUORATE_REVERT$1"
     fi
-    sync "${1%/*}/.restored"
+    sync -d "${1%/*}/.restored"
     mv -f "${1%/*}/.restored" "$1"
 }
 

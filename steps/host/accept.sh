@@ -52,7 +52,7 @@ take() {
     mkdir -p /var/lib/quorate
     printf 'cluster=%s\nhost=%s\nfounding=%s\n' "$cluster" "$name" "$founding" >"$mark.new"
     chmod 0644 "$mark.new"
-    sync "$mark.new"
+    sync -d "$mark.new"
     mv -f "$mark.new" "$mark"
     taken
 }

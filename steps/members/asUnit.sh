@@ -3,7 +3,7 @@ has_member() { [ -e "/etc/systemd/system/$unit.service" ]; }
 # One that waits for a leader, or to be started again, runs as well.
 member_runs() { case $(timeout 30 systemctl show --property=ActiveState --value "$unit") in inactive | failed) return 1 ;; esac; }
 may_start() { [ ! -e "$held" ]; }
-forbid_start() { : >>"$held" && sync "$held" "${held%/*}"; }
+forbid_start() { : >>"$held" && sync -d "$held" "${held%/*}"; }
 allow_start() { rm -f "$held"; }
 # end_member SECONDS: systemd kills what does not end.
 end_member() {

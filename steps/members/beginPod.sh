@@ -11,6 +11,6 @@ awk -v members="$members" '
         print item "-state=existing"
     }' "$from" >"$kept.new" || exit 1
 grep -q -e "- --initial-cluster-state=existing" "$kept.new" || { echo "$from does not start etcd as kubeadm writes it" >&2; exit 1; }
-chmod 0600 "$kept.new" && sync "$kept.new" && mv -f "$kept.new" "$from" || exit 1
+chmod 0600 "$kept.new" && sync -d "$kept.new" && mv -f "$kept.new" "$from" || exit 1
 [ ! -e "$kept" ] || mv -f "$kept" "$manifest" || exit 1
 timeout 120 systemctl start kubelet

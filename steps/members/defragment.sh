@@ -10,7 +10,7 @@ restart_kubelet() {
 # kubelet uses the host's own API server, so the node would become NotReady and lose its pods. admin.conf names the cluster's endpoint.
 renew_node_lease() {
     timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-node-lease patch lease "$node" --type merge \
-        -p "{\"spec\":{\"renewTime\":\"$(date -u +%Y-%m-%dT%H:%M:%S.%6NZ)\"}}" >/dev/null 2>&1
+        -p "{\"spec\":{\"renewTime\":\"$(date -u +%Y-%m-%dT%H:%M:%S.000000Z)\"}}" >/dev/null 2>&1
 }
 # etcd copies the database into a temporary file.
 is_stalled() {

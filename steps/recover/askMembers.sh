@@ -5,4 +5,4 @@ asked="- --etcd-servers=$urls"
 rm -f "$applied" && sed "s|- --etcd-servers=.*|$asked|" "$server" >"$server_kept.new" && chmod 0600 "$server_kept.new" || exit 1
 grep -q -x -e " *$asked" "$server_kept.new" || { echo "$server has no --etcd-servers; run pulumi up" >&2; exit 1; }
 # Kubelet begins it anew, now or when it runs again.
-sync "$server_kept.new" && mv -f "$server_kept.new" "$server"
+sync -d "$server_kept.new" && mv -f "$server_kept.new" "$server"

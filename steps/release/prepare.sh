@@ -23,7 +23,7 @@ if ! has_backup; then
     cp -p "$active_release" "$backup/release"
     timeout 300 sync -f "$backup"
     echo "$run" >"$backup/run"
-    sync "$backup/run"
+    sync -d "$backup/run"
 fi
 
 rm -rf "$backup/manifests"
@@ -33,4 +33,4 @@ for phase in "${kubelet_phases[@]}"; do timeout 120 "$(next_binary kubeadm)" upg
 [ ${#kubelet_phases[@]} = 0 ] || timeout 300 sync -f /var/lib/kubelet
 timeout 300 sync -f "$backup"
 touch "$backup/prepared"
-sync "$backup"
+sync -d "$backup"

@@ -61,5 +61,5 @@ record_release() {
     limited 600 sync -f "$assembled"
     remove_staged
     mv "$assembled" "$staged_directory"
-    sync "${staged_directory%/*}"
+    sync -d "${staged_directory%/*}"
 }

@@ -11,7 +11,7 @@ replace() {
     local temporary=${2%/*}/.${2##*/}.quorate
     ! cmp -s "$1" "$2" || return 0
     cp -p "$1" "$temporary"
-    sync "$temporary"
+    sync -d "$temporary"
     mv -f "$temporary" "$2"
 }
 

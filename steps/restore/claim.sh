@@ -3,6 +3,6 @@
 mkdir -p "${file%/*}" && exec 9>"$file.lock" && flock -w 10 9 || exit 1
 found=$(cat "$file" 2>/dev/null)
 case $found in
-    "" | "$claim" | "$instead") printf '%s' "$claim" >"$file.new" && sync "$file.new" && mv -f "$file.new" "$file" || exit 1 ;;
+    "" | "$claim" | "$instead") printf '%s' "$claim" >"$file.new" && sync -d "$file.new" && mv -f "$file.new" "$file" || exit 1 ;;
 esac
 cat "$file"

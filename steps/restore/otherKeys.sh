@@ -3,6 +3,6 @@
 install_keys() {
     [ ! -e "$server" ] || mv "$server" "$server_kept" || exit 1
     [ -z "$(own_servers kube-apiserver)" ] || { echo "kube-apiserver is running; expected it to be stopped" >&2; exit 1; }
-    [ -e "$keys.own" ] || { cp -p "$keys" "$keys.new" && sync "$keys.new" && mv -f "$keys.new" "$keys.own"; } || exit 1
-    cp "$1" "$keys.new" && sync "$keys.new" && mv -f "$keys.new" "$keys" || exit 1
+    [ -e "$keys.own" ] || { cp -p "$keys" "$keys.new" && sync -d "$keys.new" && mv -f "$keys.new" "$keys.own"; } || exit 1
+    cp "$1" "$keys.new" && sync -d "$keys.new" && mv -f "$keys.new" "$keys" || exit 1
 }

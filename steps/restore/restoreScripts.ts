@@ -84,7 +84,7 @@ export function markDrainedScript(isDrained: boolean): string {
     return maintenanceScript(
         "mark-drained",
         DRAINED,
-        isDrained ? ': >"$drained" && sync "$drained"' : 'rm -f "$drained"',
+        isDrained ? ': >"$drained" && sync -d "$drained"' : 'rm -f "$drained"',
     );
 }
 

@@ -8,7 +8,7 @@ lay() {
 }
 
 # laid FILE: all of it was laid.
-laid() { sync "$own_disk/.$1.part" && mv -f "$own_disk/.$1.part" "$own_disk/$1"; }
+laid() { sync -d "$own_disk/.$1.part" && mv -f "$own_disk/.$1.part" "$own_disk/$1"; }
 
 # unlay FILE: it is not needed any more.
 unlay() { rm -f "$own_disk/$1" "$own_disk/.$1.part"; }

@@ -108,7 +108,7 @@ content() {
 bring() {
     local failures=0
     if [ ${#stores[@]} = 0 ]; then
-        sync "$2" && mv -f "$2" "$own_disk/${2##*/}"
+        sync -d "$2" && mv -f "$2" "$own_disk/${2##*/}"
         return
     fi
     until upload "$@"; do may_retry $? $((++failures)) || return 1; done
