@@ -266,6 +266,20 @@ limited() {
     return $status
 }
 
+# with_backoff PATTERN COMMAND...: repeats a transfer for about a minute, with growing pauses, while it fails and its last lines match
+# the extended regular expression of transient errors.
+with_backoff() {
+    local pause said status
+    for pause in 2 4 8 16 32 ""; do
+        status=0
+        said=$("${@:2}" 2>&1) || status=$?
+        ! is_refused || exit 1
+        printf '%s\n' "$said"
+        if [ $status = 0 ] || [ -z "$pause" ] || ! [[ $(tail -n 3 <<<"$said") =~ $1 ]]; then return $status; fi
+        sleep "$pause"
+    done
+}
+
 # wait_for SECONDS DESCRIPTION COMMAND...: until COMMAND succeeds; its last output is part of the refusal. One that hangs is
 # ended at the deadline, and where it has said nothing by then, its answer before that is told.
 wait_for() {

@@ -65,7 +65,10 @@ source_of() {
     source=${registry:+$registry/${repository#*/}}
     printf '%s' "${source:-$repository}@$2"
 }
-pull() { limited 1800 ctr -n k8s.io images pull --hosts-dir "$hosts_directory" --snapshotter overlayfs "$1"; }
+pull() {
+    local transient=' (408|429|5[0-9][0-9]) [A-Z]|toomanyrequests|timeout|EOF|connection (reset|refused)|stream error|short read|server misbehaving'
+    with_backoff "$transient" limited 1800 ctr -n k8s.io images pull --hosts-dir "$hosts_directory" --snapshotter overlayfs "$1"
+}
 
 # pull_image REFERENCE DIGEST: it then gets the name that manifests use.
 pull_image() {

@@ -56,16 +56,17 @@ cache=/var/cache/quorate/downloads
 # What runs that broke off have left, and what older versions unpacked in place.
 rm -rf "$cache"/*.part "$cache"/*.members
 
-# download NAME URL SHA256_AMD64 SHA256_ARM64: into the cache by checksum; sets $artifact for `place`. A download that comes
-# to a standstill for a minute is tried again, like one that breaks off.
+# download NAME URL SHA256_AMD64 SHA256_ARM64: into the cache by checksum; sets $artifact for `place`. A download that stalls
+# for a minute, or gets a 429 or a server error, is retried by curl. Connections that are cut need curl 7.71 for that, so they are
+# retried here.
 download() {
     local expected=$3 url=${2//\$arch/$arch} found
     [ "$arch" = amd64 ] || expected=$4
     artifact=$cache/$expected
     if [ -e "$artifact" ] && [ "$(sha256_of "$artifact")" = "$expected" ]; then return; fi
     mkdir -p "$cache"
-    with_proxy limited 3600 curl --fail --silent --show-error --location --retry 5 --retry-connrefused --connect-timeout 15 \
-        --speed-limit 1000 --speed-time 60 --output "$artifact.part" "$url" ||
+    with_backoff 'curl: \((16|18|35|52|55|56|92)\)' with_proxy limited 3600 curl --fail --silent --show-error --location \
+        --retry 5 --retry-connrefused --connect-timeout 15 --speed-limit 1000 --speed-time 60 --output "$artifact.part" "$url" ||
         refuse "could not download $1 from $url; check the network, or use artifacts.source mirror or bundle"
     found=$(sha256_of "$artifact.part")
     if [ "$found" != "$expected" ]; then

@@ -90,8 +90,25 @@ describe("the images of a node", () => {
         }
         const { stderr } = host().step(step({ bundle: host().at("/opt/bundle"), images }));
         assert.match(stderr, /has no images\/metrics-server\.tar; build the bundle/);
+        host().fake("sleep");
         pullFails("connection refused");
         assert.equal(host().step(step({ images, optional_images: ["metrics-server"] })).code, 1);
+    });
+
+    it("are pulled again after a rate limit or a server error", () => {
+        host().fake("sleep");
+        host().run(`mv ${host().at("/fakes/ctr")} ${host().at("/ctr")}`);
+        const failOnce = (status: string) =>
+            `[ "$4" = pull ] && mkdir "${host().at(status)}" 2>/dev/null && { echo "ctr: unexpected status: ${status}" >&2; exit 1; }`;
+        const failures = ["429 Too Many Requests", "503 Service Unavailable"].map(failOnce);
+        host().fake("ctr", [...failures, `exec ${host().at("/ctr")} "$@"`].join("\n"));
+        assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), [`image ${PROXY}`]);
+        assert.deepEqual(
+            host()
+                .read("/calls")
+                .match(/^sleep .*/gm),
+            ["sleep 2", "sleep 4"],
+        );
     });
 
     it("stop the step when a registry gives something else", () => {
@@ -99,5 +116,6 @@ describe("the images of a node", () => {
         const { code, stderr } = host().step(step({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }));
         assert.equal(code, 1);
         assert.match(stderr, /unexpected commit digest/);
+        assert.equal(asked("pull").length, 1);
     });
 });

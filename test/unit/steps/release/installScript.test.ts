@@ -147,6 +147,22 @@ describe("programs from a release site", () => {
         );
     });
 
+    it("are downloaded again after a cut connection, with growing pauses and not for ever", () => {
+        const body = `sleep() { echo "sleep $1" >>${host().at("/calls")}; }\n${install(download(sha256(content)))}`;
+        const cut = "{ echo 'curl: (18) transfer closed with 5 bytes remaining to read' >&2; exit 18; }";
+        host().fake("curl", cut);
+        assert.match(host().step({ body }).stderr, /could not download tool/);
+        assert.deepEqual(
+            host()
+                .read("/calls")
+                .match(/(?<=^sleep )\d+/gm),
+            ["2", "4", "8", "16", "32"],
+        );
+        const once = `mkdir ${host().at("/cut")} 2>/dev/null && ${cut}`;
+        host().fake("curl", `${once}; printf %s '${content}' >"\${*: -2:1}"`);
+        assert.equal(host().step({ body }).code, 0);
+    });
+
     it("are taken out of their archive", () => {
         host().write("/opt/site/bin/tool", content);
         mkdirSync(host().at("/opt/site"), { recursive: true });
