@@ -10,7 +10,8 @@ with_package_lock() {
     while :; do
         status=0
         LC_ALL=C "$@" 2>"$errors" || status=$?
-        [ $status != 0 ] && holder=$(grep -m 1 -E 'Could not get lock|locked by another process' "$errors") || break
+        [ $status != 0 ] || break
+        holder=$(grep -m 1 -E 'Could not get lock|locked by another process' "$errors") || break
         if [ $SECONDS -ge $deadline ]; then
             echo "timed out after 300 s waiting for the package manager's lock: $holder" >"$errors"
             status=75
