@@ -7,6 +7,7 @@ import { Progress } from "../../../lab/progress";
 import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { countedText, underLoad, ROUTE } from "../probing";
+import { kubectlOk } from "./pods";
 import { journal } from "./runFolders";
 import { bootIds, noDrift, nothingLeft } from "./traces";
 
@@ -17,22 +18,56 @@ systemctl show --property=Id,MainPID kubelet containerd haproxy keepalived quora
 
 /** An upgrade that needs no second build of anything. @param rate requests a second to the application */
 export function upgraded(lab: ClusterLab, rate: number): void {
-    it("activates an etcd setting, patches and reboots two hosts, and fails no request", async () => {
+    const CONTAINERD = "/etc/containerd/config.toml";
+    const corefile = () =>
+        kubectlOk(lab, "-n", "kube-system", "get", "configmap/coredns", "-o", "jsonpath={.data.Corefile}");
+    const edits = async () =>
+        [await corefile(), await lab.on("w2", `cat ${CONTAINERD}`)].map((text) => text.includes("by-hand"));
+
+    it("stages an etcd setting next to edits by hand, keeps them, and restarts nothing", async () => {
+        const data = { Corefile: `${await corefile()}\nby-hand.test:53 {\n    forward . 10.89.0.1\n}\n` };
+        await kubectlOk(lab, "-n", "kube-system", "patch", "configmap/coredns", "-p", JSON.stringify({ data }));
+        await lab.on("w2", `echo '# by-hand' >>${CONTAINERD}`);
+        const processes = await lab.on("w2", PROCESSES);
         lab.configure((cluster) => ({ ...cluster, etcd: { ...cluster.etcd, quotaBackendBytes: 4 * 2 ** 30 } }));
-        await applied(lab);
+        const { stdout } = await applied(lab);
+        for (const name of [CONTAINERD, "ConfigMap/coredns"])
+            assert.ok(stdout.includes(`${name} was edited by hand and is kept`), stdout);
+        assert.deepEqual(await edits(), [true, true]);
+        assert.equal(await lab.on("w2", PROCESSES), processes);
+    });
+
+    it("activates it, patches two hosts, reboots them and one with a deleted library, and fails no request", async () => {
         const quota = (host) => lab.on(host, "pgrep -af '^etcd ' | grep -o 'quota-backend-bytes=[0-9]*'");
         assert.equal(await quota("cp1"), `quota-backend-bytes=${8 * 2 ** 30}`);
         await offerUpdates(lab, ["w1", "lb1"]);
+        await lab.on("lb2", "cd /usr/lib/*-linux-gnu && cp -p libssl.so.3 libssl.new && mv libssl.new libssl.so.3");
+        assert.match((await lab.quorate("status")).stdout, /WARNING lb2: a deleted library[^]*haproxy/);
         const before = await bootIds(lab);
         await upgrade(lab, "--packages", "security", ...underLoad(rate));
         const after = await bootIds(lab);
         assert.deepEqual(
             [...before.keys()].filter((host) => before.get(host) !== after.get(host)),
-            ["lb1", "w1"],
+            ["lb1", "lb2", "w1"],
         );
+        assert.doesNotMatch((await lab.quorate("status")).stdout, /deleted\s+library/);
         for (const host of ["cp1", "cp2", "cp3"]) assert.equal(await quota(host), `quota-backend-bytes=${4 * 2 ** 30}`);
         await assertPatched(lab, ["w1", "lb1"]);
         await nothingLeft(lab);
+        assert.deepEqual(await edits(), [true, true]);
+    });
+
+    it("saves and reverts the edits in quorate reconcile, and fails no request", async () => {
+        const { status, stdout, stderr } = await lab.quorate("reconcile", ...underLoad(rate));
+        assert.equal(status, 0, stderr + stdout);
+        const copies = [...(stdout + stderr).matchAll(/warning: (\w+): a reverted edit is saved as (\S+)/g)];
+        assert.deepEqual(
+            copies.map(([, host]) => host),
+            ["w2", "cp1"],
+            stdout + stderr,
+        );
+        for (const [, host, copy] of copies) assert.match(await lab.on(host, `cat ${copy}`), /by-hand/);
+        assert.deepEqual(await edits(), [false, false]);
         await noDrift(lab);
     });
 }

@@ -105,6 +105,43 @@ describe("a file that was edited by hand", () => {
     });
 });
 
+describe("a control plane's settings and manifests that were edited by hand", () => {
+    const host = bashHost();
+    const [SETTINGS, MANIFEST] = ["quorate/cluster.yaml", "manifests/kube-scheduler.yaml"].map(
+        (name) => `/etc/kubernetes/${name}`,
+    );
+
+    it("are saved and restored by quorate reconcile", () => {
+        const files = [{ path: SETTINGS, mode: "0600", content: "declared\n" }];
+        host().write("/etc/kubernetes/quorate/applied", "hash\n");
+        up(host(), {
+            step: "found",
+            hasBaseline: true,
+            files,
+            body: `declares manifests hash; cp ${SETTINGS} $baseline/found.inputs`,
+        });
+        // The script names this copy by a path that the sandbox does not move.
+        host().write(`/var/lib/quorate/baseline/files${SETTINGS}`, "declared\n");
+        const components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+        for (const name of components) host().write(`/etc/kubernetes/manifests/${name}.yaml`, "declared\n");
+        for (const path of [SETTINGS, MANIFEST]) host().write(path, "edited\n");
+        host().fake(
+            "kubeadm",
+            `for name in ${components.join(" ")}; do cp "\${!#}" "$KUBEADM_INIT_DRYRUN_DIR/$name.yaml"; done`,
+        );
+        host().fake("pgrep", "echo 7");
+        host().fake("ps", "[[ $* == *etimes* ]] && echo 0 || echo pod0123456789abcdef");
+        const { code, stdout, stderr } = host().run(reconcileScript(["found"], []));
+        assert.equal(code, 0, stderr);
+        assert.deepEqual(
+            [SETTINGS, MANIFEST].map((path) => host().read(path)),
+            ["declared\n", "declared\n"],
+        );
+        const copies = stdout.match(/(?<=^saved ).+/gm).map((copy) => saved(host(), `saved as ${copy},`));
+        assert.deepEqual(copies, ["edited\n", "edited\n"]);
+    });
+});
+
 describe("an add-on that was edited by hand", () => {
     const host = bashHost();
     const COREFILE = "/cluster/v1.ConfigMap.kube-system.coredns";
