@@ -159,7 +159,8 @@ put_file() {
     if [[ ! -f $path ]] || ! is_same "$staged" "$path"; then
         if [[ -f $path && -f $copy ]] && ! is_same "$path" "$copy" "$@"; then
             # After an interruption, the difference may be this step's own.
-            if keeps_edits && ! is_pending "$path" && is_same "$staged" "$copy" "$@" && "${@:-cat}" <"$path" | cmp -s - "$path"; then
+            if keeps_edits && ! is_input "$path" && ! is_pending "$path" &&
+                is_same "$staged" "$copy" "$@" && "${@:-cat}" <"$path" | cmp -s - "$path"; then
                 rm "$staged"
                 declares file "$path"
                 keep_edit "$path"
@@ -182,6 +183,9 @@ is_same() {
 
 # `quorate reconcile` sets QUORATE_REVERT to the directory for its copies.
 keeps_edits() { [ -z "${QUORATE_REVERT-}" ]; }
+
+# is_input PATH: other files are rendered from those in quorate's own directories, so a kept edit would be rolled out.
+is_input() { [[ $1 == */quorate/* && $1 != */quorate/kubelet/* ]]; }
 
 # keep_edit NAME
 keep_edit() {

@@ -94,7 +94,7 @@ roll_back() {
     done
     echo "rolling back; $1 logged: $said"
     for component in "${components[@]}"; do wait_for 180 "$component to be healthy after the rollback" is_healthy "$component"; done
-    rm -f "$applying"
+    rm -f "$applying" "$restart_anyway"
     rm -rf "$previous"
     settle
     refuse "$1 did not become healthy with the new settings, so this control plane was rolled back; correct the configuration and run pulumi up again${said:+. Its log ends with:

@@ -48,6 +48,8 @@ apply_objects() {
         fi
     done
     select_objects "$1" except "${kept[@]}" >"$scratch/${1##*/}"
+    # After an interruption from here on, an object that differs may be this step's own work.
+    cmp -s "$1" "$1.applied" || : >"$1.applied"
     # Nodes join meanwhile: a load balancer may take this API server for dead for a moment, and close the connection.
     [ ! -s "$scratch/${1##*/}" ] || wait_for 120 "the add-ons to be applied" kubectl apply "${owned[@]}" -f "$scratch/${1##*/}"
     declares objects "$1"

@@ -78,6 +78,14 @@ describe("a file that was edited by hand", () => {
         assert.match(host().read(FILE), /3.11/);
     });
 
+    it("is saved and replaced if other files are rendered from it", () => {
+        const path = "/etc/haproxy/quorate/haproxy.cfg";
+        const input = { ...step(), files: [{ path, mode: "0644", content: ORIGINAL }] };
+        up(host(), input);
+        host().write(path, EDITED);
+        assert.deepEqual([saved(host(), up(host(), input).warnings), host().read(path)], [EDITED, ORIGINAL]);
+    });
+
     it("is saved and reverted by quorate reconcile", () => {
         assert.equal(saved(host(), reconcile(host(), "prepare")), EDITED);
         assert.equal(host().read(FILE), ORIGINAL);
@@ -193,6 +201,16 @@ describe("an add-on that was edited by hand", () => {
         assert.match(saved(host(), warnings), /corp:53/);
         assert.doesNotMatch(host().read(COREFILE), /corp:53/);
         assert.equal(replicas(), 5);
+    });
+
+    it("is not confused with an interrupted change that was then reverted", () => {
+        reconcile(host(), "addons");
+        const changed = addons((input) => (input.network = { ...input.network, domain: "other.local" }));
+        const body = changed.body.replace('declares objects "$1"', "exit 1");
+        assert.equal(host().step({ ...changed, body }).code, 1);
+        assert.match(host().read(COREFILE), /other.local/);
+        up(host(), addons());
+        assert.doesNotMatch(host().read(COREFILE), /other.local/);
     });
 
     it("is saved and replaced by a control plane that has not applied the add-ons before", () => {
