@@ -69,8 +69,8 @@ export interface BudgetView {
     readonly isManaged?: true;
     /** Uids of the pods that it selects. */
     readonly pods: readonly string[];
-    /** One of them that is on a node and is not ready, and so counts against it. */
-    readonly unready?: Pick<EvictablePod, "name" | "node">;
+    /** Those that are on a node and are not ready, and so count against it. */
+    readonly unready?: readonly Pick<EvictablePod, "name" | "node">[];
 }
 
 /**

@@ -88,14 +88,16 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
         const namespace = metadata?.namespace ?? "";
         const isSelected = labelTest(spec?.selector ?? {});
         const selected = (podsOf.get(namespace) ?? []).filter((pod) => isSelected(pod.metadata?.labels ?? {}));
-        const unready = selected.find(isUnready);
+        const unready = selected
+            .filter(isUnready)
+            .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
         return {
             namespace,
             name: metadata?.name ?? "",
             disruptionsAllowed: status?.disruptionsAllowed ?? 0,
             ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
             pods: selected.map((pod) => pod.metadata?.uid ?? ""),
-            ...(unready && { unready: { name: unready.metadata?.name ?? "", node: unready.spec?.nodeName ?? "" } }),
+            ...(unready.length > 0 && { unready }),
         };
     });
 }

@@ -168,13 +168,14 @@ function blocked({ pod, budget, reason }: BlockedPod, view: PodFacts): Finding {
 
 function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
     if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
-    const unready = budgets.find((budget) => budget.unready && budget.pods.includes(uid))?.unready;
-    if (unready === undefined) return "run more replicas, or let the PDB allow one disruption";
-    const cause = `pod ${unready.name} on ${unready.node} is not ready and counts against the PDB`;
-    if (nodes.some(({ name, ready }) => ready && name === unready.node))
-        return `${cause}: fix it, or run more replicas`;
-    // Kubernetes does the same once the pod's toleration of an unreachable node has expired.
-    return `${cause}: its node is down, so have it replaced with \`kubectl delete pod --wait=false -n ${namespace} ${unready.name}\``;
+    const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
+    if (unready.length === 0) return "run more replicas, or let the PDB allow one disruption";
+    const cause = `the PDB is used up by pods that are not ready (${listed(unready.map(({ name, node }) => `${name} on ${node}`))})`;
+    const stranded = unready.filter(({ node }) => !nodes.some(({ name, ready }) => ready && name === node));
+    if (stranded.length === 0) return `${cause}: fix them, or run more replicas`;
+    // Kubernetes does the same once a pod's toleration of an unreachable node has expired.
+    const names = stranded.map(({ name }) => name).join(" ");
+    return `${cause}: have those on a node that is down replaced, with \`kubectl delete pod --wait=false -n ${namespace} ${names}\``;
 }
 
 function hindered({ pod, node, why, next }: PodObstacle): Finding {

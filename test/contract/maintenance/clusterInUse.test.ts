@@ -380,7 +380,7 @@ describe("maintenance of a cluster that is in use", () => {
             budget("web", 1);
             cluster.world.hosts.get("w3").upAt = Infinity;
             const refused = await cluster.reboot({ outOfService: ["w3"] });
-            expect(refused, 4, [0, 0, 0], /pod-w3 on w3 is not ready.*kubectl delete pod --wait=false -n shop pod-w3/);
+            expect(refused, 4, [0, 0, 0], /not ready \(pod-w3 on w3\).*kubectl delete pod --wait=false -n shop pod-w3/);
             assert.doesNotMatch(refused.text, /more replicas/);
             cluster.recreate(stranded);
             expect(await cluster.reboot({ outOfService: ["w3"] }), 0, [1, 1, 0]);

@@ -272,7 +272,7 @@ describe("pods over the Kubernetes API", () => {
                 name: "shop",
                 disruptionsAllowed: 1,
                 pods: ["uid-shop-1"],
-                unready: { name: "shop-1", node: "w1" },
+                unready: [{ name: "shop-1", node: "w1" }],
             },
         ]);
     });

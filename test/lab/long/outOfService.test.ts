@@ -57,12 +57,13 @@ describe("a cluster with a worker that is powered off", function () {
 
     it("upgrades the other hosts and their kube-proxy by a minor version, and fails no request", async () => {
         // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDBs.
-        const plan = () => lab.quorate("upgrade", "--no-snapshot", "--dry-run");
-        for (let result = await plan(); result.status !== 0; result = await plan()) {
-            const advice = new Set(result.stderr.match(/(?<=`kubectl )delete pod [^`]+/g));
-            assert.ok(advice.size > 0, result.stderr);
-            for (const words of advice) await kubectlOk(lab, ...words.split(" "));
-        }
+        const followAdvice = async () => {
+            const plan = await lab.quorate("upgrade", "--no-snapshot", "--dry-run");
+            for (const words of new Set(plan.stderr.match(/(?<=`kubectl )delete pod [^`]+/g)))
+                await kubectlOk(lab, ...words.split(" "));
+            return plan;
+        };
+        await untilPrinted("the plan to be accepted", 180_000, followAdvice, /Would upgrade/);
         await upgrade(lab, "--no-snapshot", ...underLoad(RATE.light));
         for (const host of OTHERS) {
             assert.equal(await releaseOf(lab, host), "current");
