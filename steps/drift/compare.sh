@@ -12,7 +12,7 @@ compare_file() {
     mode=$(stat -L -c %a "$1") wanted=$(stat -c %a "$copy")
     if ! cmp -s "$copy" "$1" && ! with_release "$active_release" <"$copy" | cmp -s - "$1"; then
         # A file that not everybody may read could hold a secret.
-        (((8#$mode & 8#$wanted & 4) == 0)) || changes=$(diff -u "$1" "$copy")
+        (((8#$mode & 8#$wanted & 4) == 0)) || changes=$(with_release "$active_release" <"$copy" | diff -u "$1" -)
         report file "$1" "was edited" "$changes"
     elif [ "$mode" != "$wanted" ]; then
         report file "$1" "has mode $mode, expected $wanted"

@@ -36,6 +36,13 @@ describe("a host's comparison with its baseline", () => {
         ]);
     });
 
+    it("does not show a version that an upgrade has changed as part of an edit", () => {
+        apply({ files: [{ ...files[0], content: "registry.k8s.io/pause:3.10\n", isVersioned: true }] });
+        host().write("/var/lib/quorate/release", "pause=3.11\n");
+        host().write("/etc/open.conf", "registry.k8s.io/pause:3.11\ngpu\n");
+        assert.deepEqual(drift(), [["/etc/open.conf", "was edited", "-gpu"]]);
+    });
+
     it("shows a missing file and another mode until the step reverts them", () => {
         apply();
         rmSync(host().at("/etc/open.conf"));
