@@ -19,7 +19,7 @@ select_objects() {
 
 # find_edited MANIFEST: lists the objects that exist and differ from it. kubectl names its files GROUP.VERSION.KIND.NAMESPACE.NAME.
 find_edited() {
-    kubectl diff "${owned[@]}" -f "$1" >$scratch/diff || { [ $? = 1 ] && [ -s $scratch/diff ]; } || return 1
+    timeout 60 kubectl diff "${owned[@]}" -f "$1" >$scratch/diff || { [ $? = 1 ] && [ -s $scratch/diff ]; } || return 1
     sed -nE -e 's|^diff -u -N .*[/.]v[[:alnum:]]+\.([A-Z][[:alnum:]]*)\.[^.]*\.([^ ]+)$|\1/\2|' -e T \
         -e 'h; n; n; n; /^@@ -0,0 /!{x;p}' $scratch/diff >$scratch/edited
 }
