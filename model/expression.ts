@@ -53,6 +53,8 @@ export function compileCondition(text: string): (object: Fields) => string | und
             if (result !== false) failure = "the expression is neither true nor false";
         } catch (error) {
             failure = (error as Error).message.split("\n", 1).join();
+            const missing = /^No such key: (\w+)$/.exec(failure)?.[1];
+            if (missing !== undefined) failure += `; if it is optional, write .?${missing}.orValue(DEFAULT)`;
         }
         const values = fields.flatMap((path) => {
             const value = fieldText(object, path);

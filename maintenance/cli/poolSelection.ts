@@ -22,7 +22,7 @@ export function withPoolHosts<T extends HostSelection>(options: T, inventory: Cl
     const remedy = known.length === 0 ? "omit --pool" : `write one of ${known.join(", ")}`;
     const problems = pools
         .filter((pool) => !known.includes(pool))
-        .map((pool) => ({ path: `--pool ${pool}`, message: `has no worker in service; ${remedy}` }));
+        .map((pool) => ({ path: `--pool ${pool}`, message: `is not a pool with a worker in service; ${remedy}` }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
     const host = workers
         .filter(({ name, pool }) => pools.includes(pool) && (hosts.length === 0 || hosts.includes(name)))

@@ -40,11 +40,12 @@ export const podsCanMove: Check<PodFacts> = {
  * Operators react to the cordon, so a dry run before it says nothing about their pods. A Deployment's pods are
  * interchangeable: no operator frees one of them, unless it manages the PDB.
  */
-function isRefused({ pod, budget }: BlockedPod, { baseline, budgets }: PodFacts): boolean {
-    if (baseline === undefined) return true;
-    return (
-        budget !== "" && isStateless(pod) && !budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid))
-    );
+function isRefused({ pod, budget }: BlockedPod, view: PodFacts): boolean {
+    return view.baseline === undefined || (budget !== "" && !mayBeOperated(pod, view));
+}
+
+function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
+    return !isStateless(pod) || budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid));
 }
 
 function isStateless({ owner }: EvictablePod): boolean {
@@ -163,7 +164,10 @@ export const podsAreLost: Check<TakeOutFacts> = {
 function blocked({ pod, budget, reason }: BlockedPod, view: PodFacts): Finding {
     const which = `pod ${pod.namespace}/${pod.name} on ${pod.node}`;
     if (budget === "") return against(`${which} cannot be evicted (${reason})`, remedy(reason));
-    return against(`PodDisruptionBudget ${budget} blocks ${which} (${reason})`, budgetRemedy(pod, view));
+    const next = mayBeOperated(pod, view)
+        ? "an operator may lift this after the cordon; to try that, run without --strict"
+        : budgetRemedy(pod, view);
+    return against(`PodDisruptionBudget ${budget} blocks ${which} (${reason})`, next);
 }
 
 function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {

@@ -437,7 +437,7 @@ describe("maintenance of a cluster that is in use", () => {
             result,
             4,
             [0, 0, 0],
-            /primary blocks/,
+            /primary blocks [^;]*an operator may lift this after the cordon; to try that, run without --strict/,
             /pv-queue-0, which no other/,
             /tenant has 0 of 1/,
             /w3: the node is cordoned/,

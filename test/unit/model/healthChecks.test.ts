@@ -104,7 +104,10 @@ describe("health checks", () => {
             compileCondition("status.ready >= spec.size - 1")({ status: { ready: 2 }, spec: { size: 3 } }),
             undefined,
         );
-        assert.match(compileCondition("status.ready")({}), /No such key: ready/);
+        assert.match(
+            compileCondition("status.ready")({}),
+            /No such key: ready; if it is optional, write \.\?ready\.orValue/,
+        );
         assert.equal(compileCondition("size(spec) == 0")({ spec: { password: "hunter2" } }), "has spec = {password}");
     });
 });
