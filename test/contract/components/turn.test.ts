@@ -38,7 +38,10 @@ describe("the turn of a pulumi up", () => {
         const { program } = await settledCluster();
         for (const host of ["lb1", "lb2", "cp1", "cp2", "cp3"])
             assert.ok(program.inTurn(TURN, `${host}-prepare`), host);
-        for (const host of ["w1", "w2", "w3"]) assert.ok(!program.inTurn(TURN, `${host}-prepare`), host);
+        // Not by the order in time: a step that waits for nothing may still start late.
+        const awaits = (name) => program.get(name).dependsOn.flatMap((other) => [other, ...awaits(other)]);
+        assert.ok(awaits("cp1-prepare").includes(TURN));
+        for (const host of ["w1", "w2", "w3"]) assert.deepEqual(awaits(`${host}-prepare`), [`${host}-accept`]);
     });
 
     it("is waited for by nobody as long as there is no cluster", async () => {
