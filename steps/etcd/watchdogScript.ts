@@ -1,7 +1,10 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { ensureDaemon, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
-const UNIT = "quorate-etcd-watchdog.service";
+/** The watchdog's systemd unit, without its suffix. */
+export const WATCHDOG_UNIT = "quorate-etcd-watchdog";
+
+const UNIT = `${WATCHDOG_UNIT}.service`;
 const PROGRAM = `${LIBRARY_DIRECTORY}/etcd-watchdog`;
 
 /** The step that runs the watchdog of external etcd on a control plane; see watchdog.sh. It restarts nothing else. */
@@ -15,6 +18,7 @@ StartLimitIntervalSec=0
 [Service]
 # Any group but the API server's: the packet filter recognizes the probes by it.
 Group=daemon
+RuntimeDirectory=${WATCHDOG_UNIT}
 ExecStart=${PROGRAM} ${seconds}
 Restart=always
 RestartSec=1
