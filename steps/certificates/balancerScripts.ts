@@ -2,6 +2,8 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { CERTIFICATE_FOLDER } from "../loadBalancer/behindPound";
+import { ADMIN_SOCKET } from "../loadBalancer/haproxyConfig";
+import { RELOAD_HAPROXY } from "../loadBalancer/reloadHaproxy";
 import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
@@ -52,10 +54,18 @@ export const BALANCER_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
 /** Gives Pound and HAProxy the prepared certificates, and the old ones back when that does not work. */
 export function installBalancerScript({ address, port }: ClusterInventory["endpoint"]): string {
     const settings = {
+        admin_socket: ADMIN_SOCKET,
         folder: CERTIFICATE_FOLDER,
         names: BALANCER_CERTIFICATES.map(({ name }) => name),
         endpoint: `${address}:${port}`,
         seconds: PROOF_SECONDS,
     };
-    return maintenanceScript("install-for-balancer", settings, HOST_LOCK, RETRY, load("installForBalancer.sh"));
+    return maintenanceScript(
+        "install-for-balancer",
+        settings,
+        HOST_LOCK,
+        RETRY,
+        RELOAD_HAPROXY,
+        load("installForBalancer.sh"),
+    );
 }

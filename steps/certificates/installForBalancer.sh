@@ -1,4 +1,5 @@
-# Gives Pound and HAProxy their prepared certificates, and the old ones back when they do not serve the API with them. Needs retry.sh.
+# Gives Pound and HAProxy their prepared certificates, and the old ones back when they do not serve the API with them. Needs retry.sh and
+# reloadHaproxy.sh.
 cd "$folder" || exit 1
 umask 077
 for name in "${names[@]}"; do
@@ -11,15 +12,18 @@ for name in "${names[@]}"; do
 done
 
 # Pound reads them at a start only.
-begin_anew() { timeout 60 systemctl restart pound && timeout 60 systemctl reload haproxy; }
+begin_anew() { timeout 60 systemctl restart pound && reload_haproxy haproxy; }
 serves() {
     curl --fail --silent --max-time 2 --output /dev/null --cacert ca.crt --connect-to ::127.0.0.1: "https://$endpoint/readyz"
 }
-if begin_anew && retry "$seconds" 0.5 serves; then
-    rm -f before-*
-    exit
+if cause=$(begin_anew 2>&1); then
+    if retry "$seconds" 0.5 serves; then
+        rm -f before-*
+        exit
+    fi
+    cause="Pound does not serve https://$endpoint/readyz with its new certificates within $seconds s"
 fi
 for name in "${names[@]}"; do [ ! -e "before-$name" ] || mv -T "before-$name" "$name.pem"; done
 begin_anew
-echo "Pound does not serve https://$endpoint/readyz with its new certificates within $seconds s; the previous certificates were restored" >&2
+echo "${cause:-the restart of Pound timed out}; the previous certificates were restored" >&2
 exit 1

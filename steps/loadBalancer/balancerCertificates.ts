@@ -4,6 +4,8 @@ import { PREFERENCE_FILE } from "../../model/preferenceFile";
 import { certificateNames } from "../controlPlane/kubeadmConfig";
 import { type HostScript, loadScript } from "../hostScript";
 import { CERTIFICATE_FOLDER, SEAL_HEADER } from "./behindPound";
+import { ADMIN_SOCKET } from "./haproxyConfig";
+import { ENSURE_HAPROXY } from "./reloadHaproxy";
 
 const CONTROL_PLANE = `${__dirname}/../controlPlane`;
 const SECRETS = loadScript(CONTROL_PLANE, "secrets.sh");
@@ -26,12 +28,18 @@ export function renderTakeCertificates({ endpoint }: Pick<ClusterConfig, "endpoi
     return {
         step: "balancer-certificates",
         settings: {
+            admin_socket: ADMIN_SOCKET,
             folder: CERTIFICATE_FOLDER,
             seal_header: SEAL_HEADER,
             vip: endpoint.address,
             status_port: STATUS_PORT,
             preference_file: PREFERENCE_FILE,
         },
-        body: [SECRETS, loadScript(__dirname, "stepAside.sh"), loadScript(__dirname, "takeCertificates.sh")].join("\n"),
+        body: [
+            SECRETS,
+            ENSURE_HAPROXY,
+            loadScript(__dirname, "stepAside.sh"),
+            loadScript(__dirname, "takeCertificates.sh"),
+        ].join("\n"),
     };
 }

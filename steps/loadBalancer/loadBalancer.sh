@@ -30,7 +30,7 @@ if ! is_changed /etc/haproxy/haproxy.cfg && ! cmp -s /etc/haproxy/{quorate/,}hap
     deferred=$(serving_process)
     [ -z "$deferred" ] || echo "$deferred" >"$reload_deferred"
 fi
-put_file 0644 /etc/haproxy/haproxy.cfg </etc/haproxy/quorate/haproxy.cfg
+put_haproxy_file 0644 /etc/haproxy/haproxy.cfg </etc/haproxy/quorate/haproxy.cfg
 put_file 0640 /etc/keepalived/keepalived.conf </etc/haproxy/quorate/keepalived.filled.conf
 
 if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi

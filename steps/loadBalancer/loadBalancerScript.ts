@@ -9,6 +9,7 @@ import { END_SESSIONS, endSessionsFile } from "./endSessions";
 import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "./haproxyConfig";
 import { renderKeepalivedConfig } from "./keepalivedConfig";
 import { renderPoundConfig, THREADS } from "./poundConfig";
+import { ENSURE_HAPROXY } from "./reloadHaproxy";
 import { restartDropIns } from "./restartDropIns";
 
 /** Debian trixie's; it is the one that was looked into. */
@@ -63,7 +64,8 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
         body: [
             packetFilterBody(),
             ...(hasPound ? ["stepAside.sh", "pound.sh"].map((name) => loadScript(__dirname, name)) : []),
-            ...["ensureHaproxy.sh", "loadBalancer.sh"].map((name) => loadScript(__dirname, name)),
+            ENSURE_HAPROXY,
+            loadScript(__dirname, "loadBalancer.sh"),
         ].join(""),
     };
 }

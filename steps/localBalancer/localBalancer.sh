@@ -1,7 +1,7 @@
 # Puts this node's own load balancer into service; a wrong configuration never reaches a running one. Needs steps.sh and ensureHaproxy.sh.
 mkdir -p "$chroot"
 said=$(limited 30 haproxy -c -f "$rendered" 2>&1) || refuse "HAProxy refuses the configuration: $said"
-put_file 0644 "$config" <"$rendered"
+put_haproxy_file 0644 "$config" <"$rendered"
 
 action=
 # A reload keeps established connections on the old process.

@@ -5,6 +5,7 @@ import { type HostScript, loadScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 import { endSessionsFile } from "../loadBalancer/endSessions";
 import { CHROOT } from "../loadBalancer/haproxyConfig";
+import { ENSURE_HAPROXY } from "../loadBalancer/reloadHaproxy";
 import { LOCAL_END_SESSIONS, renderLocalBalancerConfig } from "./localBalancerConfig";
 import {
     LOCAL_ADMIN_SOCKET,
@@ -46,7 +47,7 @@ export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): Ho
             { path: RENDERED, mode: "0644", content: renderLocalBalancerConfig(host, config) },
             { path: UNIT_PATH, mode: "0644", content: LOCAL_BALANCER_UNIT_FILE },
         ],
-        body: scripts("../loadBalancer/ensureHaproxy.sh", "localBalancer.sh"),
+        body: [ENSURE_HAPROXY, scripts("localBalancer.sh")].join("\n"),
     };
 }
 

@@ -2,6 +2,7 @@ import { PREFERENCE_FILE } from "../../model/preferenceFile";
 import { atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
 import { RELOAD_DEFERRED } from "../loadBalancer/haproxyConfig";
+import { RELOAD_HAPROXY } from "../loadBalancer/reloadHaproxy";
 import { maintenanceScript } from "../maintenanceScript";
 
 /**
@@ -87,5 +88,5 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         ingress_sockets: from(ingressPorts),
         reload_deferred: RELOAD_DEFERRED,
     };
-    return maintenanceScript("end-connections", settings, END_QUIETLY, load("endConnections.sh"));
+    return maintenanceScript("end-connections", settings, END_QUIETLY, RELOAD_HAPROXY, load("endConnections.sh"));
 }

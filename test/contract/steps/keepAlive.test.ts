@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, createServer, type Server } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
@@ -13,6 +13,8 @@ import { NaiveClient } from "../../../maintenance/probe/naiveClient";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
+import { RELOAD_HAPROXY } from "../../../steps/loadBalancer/reloadHaproxy";
+import { RETRY } from "../../../steps/maintenanceScript";
 import { endConnectionsScript } from "../../../steps/virtualAddress/addressScripts";
 import { configWith } from "../../unit/model/sampleConfig";
 import { type BalancerPrograms, balancerPrograms } from "./balancerPrograms";
@@ -83,6 +85,13 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
         writeFileSync(path.join(folder, name), content, { mode: 0o755 });
     }
 
+    /** Runs a host script with the real socat, and the fakes in /bin. */
+    function run(script: string) {
+        write("/bin/socat", `#!/bin/sh\nexec ${programs.socat.join(" ")} "$@"\n`);
+        const env = { PATH: `${folder}/bin:${process.env.PATH}` };
+        return promisify(execFile)("bash", ["--norc", "-c", local(script)], { env });
+    }
+
     async function untilShown(command: string, expected: RegExp, socket?: string): Promise<void> {
         const observe = () => admin(command, socket);
         const satisfied = (shown: string) => expected.test(shown);
@@ -96,7 +105,10 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
         write(CONFIG, local(config));
         if (master === undefined) {
             const [loader, ...words] = programs.haproxy;
-            write("/bin/haproxy", `#!/bin/sh\nexec ${loader} --argv0 "$0" ${words.join(" ")} "$@"\n`);
+            write(
+                "/bin/haproxy",
+                `#!/bin/sh\nexec ${loader} --argv0 "$0" ${words.join(" ")} "$@" 2>>${folder}/journal\n`,
+            );
             const options = ["-W", "-db", "-f", local(CONFIG), "-S", local(MASTER_SOCKET)];
             master = spawn(`${folder}/bin/haproxy`, options, { stdio: "ignore" });
         } else master.kill("SIGUSR2");
@@ -148,19 +160,38 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
     it("survive the VIP leaving a process whose reload pulumi up has deferred", async () => {
         write(RELOAD_DEFERRED, `${await load(released)}\n`);
         write(CONFIG, local(current));
-        write("/bin/socat", `#!/bin/sh\nexec ${programs.socat.join(" ")} "$@"\n`);
-        write("/bin/systemctl", '#!/bin/sh\necho "$*"\n');
+        write("/bin/systemctl", `#!/bin/sh\necho "$*" >>${folder}/calls\n`);
+        write("/calls", "");
         await post();
         const moving = { address: VIP, apiPort: 6443, adminSocket: ADMIN_SOCKET, ingressPorts: [80] };
-        const env = { PATH: `${folder}/bin:${process.env.PATH}` };
-        const script = promisify(execFile)("bash", ["-c", local(endConnectionsScript(moving, 3, 5))], { env });
+        const script = run(endConnectionsScript(moving, 3, 5));
         await untilShown("show stat -1 1 -1", /^status,FRONTEND(?![^]*^ingress-http,.*,OPEN,)/m);
         assert.deepEqual(await outcomes(), ["200 close"]);
-        assert.equal((await script).stdout, "reload haproxy\n0\n");
+        const observe = async () => readFileSync(`${folder}/calls`, "utf8");
+        await until({ what: "the reload", deadlineMs: 30_000, observe, satisfied: Boolean, describe: String });
         // Clients on the host itself still connect here, and wait for the reload.
-        const waiting = outcomes();
+        const waiting = new NaiveClient(() => new Agent(), unwatched).send(POST, 30_000);
         await load(current);
-        assert.deepEqual(await waiting, ["200 open"]);
+        assert.equal((await waiting).status, 200);
+        assert.deepEqual([(await script).stdout, await observe()], ["0\n", "reload haproxy\n"]);
+    });
+
+    it("are served by the old process after a reload that reload_haproxy reports as failed", async () => {
+        const before = await load(current);
+        write("/bin/systemctl", `#!/bin/sh\nkill -USR2 ${master!.pid}\n`);
+        write(
+            "/bin/journalctl",
+            `#!/bin/sh\ntimeout 9 sh -c 'until grep -q "cannot bind" ${folder}/journal; do sleep 0.1; done'\ncat ${folder}/journal\n`,
+        );
+        const reload = (functions: string) =>
+            run(`admin_socket=${ADMIN_SOCKET}\n${RETRY}${functions}reload_haproxy haproxy && serving_process`);
+        write(CONFIG, local(`${current}\nfrontend taken\n    bind ${NETWORK}21:80\n`));
+        const failed = await reload(RELOAD_HAPROXY.replace("retry 30", "retry 3")).catch(({ stderr }) => stderr);
+        assert.match(failed, /^HAProxy did not load its new configuration .*cannot bind socket/);
+        await untilShown("show proc", /failed: 1/, MASTER_SOCKET);
+        assert.deepEqual(await outcomes(), ["200 open"]);
+        write(CONFIG, local(current));
+        assert.match((await reload(RELOAD_HAPROXY)).stdout, new RegExp(`^(?!${before}\n)\\d+\n$`));
     });
 
     it("leave an ingress server that is out of rotation, despite idle connections to it", async () => {

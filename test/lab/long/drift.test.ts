@@ -119,7 +119,8 @@ describe("configuration drift (F59, G1, G2)", function () {
         lab.configure((c) => ({ ...c, endpoint: { ...c.endpoint, ingress: ingress(c) } }));
         const { status, stdout, stderr } = await lab.pulumi("up", "--yes", "--skip-preview");
         assert.notEqual(status, 0);
-        assert.match(stdout + stderr, /lb1: .*HAProxy to run with its new configuration.*8099/);
+        assert.match(stdout + stderr, /lb1: .*HAProxy did not load its new configuration.*8099/);
+        assert.doesNotMatch(await lab.on("lb1", "cat /etc/haproxy/haproxy.cfg"), /8099/);
         await lab.on("lb1", "systemctl stop squatter");
         await applied(lab);
         assert.match(await lab.on("lb1", "ss -Hltnp sport = 8099"), /haproxy/);

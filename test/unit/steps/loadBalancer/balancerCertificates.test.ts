@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync } from "node:fs";
 import { PREFERENCE_FILE } from "../../../../model/preferenceFile";
-import { CERTIFICATE_FILES } from "../../../../steps/loadBalancer/behindPound";
+import { CERTIFICATE_FILES, CERTIFICATE_FOLDER } from "../../../../steps/loadBalancer/behindPound";
 import { renderMakeCertificates, renderTakeCertificates } from "../../../../steps/loadBalancer/balancerCertificates";
 import { UserCertificates } from "../../../contract/steps/userCertificates";
 import { configWith } from "../../model/sampleConfig";
@@ -104,9 +104,29 @@ describe("the certificates of load balancers that end TLS", () => {
         assert.deepEqual(
             host()
                 .calls()
-                .filter((call) => / try-/.test(call)),
-            [RESTART, "systemctl try-reload-or-restart haproxy.service"],
+                .filter((call) => / (try-restart|reload) /.test(call)),
+            ["systemctl reload haproxy.service", RESTART],
         );
+    });
+
+    it("are rolled back, before Pound restarts, if HAProxy keeps its old process", () => {
+        fakeBalancer(host());
+        host().changes(take, make());
+        host().run("systemctl start pound.service; systemctl start haproxy.service");
+        host().write("/etc/haproxy/quorate/pound.cfg", "");
+        const working = host().read(CERTIFICATE_FILES.endpoint);
+        controlPlaneAnew(host());
+        const secret = make(["another"]);
+        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("journalctl", "echo '[ALERT] unable to load certificate'");
+        const { code, stderr } = host().step({ ...take, body: take.body.replace("retry 30", "retry 0") }, secret);
+        assert.equal(code, 1);
+        assert.match(stderr, /HAProxy did not load its new configuration.*unable to load certificate/);
+        assert.deepEqual([host().read(CERTIFICATE_FILES.endpoint), host().calls().includes(RESTART)], [working, false]);
+        host().fake("socat", 'echo "Pid: $$"');
+        host().changes(take, secret);
+        assert.notEqual(host().read(CERTIFICATE_FILES.endpoint), working);
+        assert.doesNotMatch(host().run(`ls -A ${CERTIFICATE_FOLDER}`).stdout, /^\./m);
     });
 
     it("are loaded when another balancer has taken the virtual address", () => {

@@ -98,15 +98,31 @@ describe("the step of a load balancer", () => {
         assert.ok(waiting.includes("pound.service restart"), String(waiting));
     });
 
-    it("fails if the old process keeps serving after a reload, and reloads again on the next run", () => {
+    it("restores the working file if the old process keeps serving, and reloads again on the next run", () => {
         host().changes(step());
+        const working = host().read(HAPROXY);
         host().fake("socat", "echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] cannot bind socket (Address already in use)'");
-        const { code, stderr } = host().step({ ...slower, body: slower.body.replace("wait_for 30", "wait_for 1") });
+        const { code, stderr } = host().step({ ...slower, body: slower.body.replace("retry 30", "retry 0") });
         assert.equal(code, 1);
-        assert.match(stderr, /HAProxy to run with its new configuration.*Address already in use/);
+        assert.match(stderr, /HAProxy did not load its new configuration.*Address already in use.*were restored/);
+        assert.deepEqual(
+            [host().read(HAPROXY), host().read(`/var/lib/quorate/baseline/files${host().at(HAPROXY)}`)],
+            [working, working],
+        );
         host().fake("socat", 'echo "Pid: $$"');
         assert.match(host().changes(slower).join(), /service reload/);
+    });
+
+    it("restores the working file after an interrupted run has replaced it, if systemctl fails", () => {
+        host().changes(step());
+        const working = host().read(HAPROXY);
+        host().step({ ...slower, body: slower.body.replace(/^ensure_haproxy haproxy.*/m, "exit 9") });
+        assert.notEqual(host().read(HAPROXY), working);
+        host().fake("systemctl", '[ "$1" != reload ] || { echo "Job failed" >&2; exit 1; }');
+        host().fake("journalctl");
+        assert.match(host().step(slower).stderr, /did not load its new configuration \(Job failed\)/);
+        assert.equal(host().read(HAPROXY), working);
     });
 
     describe("whose HAProxy runs without idle-close-on-response", () => {

@@ -56,13 +56,18 @@ describe("the step of a node's own load balancer", () => {
         assert.deepEqual([calls("reload"), calls("restart")], [1, restarts]);
     });
 
-    it("fails if the old process keeps serving after a reload, and reloads again on the next run", () => {
+    it("restores the working file if the old process keeps serving, and reloads again on the next run", () => {
         host().changes(step());
+        const working = host().read(CONFIG);
         host().fake("socat", "echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] cannot bind socket (Address already in use)'");
-        const { code, stderr } = host().step({ ...grown, body: grown.body.replace("wait_for 30", "wait_for 1") });
+        const { code, stderr } = host().step({ ...grown, body: grown.body.replace("retry 30", "retry 0") });
         assert.equal(code, 1);
-        assert.match(stderr, /HAProxy to run with its new configuration.*Address already in use/);
+        assert.match(stderr, /HAProxy did not load its new configuration.*Address already in use.*were restored/);
+        assert.deepEqual(
+            [host().read(CONFIG), host().read(`/var/lib/quorate/baseline/files${host().at(CONFIG)}`)],
+            [working, working],
+        );
         host().fake("socat", 'echo "Pid: $$"');
         assert.match(host().changes(grown).join(), /service reload/);
     });

@@ -47,6 +47,7 @@ esac`,
         socat: `read -r command
 case "$command" in
 "show sess") printf '%s\\n' ${sessions.map((line) => `"${line}"`).join(" ")} ;;
+"show info") echo "Pid: $$" ;;
 *) echo "$command" >>${folder}/told ;;
 esac`,
         systemctl: `echo "$*" >>${folder}/units`,
@@ -98,12 +99,25 @@ describe("a balancer with Pound that has given the VIP away", () => {
         // The client sends its next request some time after the reload.
         const polls = `sed -n '/reload haproxy/,$p' ${host().at("/calls")} | grep -c ^ss`;
         host().fake("ss", `[ "$(${polls})" -gt 3 ] || echo "0 0 10.89.0.10:6443 10.89.0.1:1001"`);
-        for (const name of ["systemctl", "socat", "sleep"]) host().fake(name);
+        for (const name of ["systemctl", "sleep"]) host().fake(name);
+        host().fake("socat", 'echo "Pid: $$"');
         const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [] };
         const { stdout } = host().run(endConnectionsScript({ ...moving, behindPound: true }, 15, 30));
         const units = host()
             .calls()
             .filter((call) => call.startsWith("systemctl"));
         assert.deepEqual([stdout, units], ["0\n", ["systemctl reload haproxy"]]);
+    });
+
+    it("fails if HAProxy keeps its old process, and does not restart it with files that it cannot load", () => {
+        host().fake("ss", 'echo "0 0 10.89.0.10:6443 10.89.0.1:1001"');
+        for (const name of ["systemctl", "sleep"]) host().fake(name);
+        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("journalctl", "echo '[ALERT] cannot bind socket'");
+        host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
+        const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [] };
+        const { code, stderr } = host().run(endConnectionsScript({ ...moving, behindPound: true }, 15, 30));
+        assert.deepEqual([code, host().calls().includes("systemctl restart haproxy")], [1, false]);
+        assert.match(stderr, /HAProxy did not load .*cannot bind socket/);
     });
 });

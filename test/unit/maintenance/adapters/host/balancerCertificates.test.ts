@@ -33,6 +33,7 @@ describe("new certificates of a load balancer that ends TLS", () => {
         host().write(CERTIFICATE_FILES.endpoint, "old endpoint");
         host().write(CERTIFICATE_FILES.frontProxyClient, "old client");
         for (const name of ["systemctl", "curl", "sleep"]) host().fake(name);
+        host().fake("socat", 'echo "Pid: $$"');
     });
 
     it("are signed by a control plane for keys made there, and loaded by Pound and HAProxy", async () => {
@@ -75,6 +76,15 @@ describe("new certificates of a load balancer that ends TLS", () => {
         host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
         await open().prepare("lb1");
         await assert.rejects(open().renewBalancer("lb1"), /does not serve .* with its new certificates within 60 s/);
+        assert.deepEqual(files(), ["old endpoint", "old client"]);
+    });
+
+    it("give way to the old ones when HAProxy keeps its old process", async () => {
+        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("journalctl", "echo '[ALERT] unable to load certificate'");
+        host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
+        await open().prepare("lb1");
+        await assert.rejects(open().renewBalancer("lb1"), /HAProxy did not load .*unable to load certificate/);
         assert.deepEqual(files(), ["old endpoint", "old client"]);
     });
 

@@ -15,6 +15,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     ps: "echo 0::/kubepods/pod0b1c2d3e4f5061728394a5b6c7d8e9f0/1",
     sleep: "",
     socat: `read -r command
+[ "$command" != "show info" ] || echo "Pid: $$"
 [ "$command" != "show sess" ] || echo "0x7f1: proto=tcpv4 src=${CLIENT} fe=k8s-api be=k8s-api srv=cp1 ts=00"`,
     ss: `echo "0 0 10.89.0.10:6443 ${CLIENT} bbr lastsnd:1900 lastrcv:1950 lastack:1"`,
     systemctl: "",
