@@ -18,10 +18,12 @@ import { etcdDisks } from "./etcdDisks";
 import { etcdHealth } from "./etcdHealth";
 import { etcdMembers } from "./etcdMembers";
 import { etcdQuorum } from "./etcdQuorum";
+import { etcdWatchdog } from "./etcdWatchdog";
 import { healthChecks, healthChecksRead } from "./healthChecks";
 import { hostServices } from "./hostServices";
 import { hostsReachable } from "./hostsReachable";
 import { leases } from "./leases";
+import { manifestCopies } from "./manifestCopies";
 import { goingNodes, nodes } from "./nodesReady";
 import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
@@ -51,6 +53,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     hostLocks,
     maintenanceLease,
     hostServices,
+    manifestCopies,
     // First: a leader that waits for its disk is why others do not answer.
     etcdDisks,
     etcdQuorum,
@@ -58,6 +61,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     etcdHealth,
     etcdDatabase,
     etcdAlarms,
+    etcdWatchdog,
     apiServers,
     apiEndpoint,
     balancerServers,

@@ -25,7 +25,7 @@ interface Cause {
 const ANY_CHANGE = /`(quorate (?!snapshot list)|pulumi up)/;
 const GATED_CHANGE = /`quorate (certs renew|etcd defrag)/;
 const ETCD = ["etcd-members", "etcd-health", "etcd-database"];
-const SERVERS = [...ETCD, "api-servers", "balancer-servers", "leases"];
+const SERVERS = [...ETCD, "etcd-watchdog", "api-servers", "balancer-servers", "leases"];
 
 /** In the order in which they have to be fixed. */
 const CAUSES: readonly Cause[] = [

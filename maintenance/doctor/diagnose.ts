@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
+import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import type { ReportedFinding } from "../report/statusShape";
 import { type Diagnosis, isIgnored, kubectl, subjectOf } from "./diagnosis";
@@ -20,6 +21,8 @@ export interface Focus {
 
 /** Checks of `quorate status` that report symptoms, whose causes the rules here look for. */
 const SYMPTOMS = ["nodes", "pod-startup", "cluster-dns", "daemonsets", "deployments"];
+/** Checks whose warnings threaten the next boot or change, and account for no present symptom. */
+const LATENT = [packageInstallation.name, manifestCopies.name];
 const LOG_LIMIT = 20;
 
 /**
@@ -65,9 +68,8 @@ export async function diagnose(
         ),
         ...services.flat(),
     ];
-    // It threatens the next boot, and accounts for no present symptom.
     const latent = status
-        .filter(({ check, subject }) => check === packageInstallation.name && isWanted(`host ${subject}`))
+        .filter(({ check, subject }) => LATENT.includes(check) && isWanted(`host ${subject}`))
         .map(fromStatus);
     // A finding about a pod or a Service does not account for a missing Node.
     if (found.length > 0) return [...found, ...symptoms.filter(({ rule }) => rule === "nodes"), ...latent];

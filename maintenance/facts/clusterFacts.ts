@@ -11,7 +11,7 @@ import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/
 import type { MemberDisk } from "../adapters/etcd/memberDisks";
 import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
 import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
-import type { UnitStates } from "../adapters/host/systemd";
+import type { ControlPlaneServices, UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";
 import type { HealthResult } from "../cluster/health";
 
@@ -23,6 +23,8 @@ export interface ClusterFacts {
     readonly observedAt: Date;
     /** Units of every host; unanswered means no SSH. */
     readonly units: ByHost<UnitStates>;
+    /** Of every host; empty unless it is a control plane. */
+    readonly controlPlaneServices: ByHost<ControlPlaneServices>;
     /** Of every control plane and worker, and of the operator's kubeconfig by its name `KUBECONFIG`. */
     readonly certificates: ByHost<readonly CertificateFacts[]>;
     readonly etcd: EtcdFacts;

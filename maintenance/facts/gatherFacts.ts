@@ -11,7 +11,7 @@ import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
 import { balancerOn } from "../adapters/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
-import { ask, type Answer } from "./answer";
+import { answered, ask, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
 import type { ObservationPorts } from "./observationPorts";
 import { apiFrontendPort, apiServerPort, unitsOf } from "./topology";
@@ -36,11 +36,15 @@ export async function gatherFacts(
     const fromApi = <T>(read: (server: string) => Promise<T>) => askApi(inventory, apiServers, timeout, read);
     const servers = askEach(balancers, timeout, (host) => balancerServersOn(inventory, ports, host));
     const ownServers = askOwnBalancer(inventory, ports, timeout);
+    const services = askEach(inventory.hosts, timeout, (host) =>
+        ports.systemd.services(host, unitsOf(inventory, host), controlPlanes.includes(host)),
+    );
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
     const observedAt = clock.now();
     // All queries start here, and none rejects.
     const pending = {
-        units: askEach(inventory.hosts, timeout, (host) => ports.systemd.states(host, unitsOf(inventory, host))),
+        units: partOf(services, "units"),
+        controlPlaneServices: partOf(services, "controlPlane"),
         certificates: askEach(certifiedHosts(inventory), timeout, (host) => ports.certificates.onHost(host)),
         etcd: etcdFacts(inventory, ports, timeout),
         etcdDisks: askEach(members, timeout, (host) => ports.memberDisks.look(host)),
@@ -76,6 +80,11 @@ async function askEach<T>(
 ): Promise<ByHost<T>> {
     const answers = hosts.map(async (host) => [host.name, await ask(() => question(host), timeout)] as const);
     return Object.fromEntries(await Promise.all(answers));
+}
+
+async function partOf<T, Key extends keyof T>(answers: Promise<ByHost<T>>, key: Key): Promise<ByHost<T[Key]>> {
+    const part = (answer: Answer<T>): Answer<T[Key]> => (answer.answered ? answered(answer.value[key]) : answer);
+    return Object.fromEntries(Object.entries(await answers).map(([host, answer]) => [host, part(answer)] as const));
 }
 
 /** What every member says, and what each says of the others. */

@@ -10,7 +10,12 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
     const hostOfServer = (server: string) => hostAt(new URL(server).hostname);
     const { endpoint } = inventory;
     return {
-        systemd: { states: async (host) => given(facts.units[host.name]) },
+        systemd: {
+            services: async ({ name }) => ({
+                units: given(facts.units[name]),
+                controlPlane: given(facts.controlPlaneServices[name]),
+            }),
+        },
         certificates: { onHost: async (host) => [...given(facts.certificates[host.name])] },
         etcd: {
             members: async (on) => [...given(facts.etcd.members[on.name])],

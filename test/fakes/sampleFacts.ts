@@ -12,6 +12,9 @@ import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../m
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
 import { CLEAN_PACKAGES } from "./sampleReleases";
 
+/** A host without a watchdog or a copy of a manifest. */
+export const QUIET_SERVICES = { watchdog: undefined, ejected: [], manifestCopies: [] };
+
 /** The moment at which the sample cluster is observed. */
 export const NOW = new Date("2026-11-21T12:00:00Z");
 
@@ -154,6 +157,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 answered(Object.fromEntries(unitsOf(inventory, host).map((unit) => [unit, "active"]))),
             ]),
         ),
+        controlPlaneServices: Object.fromEntries(inventory.hosts.map(({ name }) => [name, answered(QUIET_SERVICES)])),
         certificates: {
             ...each("control-plane", () => [
                 { path: "/etc/kubernetes/pki/apiserver.crt", notAfter: IN_A_YEAR, serial: "01" },

@@ -33,11 +33,13 @@ describe("a cluster with etcd on hosts of its own", function () {
             for (const host of ["cp1", "cp2"])
                 await untilPrinted(`${host} to eject e2`, 15_000, connections(host), /^0/);
             for (let index = 0; index < 9; index++) await kubectlOk(lab, "create", "configmap", `ejected-${index}`);
+            assert.match((await lab.quorate("status")).stdout, /e2: its etcd member is ejected by the watchdog on cp1/);
             await lab.on("cp1", "systemctl stop quorate-etcd-watchdog");
         } finally {
             await lab.on("e2", "systemctl kill --signal=CONT quorate-etcd");
         }
         await untilPrinted("new connections to e2", 60_000, connections("cp1"), /^[1-9]/);
+        assert.match((await lab.quorate("status")).stdout, /cp1: quorate-etcd-watchdog is inactive/);
         assert.match((await lab.quorate("diff")).stdout, /unit quorate-etcd-watchdog.service is inactive/);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");

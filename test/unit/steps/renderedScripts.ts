@@ -55,6 +55,7 @@ import * as fromOther from "../../../steps/restore/otherClusterScripts";
 import * as restore from "../../../steps/restore/restoreScripts";
 import { renderSnapshotCredentials } from "../../../steps/snapshot/snapshotScripts";
 import * as teardown from "../../../steps/teardown/teardownScripts";
+import { showServicesScript } from "../../../steps/host/showServices";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import * as address from "../../../steps/virtualAddress/addressScripts";
 import { renderWorkerJoin } from "../../../steps/workers/joinScript";
@@ -159,6 +160,7 @@ export const SENT: readonly string[] = [
     reconcileScript(["prepare"], ["kubelet.service"]),
     examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
     dnsScript(sampleInventory()),
+    showServicesScript(["kubelet"], true),
     connectScript("10.244.1.2", 80),
     pauseCommand("12 13", 1000),
     betweenCommand("etcdctl move-leader 1", 1000, 2000),

@@ -3,7 +3,7 @@ import { sentence } from "../../../../maintenance/checks/judge";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithExternalEtcd } from "../../../fakes/sampleCluster";
-import { NOW, observation, sampleDisk } from "../../../fakes/sampleFacts";
+import { NOW, observation, QUIET_SERVICES, sampleDisk } from "../../../fakes/sampleFacts";
 import { etcd, type Change } from "./changes";
 
 describe("the checks of a cluster whose etcd has hosts of its own", () => {
@@ -27,6 +27,19 @@ describe("the checks of a cluster whose etcd has hosts of its own", () => {
         assert.match(found, /e1: quorate-etcd is failed/);
         assert.match(found, /e2: 0 MiB are free on the disk of its etcd data.*free up disk space: restores keep/);
         assert.match(found, /e3: \/etc\/kubernetes\/pki\/etcd\/peer\.crt expires in 1 days/);
+    });
+
+    it("name an ejected member once, and fold that under its outage", () => {
+        const ejecting = answered({ ...QUIET_SERVICES, watchdog: "active", ejected: ["10.89.0.16:2379"] });
+        const controlPlaneServices = { cp1: ejecting, cp2: ejecting };
+        const [found, ...others] = findings(() => ({ controlPlaneServices }));
+        assert.match(found ?? "", /^e2: its etcd member is ejected by the watchdog on cp1 and cp2;/);
+        assert.deepEqual(others, []);
+        const sick = etcd(({ health }) => ({
+            health: { ...health, e2: answered({ healthy: false, reason: "deadline" }) },
+        }));
+        const folded = findings((facts) => ({ ...sick(facts), controlPlaneServices }));
+        assert.match(folded.join("\n"), /^e2: its etcd member is ejected.*fix the cause first/m);
     });
 
     it("say where a member's log is, and how members are started", () => {

@@ -1,6 +1,6 @@
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
-import { sampleLook } from "../../../fakes/sampleFacts";
+import { QUIET_SERVICES, sampleLook } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 import { days, kubeconfig, readiness, api, type Case } from "./changes";
 
@@ -70,6 +70,29 @@ export const hostCases: readonly Case[] = [
         change: ({ units }) => ({ units: { ...units, cp2: answered({ containerd: "active", kubelet: "inactive" }) } }),
         severity: "problem",
         says: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
+    },
+    {
+        check: "manifest-copies",
+        when: "a backup is next to a manifest",
+        change: () => ({
+            controlPlaneServices: {
+                cp2: answered({ ...QUIET_SERVICES, manifestCopies: ["/etc/kubernetes/manifests/etcd.bak"] }),
+            },
+        }),
+        severity: "warning",
+        says: /^cp2: \/etc\/kubernetes\/manifests\/etcd\.bak defines a static pod.*move the file out of/,
+    },
+    {
+        check: "etcd-watchdog",
+        when: "a watchdog is stopped",
+        change: () => ({
+            controlPlaneServices: {
+                cp1: answered({ ...QUIET_SERVICES, watchdog: "active" }),
+                cp2: answered({ ...QUIET_SERVICES, watchdog: "inactive" }),
+            },
+        }),
+        severity: "warning",
+        says: /^cp2: quorate-etcd-watchdog is inactive.*`systemctl start quorate-etcd-watchdog`/,
     },
     {
         check: "deleted-libraries",

@@ -101,6 +101,12 @@ describe("quorate doctor", () => {
         assert.deepEqual(await found({ kind: "node", name: "w2" }), []);
     });
 
+    it("names a copy of a manifest", async () => {
+        const copy = { check: "manifest-copies", severity: "warning", causedBy: null, subject: "cp1", expected: "" };
+        const [{ cause, next }] = await diagnose(cluster({}), [{ ...copy, found: "etcd.bak", next: "move" }], probes);
+        assert.deepEqual([cause, next], ["etcd.bak", "move"]);
+    });
+
     it("names the host whose clock differs from the others", async () => {
         const [{ subject, evidence }] = await diagnose(cluster({ offset: -90 }), [], probes);
         assert.deepEqual([subject, evidence], ["node w1", ["it is 90.0 s behind the median of all hosts"]]);

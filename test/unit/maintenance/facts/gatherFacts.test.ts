@@ -24,7 +24,8 @@ describe("gathering facts", () => {
     });
 
     it("keeps why a question stayed open", async () => {
-        const { facts } = observation(({ units, etcd }) => ({
+        const { facts } = observation(({ units, controlPlaneServices, etcd }) => ({
+            controlPlaneServices: { ...controlPlaneServices, w1: unanswered("no SSH") },
             units: { ...units, w1: unanswered("no SSH") },
             etcd: { ...etcd, health: { ...etcd.health, cp2: unanswered("exit status 1") } },
         }));
@@ -35,7 +36,9 @@ describe("gathering facts", () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const stuck: ObservationPorts = {
             ...ports,
-            systemd: { states: (host, units) => (host.name === "cp1" ? never() : ports.systemd.states(host, units)) },
+            systemd: {
+                services: (host, ...rest) => (host.name === "cp1" ? never() : ports.systemd.services(host, ...rest)),
+            },
             kubernetes: { facts: never, health: never, version: never },
         };
         const started = Date.now();

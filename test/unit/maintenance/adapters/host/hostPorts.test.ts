@@ -4,7 +4,6 @@ import { openCertificates } from "../../../../../maintenance/adapters/host/certi
 import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
 import { openLoadBalancers } from "../../../../../maintenance/adapters/haproxy/loadBalancer";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
-import { openSystemd } from "../../../../../maintenance/adapters/host/systemd";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
@@ -91,21 +90,6 @@ describe("HAProxy over SSH", () => {
             hosts.asked.map(({ command, stdin }) => [command, stdin]),
             [["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show servers state; show stat\n"]],
         );
-    });
-});
-
-describe("systemd over SSH", () => {
-    it("reads states although the command exits with 3", async () => {
-        const hosts = remote({ "systemctl is-active": { code: 3, stdout: "active\ninactive\n" } });
-        assert.deepEqual(await openSystemd(hosts).states(cp1, ["containerd", "kubelet"]), {
-            containerd: "active",
-            kubelet: "inactive",
-        });
-    });
-
-    it("says unknown where systemd says nothing", async () => {
-        const hosts = remote({ "systemctl is-active": { code: 127 } });
-        assert.deepEqual(await openSystemd(hosts).states(cp1, ["kubelet"]), { kubelet: "unknown" });
     });
 });
 

@@ -1,0 +1,10 @@
+# Prints what `quorate status` reads of a host's services, as lines of a key, a tab and a value. Changes nothing. Needs manifestCopies.sh.
+timeout 5 systemctl is-active "${units[@]}" | sed 's/^/unit\t/'
+[ "$is_control_plane" = true ] || exit 0
+manifest_copies | sed 's/^/manifest-copy\t/'
+[ -e "/etc/systemd/system/$watchdog.service" ] || exit 0
+timeout 5 systemctl is-active "$watchdog" | sed 's/^/watchdog\t/'
+# An ejection expires unless the watchdog renews it.
+if read -r expiry members 2>/dev/null <"/run/$watchdog/ejected" && [ "$expiry" -gt "$(date +%s)" ]; then
+    for member in $members; do printf 'ejected\t%s\n' "$member"; done
+fi

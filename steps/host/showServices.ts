@@ -1,0 +1,15 @@
+import path from "node:path";
+import { WATCHDOG_UNIT } from "../etcd/watchdogScript";
+import { loadScript } from "../hostScript";
+import { maintenanceScript } from "../maintenanceScript";
+
+const TEXTS = [
+    loadScript(path.join(__dirname, "../controlPlane"), "manifestCopies.sh"),
+    loadScript(__dirname, "showServices.sh"),
+];
+
+/** Prints the states of units and, on a control plane, of the etcd watchdog and the manifests; see showServices.sh. */
+export function showServicesScript(units: readonly string[], isControlPlane: boolean): string {
+    const settings = { units, is_control_plane: isControlPlane, watchdog: WATCHDOG_UNIT };
+    return maintenanceScript("show-services", settings, ...TEXTS);
+}

@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { openSystemd } from "../../../../../maintenance/adapters/host/systemd";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { QUIET_SERVICES } from "../../../../fakes/sampleFacts";
+import { bashHost } from "../../../steps/bashHost";
+import { bashRemote } from "../bashRemote";
+
+const cp1 = sampleInventory().hosts.find(({ name }) => name === "cp1")!;
+
+describe("a host's services over SSH", () => {
+    const host = bashHost();
+    const read = () => openSystemd(bashRemote(host)).services(cp1, ["containerd", "kubelet"], true);
+    beforeEach(() =>
+        host().fake(
+            "systemctl",
+            'for unit in "${@:2}"; do [ $unit = containerd ] && echo active || echo inactive; done; exit 3',
+        ),
+    );
+
+    it("has the states of units, and no watchdog where none is installed", async () => {
+        const units = { containerd: "active", kubelet: "inactive" };
+        assert.deepEqual(await read(), { units, controlPlane: QUIET_SERVICES });
+    });
+
+    it("has unknown units where systemd prints nothing, and the copies of manifests", async () => {
+        const copy = "/etc/kubernetes/manifests/etcd.yaml.bak";
+        host().fake("systemctl", "exit 127");
+        host().write(copy, "metadata:\n  name: etcd\n  namespace: kube-system\n");
+        const { units, controlPlane } = await read();
+        assert.deepEqual([units, controlPlane.manifestCopies], [{ containerd: "unknown", kubelet: "unknown" }, [copy]]);
+    });
+
+    it("has the watchdog's state, and its ejections until they expire", async () => {
+        host().write("/etc/systemd/system/quorate-etcd-watchdog.service", "");
+        assert.deepEqual((await read()).controlPlane, { ...QUIET_SERVICES, watchdog: "inactive" });
+        host().write("/run/quorate-etcd-watchdog/ejected", "1005 10.0.0.1:2379 10.0.0.5:2379\n");
+        host().fake("date", "echo 1004");
+        assert.deepEqual((await read()).controlPlane.ejected, ["10.0.0.1:2379", "10.0.0.5:2379"]);
+        host().fake("date", "echo 1005");
+        assert.deepEqual((await read()).controlPlane.ejected, []);
+    });
+});
