@@ -45,8 +45,8 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
                 deadline: RENEW_DEADLINE,
             });
         },
-        stopServer: (host, report) =>
-            change(
+        async stopServer(host, report) {
+            await change(
                 host,
                 {
                     unit: STOP_API_SERVER_UNIT,
@@ -55,7 +55,8 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
                     deadline: API_SERVER_STOP_DEADLINE,
                 },
                 report,
-            ),
+            );
+        },
         async forgetKeys(host) {
             await run(host, FORGET_KEYS, "removing the other cluster's encryption keys");
         },

@@ -3,8 +3,6 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Comparison, Drift, DriftControl } from "../../cluster/drift";
-import { runDetached } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
@@ -14,7 +12,7 @@ const REPAIR_DEADLINE = Duration.parse("45m");
 
 /** Over SSH. */
 export function openDriftControl(remote: Remote, inventory: ClusterInventory): DriftControl {
-    const { run } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
+    const { run, change } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
     return {
         compare: (host) =>
             run(host, COMPARE, "comparing it with its baseline").then(
@@ -25,8 +23,7 @@ export function openDriftControl(remote: Remote, inventory: ClusterInventory): D
             const steps = drift.flatMap(({ step }) => step ?? []);
             const units = drift.filter(({ kind }) => kind === "unit").map(({ name }) => name);
             const step = { unit: "quorate-reconcile", what: "repairing its drift", deadline: REPAIR_DEADLINE };
-            const script = reconcileScript(steps, units);
-            const output = await runDetached(remote, inventoryHost(inventory, host), { ...step, script }, { report });
+            const output = await change(host, { ...step, script: reconcileScript(steps, units) }, report);
             return output.match(/(?<=^saved ).+/gm) ?? [];
         },
     };

@@ -80,7 +80,7 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
             const script = stopApiServerScript(withIngress ? await ingressPods(api, inventory, host) : []);
             await change(host, { ...STOP, script }, report);
         },
-        startApiServer: (host, report) => change(host, START, report),
+        startApiServer: async (host, report) => void (await change(host, START, report)),
         async reboot(host) {
             try {
                 const [, inhibitors] = /^inhibited (.*)/.exec(await run(host, REBOOT, "ordering a reboot")) ?? [];

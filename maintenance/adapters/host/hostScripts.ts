@@ -9,8 +9,8 @@ import { execOk, type Remote } from "../ssh/remote";
 export interface HostScripts {
     /** Runs a short one and returns what it prints. @throws RemoteError when it fails */
     readonly run: (host: string, script: string, what: string, timeout?: Duration) => Promise<string>;
-    /** Runs one that is followed to its end, whatever becomes of the connection. @throws RemoteError when it fails */
-    readonly change: (host: string, step: DetachedStep, report?: Report) => Promise<void>;
+    /** Runs one that is followed to its end, whatever becomes of the connection, and returns what it prints. @throws RemoteError when it fails */
+    readonly change: (host: string, step: DetachedStep, report?: Report) => Promise<string>;
 }
 
 /** Over SSH. @param short how long a script may take when nothing is said */
@@ -18,8 +18,6 @@ export function openHostScripts(remote: Remote, inventory: ClusterInventory, sho
     return {
         run: (host, script, what, timeout = short) =>
             execOk(remote, inventoryHost(inventory, host), script, { timeout, what }),
-        async change(host, step, report) {
-            await runDetached(remote, inventoryHost(inventory, host), step, { report });
-        },
+        change: (host, step, report) => runDetached(remote, inventoryHost(inventory, host), step, { report }),
     };
 }

@@ -35,8 +35,14 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
     const { inventory, api, snapshots } = options;
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const at = (name: string): InventoryHost => inventoryHost(inventory, name);
-    const detached = (host: string, unit: string, what: string, script: string, report: Report, deadline = LONG) =>
-        change(host, { unit: `quorate-${unit}`, what, script, deadline }, report);
+    const detached = async (
+        host: string,
+        unit: string,
+        what: string,
+        script: string,
+        report: Report,
+        deadline = LONG,
+    ) => void (await change(host, { unit: `quorate-${unit}`, what, script, deadline }, report));
     const reportLockHolder = async (host: string, report: Report): Promise<void> => {
         const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
         if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);

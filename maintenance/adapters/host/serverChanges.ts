@@ -47,7 +47,8 @@ export function serverChanges(
         deadline: API_SERVER_START_DEADLINE,
     };
     return {
-        stop: (host, report, how) => change(host, stopStep(host, how?.isImmediate === true), report),
-        start: (host, report) => change(host, isMemberAlone(host) ? startMemberStep(inventory) : startServers, report),
+        stop: async (host, report, how) => void (await change(host, stopStep(host, how?.isImmediate === true), report)),
+        start: async (host, report) =>
+            void (await change(host, isMemberAlone(host) ? startMemberStep(inventory) : startServers, report)),
     };
 }
