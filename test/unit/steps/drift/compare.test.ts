@@ -55,6 +55,18 @@ describe("a host's comparison with its baseline", () => {
         assert.deepEqual(drift(), []);
     });
 
+    it("shows a stopped unit until a repair starts it", () => {
+        apply({ body: "declares unit kubelet.service" });
+        const started = host().at("/started");
+        host().fake(
+            "systemctl",
+            `case $* in "enable --now"*) touch ${started} ;; *) [ -e ${started} ] || { echo inactive; exit 3; } ;; esac`,
+        );
+        assert.deepEqual(drift(), [["kubelet.service", "is inactive"]]);
+        assert.equal(host().run(reconcileScript([], ["kubelet.service"])).code, 0);
+        assert.deepEqual(drift(), []);
+    });
+
     it("forgets a file that the step no longer writes, but not after a failed step", () => {
         apply();
         rmSync(host().at("/etc/secret.conf"));
