@@ -22,6 +22,7 @@ import {
 } from "./etcd/members";
 import { REPAIR, repairJob } from "./etcd/repair";
 import { REBOOT } from "./reboot/reboot";
+import { RECONCILE_WITHOUT_API, reconcileWithoutApiJob } from "./reconcile/withoutApi";
 import { RECOVER } from "./recover/phases";
 import { recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
@@ -53,6 +54,7 @@ export const HOST_ACTIONS: readonly Action<Context>[] = [
     MOVE_LEADER,
     PROMOTE,
     REMOVE,
+    RECONCILE_WITHOUT_API,
 ];
 
 /**
@@ -88,6 +90,7 @@ export function interruptedJob(
         [MOVE_LEADER, () => moveLeaderJob(cluster, first || undefined)],
         [PROMOTE, () => promoteJob(cluster, first)],
         [REMOVE, () => removeJob(cluster, first)],
+        [RECONCILE_WITHOUT_API, () => reconcileWithoutApiJob(cluster, first === "" ? [] : words)],
     ]);
     const job = jobs.get(action);
     if (job === undefined)

@@ -11,6 +11,7 @@ import { openMembership } from "./etcd/membershipControl";
 import { openEtcdUpkeep } from "./etcd/upkeepControl";
 import { unreadyApiServer } from "./host/apiServerOnHost";
 import { openCertificateControl } from "./host/certificateControl";
+import { openDriftControl } from "./host/driftControl";
 import { openRecovery } from "./host/recoveryControl";
 import { openReplacement } from "./host/replacementControl";
 import { openRestoreControl } from "./host/restoreControl";
@@ -51,6 +52,7 @@ export function openRecoveryPorts(
         recovery: openRecovery(remote, inventory),
         snapshots: openSnapshots(remote, { inventory, clock, timeout }),
         balancers: openBalancers(remote, inventory),
+        drift: openDriftControl(remote, inventory),
         certificates: openCertificateControl(remote, { inventory, clock }),
         async memberStatus(host) {
             const status = await etcd.status(inventoryHost(inventory, host));

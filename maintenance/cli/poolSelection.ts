@@ -3,7 +3,8 @@ import { type ClusterInventory, inService, inventoryHosts } from "../../model/in
 import type { Tolerance } from "../engine/outOfService";
 import { refuseUnknownHosts } from "../engine/rolling";
 
-interface HostSelection extends Tolerance {
+/** The options that select hosts. */
+export interface HostSelection extends Tolerance {
     readonly host: readonly string[];
     readonly pool?: readonly string[];
 }

@@ -6,7 +6,6 @@ import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { openNodeEvents } from "../adapters/openNodeEvents";
 import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
 import { openClusterPorts } from "../adapters/openClusterPorts";
-import { openDriftControl } from "../adapters/host/driftControl";
 import { openFaultControl } from "../adapters/openFaultControl";
 import { openLaneSources } from "../adapters/openLaneSources";
 import { openRecoveryPorts } from "../adapters/openRecoveryPorts";
@@ -49,7 +48,6 @@ export async function withCluster<T>(
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             nodeEvents: () => openNodeEvents(access(), inventory),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
-            drift: () => openDriftControl(remote, inventory),
             ownCertificates: () => ownCertificates(access()),
         });
     } finally {

@@ -14,6 +14,9 @@ export interface Drift {
     readonly step: string | null;
 }
 
+/** The steps whose objects belong to the whole cluster, although one control plane applies them. */
+export const CLUSTER_STEPS: readonly string[] = ["addons", "nodes"];
+
 /** What is known of one host, or of all. */
 export interface Comparison {
     readonly drift: readonly Drift[];
@@ -25,6 +28,8 @@ export interface Comparison {
 export interface DriftControl {
     /** Never throws: an unreachable host is unknown. */
     compare(host: string): Promise<Comparison>;
+    /** Whether a control plane reaches a ready API server at the cluster's endpoint. Never throws. */
+    reachesApi(host: string): Promise<boolean>;
     /** @returns the paths on the host at which it has saved the edits that it reverted */
     repair(host: string, drift: readonly Drift[], report: Report): Promise<readonly string[]>;
 }

@@ -4,6 +4,7 @@ import type { Clock } from "../base/clock";
 import { errorLine } from "../base/errorLine";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
+import type { DriftControl } from "./drift";
 import type { EtcdControl } from "./etcd";
 import type { EtcdUpkeep } from "./etcdUpkeep";
 import type { MembershipChanges, MembershipReadings } from "./membership";
@@ -24,6 +25,7 @@ export interface RecoveryPorts {
     readonly recovery: Recovery;
     readonly snapshots: Snapshots;
     readonly balancers: BalancerControl;
+    readonly drift: DriftControl;
     readonly certificates: Pick<CertificateControl, "onHost" | "prepare" | "renewInPlace">;
     /** What a host's etcd member reports about itself, also without quorum. */
     memberStatus(host: string): Promise<MemberStatus>;

@@ -3,7 +3,6 @@ import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
 import type { CertificateFacts } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
-import type { DriftControl } from "../cluster/drift";
 import type { FaultControl } from "../cluster/faults";
 import type { IngressRoute } from "../cluster/hosts";
 import type { LaneSources } from "../cluster/laneSources";
@@ -62,7 +61,6 @@ export interface MaintenanceCluster extends SshCluster {
     /** Records runs as Kubernetes Events. */
     nodeEvents?(): NodeEvents;
     faults(): FaultControl;
-    drift(): DriftControl;
     /** Of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
 }

@@ -10,6 +10,9 @@ const COMPARE_TIMEOUT = Duration.parse("2m");
 /** A step may install packages. */
 const REPAIR_DEADLINE = Duration.parse("45m");
 
+/** admin.conf names the endpoint in every topology. */
+const READYZ = "timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz";
+
 /** Over SSH. */
 export function openDriftControl(remote: Remote, inventory: ClusterInventory): DriftControl {
     const { run, change } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
@@ -18,6 +21,11 @@ export function openDriftControl(remote: Remote, inventory: ClusterInventory): D
             run(host, COMPARE, "comparing it with its baseline").then(
                 (output) => parseComparison(host, output),
                 (error: unknown) => ({ drift: [], unknown: [errorLine(error)] }),
+            ),
+        reachesApi: (host) =>
+            run(host, READYZ, "checking the API's endpoint", Duration.seconds(10)).then(
+                () => true,
+                () => false,
             ),
         async repair(host, drift, report) {
             const steps = drift.flatMap(({ step }) => step ?? []);

@@ -3,20 +3,35 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { dryRunOption, RUN_OPTIONS, type RunOptions, yesOption } from "../options/runOptions";
+import {
+    addHostArguments,
+    dryRunOption,
+    hostOption,
+    poolOption,
+    RUN_OPTIONS,
+    type RunOptions,
+    yesOption,
+} from "../options/runOptions";
+import type { HostSelection } from "../poolSelection";
 
 const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
 const load = () => require("./runDiff") as typeof import("./runDiff");
+
+function addSelection(command: Command): void {
+    addHostArguments(command);
+    inGroup("Which hosts:", [hostOption(), poolOption()]).forEach((option) => command.addOption(option));
+}
 
 /** `quorate diff`: configuration drift. */
 export function diffCommand(io: Io): Command {
     const command = new Command("diff")
         .summary("show configuration drift")
         .description(
-            "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
+            "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. With hosts or --pool, it compares only these hosts, and no add-ons, labels or taints. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
         );
     command.addHelpText("after", examples(command, [["--stack prod", "show what `quorate reconcile` would repair"]]));
-    return addClusterOptions(command, TIMEOUT).action(async (options: ClusterOptions) =>
+    addSelection(addClusterOptions(command, TIMEOUT));
+    return command.action(async (_hosts: unknown, options: ClusterOptions & HostSelection) =>
         io.exit(await load().runDiff(options, io)),
     );
 }
@@ -26,13 +41,21 @@ export function reconcileCommand(io: Io): Command {
     const command = new Command("reconcile")
         .summary("repair configuration drift")
         .description(
-            "Repairs what `quorate diff` shows, one host at a time, and checks the cluster's health before and after each host.\nOn a terminal, it shows its plan and asks for confirmation. After an interruption, run it again.",
+            "Repairs what `quorate diff` shows, one host at a time, and checks the cluster's health before and after each host. While the API is down, it repairs over SSH alone what may be the cause.\nOn a terminal, it shows its plan and asks for confirmation. After an interruption, run it again.",
         );
-    addClusterOptions(command, TIMEOUT);
+    addSelection(addClusterOptions(command, TIMEOUT));
     [
         ...inGroup("The run:", [dryRunOption(), yesOption(), outOfServiceOption(), strictOption()]),
         ...RUN_OPTIONS,
     ].forEach((each) => command.addOption(each));
-    command.addHelpText("after", examples(command, [["--stack prod", "undo changes that were made by hand"]]));
-    return command.action(async (options: RunOptions) => io.exit(await load().runReconcile(options, io)));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--stack prod", "undo changes that were made by hand"],
+            ["w1 --stack prod", "only on one host"],
+        ]),
+    );
+    return command.action(async (_hosts: unknown, options: RunOptions & HostSelection) =>
+        io.exit(await load().runReconcile(options, io)),
+    );
 }

@@ -1,7 +1,9 @@
 import { reconcileJob } from "../../actions/reconcile/reconcile";
+import { needsRepairWithoutApi, reconcileWithoutApiJob } from "../../actions/reconcile/withoutApi";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import type { Tolerance } from "../../engine/outOfService";
+import { withoutDeclared } from "../../engine/outOfService";
+import { refuseUnknownHosts } from "../../engine/rolling";
 import { run } from "../../engine/run";
 import { gatherDrift } from "../../facts/gatherDrift";
 import { plural } from "../../report/availability/words";
@@ -10,17 +12,21 @@ import { driftText } from "../../report/driftText";
 import { paintFor } from "../../report/paint";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
+import { type HostSelection, withPoolHosts } from "../poolSelection";
 import { sessionOf, withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 
 /** Prints the drift, and returns the exit status. @throws ConfigError */
-export function runDiff(options: ClusterOptions, io: Io): Promise<number> {
+export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (cluster) => {
         const inventory = skipOutOfService(cluster.inventory, io);
-        const ports = { drift: cluster.drift(), nodes: cluster.ports(undefined, () => undefined).nodes };
-        const { drift, unknown } = await gatherDrift(inventory, ports);
+        const { host } = withPoolHosts(options, inventory);
+        refuseUnknownHosts(host, inventory);
+        const ports = { drift: cluster.recovery.drift, nodes: cluster.ports(undefined, () => undefined).nodes };
+        const { drift, unknown } = await gatherDrift(inventory, ports, host);
         const format = dataFormat(options);
-        const advice = drift.some(({ step }) => step !== null) ? "; repair with `quorate reconcile`" : "";
+        const command = ["quorate reconcile", ...host].join(" ");
+        const advice = drift.some(({ step }) => step !== null) ? `; repair with \`${command}\`` : "";
         const lines = [
             ...(drift.length === 0 ? [] : [driftText(drift, paintFor(io.stdout, io.environment))]),
             ...unknown.map((why) => `Not compared: ${why}`),
@@ -34,6 +40,13 @@ export function runDiff(options: ClusterOptions, io: Io): Promise<number> {
 }
 
 /** Repairs it, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
-export function runReconcile(options: RunOptions & Tolerance, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => run(reconcileJob(cluster, io, options), sessionOf(options, io)));
+export function runReconcile(options: RunOptions & HostSelection, io: Io): Promise<number> {
+    return withCluster(options, io, async (whole) => {
+        const cluster = withoutDeclared(whole, options);
+        const request = withPoolHosts(options, cluster.inventory);
+        refuseUnknownHosts(request.host, cluster.inventory);
+        if (await needsRepairWithoutApi(cluster))
+            return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
+        return run(reconcileJob(whole, io, request), sessionOf(options, io));
+    });
 }

@@ -1,13 +1,16 @@
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import type { RecoveryContext, Scope } from "../hostScope";
+import type { RecoveryPorts } from "../../cluster/recoveryPorts";
+import type { Context, Scope } from "../hostScope";
 
-/** Reverts what an interrupted defragmentation has changed on the load balancers. A failure there must not block a recovery. */
-export const undrainApiServers: Phase<Scope<RecoveryContext<unknown>>> = {
+type Ports = Pick<RecoveryPorts, "clock" | "balancers" | "restore">;
+
+/** Reverts what a defragmentation or a repair of drift has changed on the load balancers. A failure there must not block a recovery. */
+export const undrainApiServers: Phase<Scope<Omit<Context, "ports"> & { readonly ports: Ports }>> = {
     name: "restore-api",
     purpose: "traffic",
-    title: () => "return an API server to rotation if an interrupted defragmentation has drained it",
+    title: () => "return an API server to rotation if an interrupted run has drained it",
     run: ({ together, ports, progress }) =>
         onAllHosts(together, async (host) => {
             if (!(await ports.restore.traces(host)).isDrained) return;

@@ -10,6 +10,6 @@ export function behindBalancers({ host, inventory }: HostScope): boolean {
 }
 
 /** The same of API requests. */
-export function apiBehindBalancers({ host, inventory }: HostScope): boolean {
+export function apiBehindBalancers({ host, inventory }: Pick<HostScope, "host" | "inventory">): boolean {
     return host.role === "control-plane" && settableBalancers(inventory).length > 0;
 }

@@ -1,4 +1,4 @@
-import type { HostScope } from "../hostScope";
+import type { HostScope, RollingContext } from "../hostScope";
 import { END_API_CONNECTIONS_DEADLINE } from "../../adapters/haproxy/balancerControl";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
@@ -7,7 +7,7 @@ import { apiBehindBalancers } from "./behindBalancers";
  * Sends new API connections to other servers and ends the old ones while nothing is under way on them. Balancers cut all of
  * them at once, requests included, when an API server that ends fails their check.
  */
-export const withdrawApi: Phase<HostScope> = {
+export const withdrawApi: Phase<HostScope<Omit<RollingContext, "settings"> & { readonly settings: unknown }>> = {
     name: "withdraw-api",
     purpose: "traffic",
     title: ({ host }) => `take ${host.name} out of API rotation`,

@@ -40,6 +40,22 @@ const CHANGES: readonly (readonly [string, string, RegExp])[] = [
     ["cp1", `${KUBECTL} taint node w2 spare-`, / taint w2 lacks the taint spare=yes:PreferNoSchedule/],
 ];
 
+/** What is edited, on which hosts, how, and a command that fails there once the edit has taken effect. */
+const OUTAGES = [
+    [
+        "both HAProxy configurations",
+        ["lb1", "lb2"],
+        "echo 'no-such-keyword' >>/etc/haproxy/haproxy.cfg && systemctl stop haproxy",
+        "systemctl is-active haproxy",
+    ],
+    [
+        "every API server's manifest",
+        ["cp1", "cp2", "cp3"],
+        `sed -i '/- kube-apiserver$/a\\    - --no-such-flag' ${MANIFESTS}/kube-apiserver.yaml`,
+        "curl -sk --max-time 2 https://127.0.0.1:6443/readyz",
+    ],
+] as const;
+
 describe("configuration drift (F59, G1, G2)", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
@@ -66,16 +82,45 @@ describe("configuration drift (F59, G1, G2)", function () {
         assert.match((await lab.quorate("status")).stdout, /PROBLEM DNS: no control plane can resolve/);
     });
 
+    it("is shown and repaired on the named hosts alone", async () => {
+        const drift = async (...hosts) => JSON.parse((await lab.quorate("diff", ...hosts, "-o", "json")).stdout).drift;
+        const before = await drift();
+        const [ofW3, rest] = [true, false].map((isW3) => before.filter(({ host }) => (host === "w3") === isW3));
+        assert.deepEqual(await drift("w3", "cp1"), ofW3);
+        await succeeds(lab.quorate("reconcile", "w3", "cp1", "--no-probe"));
+        assert.deepEqual(await drift(), rest);
+    });
+
     it("is repaired by quorate reconcile without a failed request", async () => {
         const edited = () =>
             lab.login("root", "cp3", "pgrep -f '^kube-apiserver --v=1' && curl -sk https://127.0.0.1:6443/readyz");
         await untilPrinted("the edited API server to be ready", 120_000, edited, /ok$/);
-        await succeeds(lab.quorate("reconcile", ...underLoad(RATE.light)));
+        const { status, stdout, stderr } = await lab.quorate("reconcile", ...underLoad(RATE.light));
+        assert.equal(status, 0, stderr + stdout);
+        assert.deepEqual(
+            [...new Set((stdout + stderr).match(/take \w+ out of API rotation/g))],
+            ["take cp3 out of API rotation"],
+        );
         console.log(`      ${countedText(lab)}`);
         await noDrift(lab);
         await healthy(lab);
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
     });
+
+    for (const [what, hosts, edit, observe] of OUTAGES)
+        it(`is repaired over SSH after an edit of ${what} has stopped the API`, async () => {
+            await Promise.all(hosts.map((host) => lab.on(host, edit)));
+            for (const host of hosts) {
+                const state = () => lab.login("root", host, `${observe} >/dev/null || echo down`);
+                await untilPrinted(`${host} to stop serving`, 180_000, state, /down/);
+            }
+            const { status, stdout, stderr } = await lab.quorate("reconcile");
+            assert.equal(status, 0, stderr + stdout);
+            const copies = [...(stdout + stderr).matchAll(/warning: (\w+): a reverted edit is saved as/g)];
+            assert.deepEqual([...new Set(copies.map(([, host]) => host))], hosts);
+            await healthy(lab);
+            await noDrift(lab);
+        });
 
     it("gives a load balancer its server back, as quorate status advises", async () => {
         await lab.on("lb2", "sed -i '/server cp2 /d' /etc/haproxy/haproxy.cfg && systemctl reload haproxy");

@@ -35,10 +35,16 @@ describe("quorate reconcile", () => {
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
         const never = () => Promise.reject(new Error("not observed"));
         const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
-        const cluster = { inventory, ports: () => ports, drift: () => drift, laneSources: () => sources };
-        const reconcile = () => run(reconcileJob(cluster, io), { io, stop: new StopRequest() });
+        const marked = new Set<string>();
+        const restore = {
+            traces: async (host) => ({ isDrained: marked.has(host) }),
+            markDrained: async (host, isDrained) => (isDrained ? marked.add(host) : marked.delete(host)),
+        };
+        const recovery = { drift, restore, balancers: ports.balancers, clock: ports.clock };
+        const cluster = { inventory, ports: () => ports, recovery, laneSources: () => sources };
+        const reconcile = (...host) => run(reconcileJob(cluster, io, { host }), { io, stop: new StopRequest() });
         const breakHost = (host) => (world.hosts.get(host).readyAt = Infinity);
-        return { reconcile, repaired, drift, breakHost, world, printed };
+        return { reconcile, repaired, drift, breakHost, world, printed, edit, marked, ports };
     }
 
     it("repairs hosts that are out of service first, and control planes last", async () => {
@@ -102,6 +108,81 @@ describe("quorate reconcile", () => {
         const { reconcile, printed } = setUp("w1");
         await reconcile();
         assert.match(printed().out + printed().err, /w1: .*a reverted edit is saved as \/edits\/w1.conf/);
+    });
+
+    it("repairs only the named hosts, and refuses a name that is unknown or unreachable", async () => {
+        const { reconcile, repaired, drift, world } = setUp("cp1", "w1", "w2");
+        assert.equal(await reconcile("w2"), 0);
+        assert.throws(() => reconcile("w9"), /w9.*is no host/s);
+        world.hosts.get("w3").upAt = Infinity;
+        drift.compare = async (host) => ({ drift: [], unknown: [`${host}: no SSH`] });
+        await assert.rejects(reconcile("w3"), /w3: no SSH/);
+        assert.deepEqual(repaired, ["w2"]);
+    });
+
+    for (const step of ["addons", "nodes"])
+        it(`leaves the step ${step} to a run without hosts, although the named host applies it`, async () => {
+            const { reconcile, repaired, edit } = setUp("cp1");
+            edit.step = step;
+            assert.deepEqual([await reconcile("cp1"), repaired], [0, []]);
+            assert.deepEqual([await reconcile(), repaired], [0, ["cp1"]]);
+        });
+
+    it("reverts no edit that was made after the plan", async () => {
+        const { reconcile, repaired, drift, edit, printed } = setUp("w1", "w2");
+        const { repair } = drift;
+        drift.repair = (host) => ((edit.name = "/etc/b.conf"), repair(host));
+        assert.deepEqual([await reconcile(), repaired], [4, ["w1"]]);
+        assert.match(printed().out + printed().err, /b.conf was edited, which the plan does not show/);
+    });
+
+    describe("of a control plane's manifests", () => {
+        function withManifest(name = "kube-apiserver.yaml", kind = "manifest") {
+            const all = setUp("cp2");
+            Object.assign(all.edit, { kind, name: `/etc/kubernetes/manifests/${name}`, step: "found" });
+            const withdrawn: string[] = [];
+            const { repair } = all.drift;
+            all.drift.repair = (host) => (withdrawn.push(...all.world.apiDrained), repair(host));
+            return { ...all, withdrawn, left: () => [...all.world.apiDrained, ...all.marked] };
+        }
+
+        for (const [name, kind, expected] of [
+            ["kube-apiserver.yaml", "manifest", ["cp2"]],
+            ["cluster.yaml", "file", ["cp2"]],
+            ["kube-scheduler.yaml", "manifest", []],
+        ] as const)
+            it(`${expected.length ? "takes the API server out of" : "leaves the API server in"} rotation for ${name}`, async () => {
+                const { reconcile, withdrawn, left } = withManifest(name, kind);
+                assert.deepEqual([await reconcile(), withdrawn, left()], [0, expected, []]);
+            });
+
+        it("does not withdraw an API server that is down", async () => {
+            const { reconcile, withdrawn, breakHost } = withManifest();
+            breakHost("cp2");
+            assert.deepEqual([await reconcile(), withdrawn], [0, []]);
+        });
+
+        it("returns the API server to rotation after a failure", async () => {
+            const { reconcile, drift, world, left } = withManifest();
+            drift.repair = () => Promise.reject(new Error(`rolled back on ${[...world.apiDrained]}`));
+            await assert.rejects(reconcile(), /rolled back on cp2/);
+            assert.deepEqual(left(), []);
+        });
+
+        it("returns an API server that a killed run has withdrawn, but not one that the operator has", async () => {
+            const { reconcile, ports, world, marked } = withManifest();
+            const next = setUp();
+            // The next run finds what a kill at this point would leave.
+            ports.balancers.endApiConnections = async () => {
+                marked.forEach((host) => next.marked.add(host));
+                [...world.apiDrained, "cp3"].forEach((host) => next.world.apiDrained.add(host));
+                return 0;
+            };
+            await reconcile();
+            assert.ok(next.world.apiDrained.has("cp2"));
+            assert.equal(await next.reconcile(), 0);
+            assert.deepEqual([[...next.world.apiDrained], [...next.marked]], [["cp3"], []]);
+        });
     });
 
     it("stops at a host whose drift is still there after its repair", async () => {

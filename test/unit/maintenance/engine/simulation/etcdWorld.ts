@@ -8,6 +8,7 @@ import { onAllHosts } from "../../../../../maintenance/base/onAllHosts";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { sessionOf } from "../../../../../maintenance/cli/session";
 import { NEEDED_TO_SERVE } from "../../../../../maintenance/cluster/certificates";
+import type { Drift } from "../../../../../maintenance/cluster/drift";
 import { lockableHosts, type RecoveryPorts } from "../../../../../maintenance/cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim } from "../../../../../maintenance/cluster/restore";
 import { type Job, run } from "../../../../../maintenance/engine/run";
@@ -94,6 +95,9 @@ export class EtcdWorld {
     kubernetes: Record<string, string> = {};
     watchResponse = '{"code":410}';
     isReconciled = false;
+    /** Of any host; a repair removes it, and starts the host's API server. */
+    drift: Drift[] = [];
+    isEndpointDown = false;
     private hasRenewedSecrets = false;
     private readonly staged = new Map<string, Dataset>();
 
@@ -285,6 +289,18 @@ export class EtcdWorld {
                 };
             },
             unreadyApiServer: read((host) => (host.apiRuns && this.serving && !host.hasExpired ? "" : "not ready")),
+            drift: {
+                compare: (name) =>
+                    read(() => ({ drift: this.drift.filter(({ host }) => host === name), unknown: [] }))(name),
+                reachesApi: read((host) => host.apiRuns && !this.isEndpointDown),
+                repair: (name, repaired) =>
+                    change("repair", () => {
+                        this.drift = this.drift.filter((each) => !repaired.includes(each));
+                        if (hasApiServer(this.inventory, name)) this.host(name).apiRuns = true;
+                        else this.isEndpointDown = false;
+                        return [];
+                    })(name),
+            },
             memberStatus: read(() => ({ learner: false, leaderId: this.serving && "a" })),
             certificates: {
                 onHost: read(({ hasExpired }) => {

@@ -13,6 +13,7 @@ import {
     replaceJob,
 } from "../../../../../maintenance/actions/etcd/members";
 import { REPAIR, repairJob } from "../../../../../maintenance/actions/etcd/repair";
+import { RECONCILE_WITHOUT_API, reconcileWithoutApiJob } from "../../../../../maintenance/actions/reconcile/withoutApi";
 import { RECOVER } from "../../../../../maintenance/actions/recover/phases";
 import { recoverJob } from "../../../../../maintenance/actions/recover/recover";
 import { RESTORE } from "../../../../../maintenance/actions/restore/phases";
@@ -105,6 +106,17 @@ const SCENARIOS: readonly Scenario[] = [
         setUp: (world) => world.hosts.forEach((host) => (host.hasExpired = true)),
         job: (cluster) => expiredCertificatesJob(cluster, { host: [] }),
         isDone: ({ hosts }) => [...hosts.values()].every(({ hasExpired }) => !hasExpired),
+    },
+    {
+        action: RECONCILE_WITHOUT_API,
+        setUp(world) {
+            const edit = { kind: "manifest", name: "/kube-apiserver.yaml", summary: "", changes: [] } as const;
+            const hosts = [...world.hosts.values()].filter(({ hasApi }) => hasApi);
+            hosts.forEach((host) => (host.apiRuns = false));
+            world.drift = hosts.map(({ name }) => ({ host: name, step: "found", ...edit }));
+        },
+        job: (cluster) => reconcileWithoutApiJob(cluster, []),
+        isDone: ({ drift }) => drift.length === 0,
     },
 ];
 
