@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
-import { GATE } from "../../checks/checks";
+import { renewalGate } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../checks/takeOut/faults";
@@ -45,10 +45,11 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
     const isDue = ({ name }: InventoryHost) => within === undefined || endsWithin(facts, name, options.now, within);
     const steps = ordered(meant.filter(isDue), facts);
     const only = onlyControlPlane(facts.inventory);
+    const gate = renewalGate(facts, facts.certificates, options.now);
     const found = steps.flatMap(({ hosts }) => {
         const view = { ...withReady(facts, hosts), runId: options.runId };
         return [
-            ...reasons(GATE, { ...view, going: hosts.filter((name) => name !== only) }),
+            ...reasons(gate, { ...view, going: hosts.filter((name) => name !== only) }),
             ...reasons([waitsCanEnd], { ...view, going: hosts }),
         ];
     });

@@ -10,8 +10,10 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { sharedHosts, upAtWork } from "../../facts/upAtWork";
 import { GATE } from "../../checks/checks";
+import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -35,7 +37,7 @@ interface Found {
 interface GateOptions {
     /** Then the host itself must still be as the drain has left it. */
     readonly afterDrain?: boolean;
-    /** The host's own node may be not ready: the change is to cure it. */
+    /** The host's own node may be not ready: the change is to cure it. So may workers whose certificates have expired. */
     readonly curesNode?: boolean;
     /** The host is back in moments, and there is nobody to do without it for: the cluster only has to be whole. */
     readonly staysInPlace?: boolean;
@@ -116,8 +118,16 @@ async function found({ inventory, ports, host, together, runId, settings }: Host
         underWay: together.filter((name) => name !== host.name),
     });
     const facts = options.curesNode ? withReady(seen, [host.name]) : seen;
+    const checks = options.curesNode
+        ? renewalGate(seen, await readCertificates(unreadyWorkers(seen), ports), ports.clock.now())
+        : GATE;
     return [
-        ...reasons(GATE, { ...facts, baseline: settings.baseline, runId, going: options.staysInPlace ? [] : together }),
+        ...reasons(checks, {
+            ...facts,
+            baseline: settings.baseline,
+            runId,
+            going: options.staysInPlace ? [] : together,
+        }),
         ...(options.afterDrain ? opened(facts, host.name) : []),
     ];
 }

@@ -54,6 +54,32 @@ describe("quorate certs", () => {
         assert.ok(world.hosts.get("cp1")!.certificatesEnd > world.now);
     });
 
+    /** The nodes and ingress controllers of w1 and w2 are down until their kubelets are renewed. */
+    function withTwoWorkersDown() {
+        const { world, ports, ...rest } = setUp();
+        for (const name of ["w1", "w2"]) world.hosts.get(name)!.readyAt = Infinity;
+        const { renewKubelet } = ports.certificates;
+        ports.certificates.renewKubelet = async (name) => {
+            await renewKubelet(name);
+            world.hosts.get(name)!.readyAt = world.now;
+        };
+        return { world, ...rest };
+    }
+
+    for (const host of [["w1", "w2"], []])
+        it(`renew: is not blocked by two expired workers that are not Ready, for ${host.join() || "all hosts"}`, async () => {
+            const { world, cluster, io } = withTwoWorkersDown();
+            assert.equal(await renewCerts(cluster, { ...OPTIONS, host }, io), EXIT.ok);
+            for (const name of ["w1", "w2"]) assert.ok(world.hosts.get(name)!.certificatesEnd > world.now, name);
+            assert.deepEqual(world.violations, []);
+        });
+
+    it("renew: is blocked by a named worker that is not Ready although its certificates are valid", async () => {
+        const { world, cluster, io } = withTwoWorkersDown();
+        world.hosts.get("w2")!.certificatesEnd = world.now + 86_400_000;
+        await assert.rejects(renewCerts(cluster, { ...OPTIONS, host: ["w1", "w2"] }, io), /w2: the node is not Ready/);
+    });
+
     it("list: shows when each ends and who renews it, the soonest first, and whom it could not ask", async () => {
         const { world, ports, cluster, io, printed } = setUp();
         world.hosts.get("w1")!.certificatesEnd = world.now + 3 * 86_400_000;
