@@ -30,10 +30,10 @@ export const expiredCertificates: Check<Observation> = {
 
     findings(view) {
         const hosts = expiredHosts(view);
-        const { hosts: members, mostReachable } = memberHosts(view);
+        const { hosts: members } = memberHosts(view);
         const hasServer = hosts.some((host) => members.includes(host) || host in view.facts.apiServers.direct);
-        // Without the API, only servers can be renewed, and only with a majority of the etcd hosts.
-        if (hosts.length === 0 || !mostReachable || !(hasServer || isApiUp(view.facts))) return [];
+        // Without the API, only servers can be renewed.
+        if (hosts.length === 0 || !(hasServer || isApiUp(view.facts))) return [];
         // While the API is up, a renewal is a rolling update with gates.
         const wait = Object.values(view.facts.units).every(({ answered }) => answered)
             ? ""

@@ -24,7 +24,7 @@ import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
 const SUBJECT = "renewal of expired certificates";
 
-/** While most etcd hosts are unreachable, no server becomes ready; the renewal then only prepares `quorate recover`. */
+/** While most etcd members are unreachable or have no data, no server becomes ready; the renewal then only prepares `quorate recover`. */
 type RenewalContext = RecoveryContext<{ readonly lacksQuorum: boolean }>;
 
 async function renewHost(scope: Scope<RenewalContext>, host: string): Promise<void> {
@@ -130,7 +130,10 @@ export function expiredCertificatesJob(
             skipped: [],
         };
         const { members } = inventory.etcd;
-        const lacksQuorum = members.filter(({ host }) => traces.has(host)).length * 2 <= members.length;
+        const remains = await Promise.all(
+            members.filter(({ host }) => traces.has(host)).map(({ host }) => cluster.recovery.recovery.remains(host)),
+        );
+        const lacksQuorum = remains.filter((each) => each.data !== undefined).length * 2 <= members.length;
         return {
             action: RENEW_EXPIRED,
             settings: { lacksQuorum },
@@ -141,7 +144,7 @@ export function expiredCertificatesJob(
             data,
             result: () => ({
                 text: lacksQuorum
-                    ? `the certificates are renewed, but most etcd hosts are unreachable; ${NO_QUORUM_ADVICE}`
+                    ? `the certificates are renewed, but most etcd members are unreachable or have no data; ${NO_QUORUM_ADVICE}`
                     : "the API responds again; if the certificate in your kubeconfig has expired too, run `pulumi up` for a new one; then run `quorate certs renew --within 30d` for the other hosts",
             }),
         };

@@ -260,10 +260,10 @@ describe("status with expired certificates", () => {
         assert.match(diagnosed([...changes, withoutSsh("w2", "no SSH")]).advice, /once every host is reachable, run/);
     });
 
-    it("puts the lost quorum first if most etcd hosts are unreachable", () => {
+    it("puts the renewal before the recovery, which needs valid certificates", () => {
         const { problems } = diagnosed([expired("cp1", ...FILES), leaderless("cp1"), off("cp2"), off("cp3"), apiDown]);
-        assert.match(problems[0]!, /quorum is lost/);
-        assert.match(problems[1]!, /once etcd has quorum, run `quorate certs renew/);
+        assert.match(problems[0]!, /expired on cp1.*; run `quorate certs renew`$/);
+        assert.match(problems[1]!, /quorum is lost.*once the expired certificates are renewed, .*`quorate recover`/);
     });
 
     it("does not advise renewing a worker while the API is down", () => {

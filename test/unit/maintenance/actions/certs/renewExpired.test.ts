@@ -92,6 +92,15 @@ describe("quorate certs renew, after the certificates of control planes have exp
         world.assertHealthy("recovered");
     });
 
+    it("renews all hosts, so that quorate recover can run, when most members have lost their data", async () => {
+        for (const name of ["cp2", "cp3"]) Object.assign(world.host(name), { data: undefined, etcdRuns: false });
+        const { error, err } = await renew();
+        assert.deepEqual([error, expired()], ["", []]);
+        assert.match(err, /certificates are renewed.*run `quorate recover`/);
+        assert.equal((await world.run((cluster) => recoverJob(cluster, { gone: [] }))).error, "");
+        world.assertHealthy("recovered");
+    });
+
     it("releases its lock when one host fails, so that a rolling renewal can finish that", async () => {
         assert.deepEqual([(await renew(failing(/^renewInPlace cp3/))).code, expired(), world.locks], [1, ["cp3"], []]);
     });
