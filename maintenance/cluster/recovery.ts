@@ -31,8 +31,11 @@ export interface Recovery {
     wake(host: string): Promise<void>;
     /** Keeps what reads the data later; while the member runs, or did before. @param id names the recovery */
     keepProgram(host: string, id: string): Promise<void>;
-    /** Makes data for a cluster of this host's member alone, of all that the member has; it has ended. */
-    makeData(host: string, id: string, report: Report): Promise<void>;
+    /**
+     * Makes data for a cluster of this host's member alone, of all that the member has; it has ended.
+     * @throws RemoteError with `mustBeIntact`, if that data has the alarm CORRUPT for this member
+     */
+    makeData(host: string, id: string, report: Report, how?: { readonly mustBeIntact: boolean }): Promise<void>;
     /** The hosts of etcd whose members the API server of a control plane asks that has none of its own. */
     askedBy(host: string): Promise<readonly string[]>;
     /** Has it ask only these. It begins anew for that, when its kubelet runs. */

@@ -11,8 +11,8 @@ if [[ ! -d $data/before-$run && (-e $work/etcd || ! -d $made) ]]; then
     ! member_runs || { echo "etcd is running; expected it to be stopped; rerun the command" >&2; exit 1; }
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=recovery -addext "subjectAltName=$names" \
         -keyout peer.key -out peer.crt 2>/dev/null || exit 1
-    export work url
-    unshare --net bash -c "$replay" || exit 1
+    export work url must_be_intact
+    unshare --net bash -c "$replay" || { rm -rf own other*/; exit 1; }
     rm -rf own other*
     # Later than all that anybody has seen.
     [[ $(timeout 3600 etcdutl snapshot status -w json etcd.db) =~ \"revision\":([0-9]+) ]] || exit 1

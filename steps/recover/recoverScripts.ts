@@ -69,10 +69,13 @@ export interface RecoveredCluster {
     readonly token: string;
     /** The revision that it begins with, unless the data is that new already. */
     readonly revision: number;
+    /** The script fails if the member has the alarm CORRUPT. */
+    readonly mustBeIntact?: boolean;
 }
 
 /** Makes data of a cluster of one, of all that this member has. */
-export function recoverDataScript(run: string, { own, topology, token, revision }: RecoveredCluster): string {
+export function recoverDataScript(run: string, cluster: RecoveredCluster): string {
+    const { own, topology, token, revision, mustBeIntact } = cluster;
     const member = memberProcess(topology);
     const settings = {
         ...member.settings,
@@ -86,6 +89,7 @@ export function recoverDataScript(run: string, { own, topology, token, revision 
             .join(","),
         token,
         later: revision,
+        must_be_intact: mustBeIntact ? "yes" : "",
         replay: load("replay.sh"),
     };
     return maintenanceScript("recover-data", settings, ...member.functions, load("makeData.sh"));

@@ -49,4 +49,10 @@ for voter in "${voters[@]:0:(${#voters[@]} + 1) / 2}"; do
     begin "$name" "$peer" --initial-cluster-state existing --initial-cluster "$all"
 done
 # A linearizable read. `endpoint health` would never succeed on data that has an alarm.
-succeeds 1800 ask get health && succeeds 60 ask snapshot save etcd.db
+succeeds 1800 ask get health || exit 1
+if [ -n "$must_be_intact" ]; then
+    # The status lists the alarms of all members.
+    status=$(ask endpoint status -w json) && [[ $status =~ \"member_id\":([0-9]+) ]] || { echo "its etcd member reports no status" >&2; exit 1; }
+    [[ ! $status =~ memberID:${BASH_REMATCH[1]}\ +alarm:CORRUPT ]] || { echo "its etcd member has the alarm CORRUPT" >&2; exit 1; }
+fi
+succeeds 60 ask snapshot save etcd.db

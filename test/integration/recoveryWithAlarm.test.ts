@@ -29,9 +29,7 @@ describe("an etcd cluster that has an alarm", function () {
         assert.equal(cluster().etcdctl(host, "get", "old", "--print-value-only"), "kept\n");
     }
 
-    it("is recovered from a survivor whose data has it", async () => {
-        raise("NOSPACE", await idOf("cp1"));
-        raise("CORRUPT", await idOf("cp2"));
+    function keepOnlyFirst(): void {
         for (const name of ["cp2", "cp3"]) {
             cluster().kill(name);
             cluster().lost.add(name);
@@ -42,8 +40,33 @@ describe("an etcd cluster that has an alarm", function () {
         // The stand-ins take the lost members' addresses, which are free on loopback too.
         host.fake("unshare", 'exec timeout 90 "${@:2}"');
         host.fake("ip");
+    }
+
+    /** Replays the log of cp1 as a recovery does that has another survivor. */
+    async function replayIntact(): Promise<void> {
+        const { recovery } = ssh().recovery;
+        await recovery.keepProgram("cp1", "0a");
+        cluster().kill("cp1");
+        await recovery.makeData("cp1", "0a", () => undefined, { mustBeIntact: true });
+    }
+
+    it("is recovered from a survivor whose data has it", async () => {
+        raise("NOSPACE", await idOf("cp1"));
+        raise("CORRUPT", await idOf("cp2"));
+        keepOnlyFirst();
+        // The alarm of another member does not count.
+        await replayIntact();
         await runJob(recoverJob(ssh(), { gone: [] }));
         assertWritable("cp1");
+    });
+
+    it("is not recovered from a corrupt survivor if there is another, although only its data shows the alarm", async () => {
+        raise("CORRUPT", await idOf("cp1"));
+        keepOnlyFirst();
+        assert.equal((await ssh().recovery.memberStatus("cp1")).isCorrupt, true);
+        await assert.rejects(replayIntact(), /its etcd member has the alarm CORRUPT/);
+        for (const left of ["restored-0a", ".recovery-0a/own"])
+            assert.ok(!cluster().host("cp1").exists(`/var/lib/etcd/${left}`), left);
     });
 
     it("accepts writes again once its last corrupt member is replaced", async () => {

@@ -1,4 +1,5 @@
 import { hasApiServer } from "../../../model/inventory";
+import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
@@ -22,6 +23,8 @@ interface RecoverSettings extends SwapSettings {
     readonly endpoints: readonly string[];
     /** Hosts that are given up. */
     readonly gone: readonly string[];
+    /** The command that recovers from another survivor, if there is one. */
+    readonly alternative?: string | undefined;
 }
 
 export type RecoverContext = RecoveryContext<RecoverSettings>;
@@ -59,14 +62,22 @@ const drainLost: RecoverPhase = {
     },
 };
 
+/** A member that has restarted without quorum reports no status, so its alarm CORRUPT may show only here. */
 const replayLog: RecoverPhase = {
     name: "replay-log",
     purpose: "change",
     title: () => "create the data of a new cluster from the survivor's database and log",
     shouldRun: ({ settings }) => settings.stopping.length > 0,
     async run(scope) {
-        const { members, id } = scope.settings;
-        await onAllHosts(members, (host) => scope.ports.recovery.makeData(host, id, reportFor(scope, host)));
+        const { members, id, alternative } = scope.settings;
+        const how = { mustBeIntact: alternative !== undefined };
+        try {
+            await onAllHosts(members, (host) => scope.ports.recovery.makeData(host, id, reportFor(scope, host), how));
+        } catch (error) {
+            if (alternative === undefined || !(error instanceof RemoteError) || error.exit === undefined) throw error;
+            const next = `if its data is corrupt, run \`${alternative}\` to recover from another survivor`;
+            throw new Error(`${errorLine(error)}; ${next}`, { cause: error });
+        }
         // That may take longer than a kubelet stays stopped.
         await stopApiServers.run(scope);
         await stopEtcd.run(scope);

@@ -23,6 +23,10 @@ export interface RecoveryPlan {
     readonly others: readonly string[];
     /** Those that are given up. */
     readonly gone: readonly string[];
+    /** The survivor has the alarm CORRUPT, as has every other one. */
+    readonly isCorrupt?: true;
+    /** Another voter has data that is not known to be corrupt. */
+    readonly hasAlternative?: true;
 }
 
 /**
@@ -67,7 +71,11 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
             `${best.host} has ${mebi(best.data.free)} free on the disk of its etcd data`,
             `free up ${mebi(wanted)}`,
         );
-    return planAround(best.host, remnants);
+    return {
+        ...planAround(best.host, remnants),
+        ...(best.isCorrupt && { isCorrupt: true as const }),
+        ...(alive.some((other) => other !== best && !other.isCorrupt) && { hasAlternative: true as const }),
+    };
 }
 
 /** What becomes of the others when this one's data is taken. */

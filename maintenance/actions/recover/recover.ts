@@ -24,7 +24,7 @@ export function recoverJob(
     const { inventory, recovery: ports } = cluster;
     gone.forEach((host) => requireMember(inventory, host));
     if (inventory.etcd.topology === "stacked") refuseMissingHook(RECOVER.command, inventory);
-    const command = [RECOVER.command, ...(gone.length === 0 ? [] : ["--gone", ...gone])].join(" ");
+    const command = commandOf(gone);
     // Kubelets come back by themselves, and start their members; the units of external etcd do not.
     let mayBeStopped = inventory.etcd.topology === "external";
     // A replacement cannot continue without quorum.
@@ -83,6 +83,7 @@ export function recoverJob(
                 stopping: isSwapped ? [] : endpoints,
                 endpoints,
                 gone: plan.gone,
+                alternative: plan.hasAlternative && commandOf([...gone, survivor]),
             },
             steps: endpoints.map((host) => ({
                 sequence: host === survivor ? "survivor" : "other survivor",
@@ -94,11 +95,20 @@ export function recoverJob(
     });
 }
 
+function commandOf(gone: readonly string[]): string {
+    return [RECOVER.command, ...(gone.length === 0 ? [] : ["--gone", ...gone])].join(" ");
+}
+
 function recoveryTexts(
-    { survivor, others, gone }: RecoveryPlan,
+    { survivor, others, gone, isCorrupt }: RecoveryPlan,
     id: string,
 ): Pick<Proposal<RecoverContext>, "text" | "result"> {
     const lost = gone.join(", ");
+    const warnings = isCorrupt
+        ? [
+              `${survivor} has the alarm CORRUPT, and no intact member survives: the recovered data may be wrong. Once the lost hosts are replaced, restore a snapshot with \`quorate restore\`.`,
+          ]
+        : [];
     const text = [
         `Would create a new etcd cluster from the data of ${survivor}.`,
         ...(others.length === 0 ? [] : [`${others.join(", ")} would join it as new members.`]),
@@ -107,14 +117,11 @@ function recoveryTexts(
                   `${lost} would be given up permanently. Writes that only they had are lost, and they must never start again with their disks.`,
               ]
             : []),
+        ...warnings,
     ].join("\n");
     const next = lost && `; next, reinstall ${lost} or configure other hosts instead, and run \`pulumi up\``;
-    return {
-        text,
-        result: () => ({
-            text: `etcd is recovered from ${survivor}, which keeps its previous data as /var/lib/etcd/before-${id}${next}`,
-        }),
-    };
+    const done = `etcd is recovered from ${survivor}, which keeps its previous data as /var/lib/etcd/before-${id}${next}`;
+    return { text, result: () => ({ text: [done, ...warnings].join("\n") }) };
 }
 
 /** What each member's host still has. @throws RemoteError for a host whose commands fail, unless it is named as gone */

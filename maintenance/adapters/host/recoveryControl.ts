@@ -45,7 +45,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
         async keepProgram(host, id) {
             await run(host, keepProgramScript(inventory, id), "saving the etcd binary", PATIENT);
         },
-        async makeData(host, id, report) {
+        async makeData(host, id, report, how) {
             const own = members.find((member) => member.host === host);
             if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
             const step = {
@@ -55,6 +55,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
                     topology: inventory,
                     token: `recovered-${id}`,
                     revision: revisionBump(id, 0),
+                    mustBeIntact: how?.mustBeIntact === true,
                 }),
                 what: "rebuilding the data directory from its etcd member's data",
                 deadline: DATA_DEADLINE,

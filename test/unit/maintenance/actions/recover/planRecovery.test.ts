@@ -27,7 +27,7 @@ describe("what becomes of etcd when most members are gone", () => {
     it("begins with the newest log, and lets all others that live join", () => {
         const empty = left("cp4", undefined, { data: undefined });
         const plan = planRecovery([gone("cp1"), left("cp2", [3, 7]), left("cp3", [3, 9]), empty, gone("cp5")]);
-        assert.deepEqual(plan, { survivor: "cp3", others: ["cp2", "cp4"], gone: ["cp1", "cp5"] });
+        assert.deepEqual(plan, { survivor: "cp3", others: ["cp2", "cp4"], gone: ["cp1", "cp5"], hasAlternative: true });
     });
 
     it("takes a log for newer that was written after a later election, as etcd does", () => {

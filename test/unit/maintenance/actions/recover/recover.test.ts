@@ -70,7 +70,8 @@ describe("quorate recover", () => {
         world.assertHealthy("recovered");
     });
 
-    it("prefers an intact survivor to one that has the alarm CORRUPT", async () => {
+    /** Of five members, cp1 and cp2 survive. */
+    function twoSurvivors(): EtcdWorld {
         const three = sampleInventory();
         const added = ["cp4", "cp5"];
         const cp1 = three.hosts.find(({ name }) => name === "cp1")!;
@@ -78,15 +79,38 @@ describe("quorate recover", () => {
         const hosts = [...three.hosts, ...added.map((name) => ({ ...cp1, name }))];
         const world = new EtcdWorld({ ...three, hosts, etcd: { ...three.etcd, members } });
         world.lose("cp3", ...added);
-        const memberStatus = async (host: string) => ({
-            learner: false,
-            leaderId: undefined,
-            isCorrupt: host === "cp1",
-        });
-        const job = ({ inventory, recovery }: SshCluster) =>
-            recover({ inventory, recovery: { ...recovery, memberStatus } });
-        const { out } = await world.run(job, { options: { dryRun: true } });
+        return world;
+    }
+
+    it("prefers an intact survivor to one that has the alarm CORRUPT", async () => {
+        const world = twoSurvivors();
+        world.host("cp1").isCorrupt = true;
+        const { out } = await world.run(recover, { options: { dryRun: true } });
         assert.match(out, /from the data of cp2\.\ncp1 would join it/);
+        assert.doesNotMatch(out, /CORRUPT/);
+    });
+
+    it("does not use a corrupt survivor that reports no status, and names the command that uses the other", async () => {
+        const world = twoSurvivors();
+        world.host("cp1").isCorrupt = true;
+        // As after a restart without quorum.
+        const memberStatus = () => Promise.reject(new Error("context deadline exceeded"));
+        const job = (gone: string[]) => (cluster: SshCluster) =>
+            recoverJob({ ...cluster, recovery: { ...cluster.recovery, memberStatus } }, { gone });
+        assert.match((await world.run(job(["cp3"]))).error, /alarm CORRUPT.*`quorate recover --gone cp3 cp1`/);
+        assert.equal(world.host("cp1").data?.name, "own");
+        assert.match((await world.run(job(["cp3", "cp1"]))).err, /etcd is recovered from cp2/);
+        world.assertHealthy("recovered");
+    });
+
+    it("warns in its plan and its result when the only survivor is corrupt", async () => {
+        const world = new EtcdWorld();
+        world.lose("cp2", "cp3");
+        world.host("cp1").isCorrupt = true;
+        const warning = /cp1 has the alarm CORRUPT.*`quorate restore`/;
+        assert.match((await world.run(recover, { options: { dryRun: true } })).out, warning);
+        assert.match((await world.run(recover)).err, warning);
+        world.assertHealthy("recovered");
     });
 
     it("gives up a host whose commands fail only if --gone names it", async () => {

@@ -36,7 +36,10 @@ export class EtcdHost {
     adopting: string | undefined;
     hasOtherKeys = false;
     hasStagedKeys = false;
+    /** External etcd: a snapshot's decrypted database is on this control plane. */
+    hasDatabase = false;
     hasExpired = false;
+    isCorrupt = false;
     etcdRuns: boolean;
     apiRuns: boolean;
     /** Nothing may start its member. */
@@ -301,7 +304,7 @@ export class EtcdWorld {
                         return [];
                     })(name),
             },
-            memberStatus: read(() => ({ learner: false, leaderId: this.serving && "a" })),
+            memberStatus: read(({ isCorrupt }) => ({ learner: false, leaderId: this.serving && "a", isCorrupt })),
             certificates: {
                 onHost: read(({ hasExpired }) => {
                     const notAfter = new Date(this.clock.now().getTime() + (hasExpired ? -1e6 : 1e10));
@@ -413,8 +416,10 @@ export class EtcdWorld {
                 wake: change("wake", (host) => this.startMember(host)),
                 keepProgram: change("keepProgram"),
                 forgetOthers: change("forgetOthers"),
-                makeData: change("replay", (host, id) => {
+                makeData: change("replay", (host, id, _, how) => {
                     stopped(host);
+                    if (host.isCorrupt && how?.mustBeIntact)
+                        throw new RemoteError(host.name, "its etcd member has the alarm CORRUPT", 1);
                     stage(host, id, "recovered", [host.name]);
                 }),
             },
