@@ -109,7 +109,7 @@ export interface RestoreChanges extends AdoptionChanges {
     stop(host: string, report: Report, how?: { readonly isImmediate: boolean }): Promise<void>;
     /** Puts the data that was made to use, and keeps the member's own. */
     exchangeData(host: string, id: string): Promise<void>;
-    /** Undoes both, also where nothing was exchanged. */
+    /** Undoes both, also where nothing was exchanged. A member that then has no data is kept from starting. */
     giveDataBack(host: string, id: string): Promise<void>;
     /** Starts the members on their new data, and clears the alarms that came with it. Does not wait for API servers. */
     startEtcd(hosts: readonly string[], report: Report): Promise<void>;

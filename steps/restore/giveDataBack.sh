@@ -1,6 +1,6 @@
-# Gives a member that is stopped its own data back, and forgets what was made for it. May be interrupted anywhere and run again, and does
-# nothing to a host whose data was not exchanged. Needs hold.sh.
-cd "$data" || exit 1
+# Gives a member that is stopped its own data back, and forgets what was made for it. May be interrupted anywhere and run again, and leaves
+# data that was not exchanged as it is. Needs hold.sh.
+mkdir -p "$data" && cd "$data" || exit 1
 if [ -e "before-$run" ]; then
     hold_member
     [ ! -e member ] || mv member "undone-$run" || exit 1
@@ -13,4 +13,5 @@ rm -rf "undone-$run" ".restored-$run" ".recovery-$run"
 sync -f .
 [ ! -e "$keys.own" ] || mv -f "$keys.own" "$keys" || exit 1
 [ ! -e "$server_kept" ] || mv "$server_kept" "$server" || exit 1
-allow_start
+# Without data it would bootstrap a cluster of its own, or vote again under its old ID.
+if [ -e member/snap/db ]; then allow_start; else forbid_start; fi

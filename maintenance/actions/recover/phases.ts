@@ -9,6 +9,7 @@ import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import {
     reportFor,
     restartAsBefore,
+    restartMember,
     startApiServers,
     startEtcd,
     stopApiServers,
@@ -106,15 +107,8 @@ const rollBack: RecoverPhase = {
     async run(scope) {
         const { together, inventory, settings, ports, progress } = scope;
         await onAllHosts(together, async (host) => {
-            // An interrupted replacement may have set its data aside, and a member must never start empty under its old ID.
-            const isSwapping = (await ports.restore.traces(host)).kept.includes(settings.id);
-            if (!isSwapping && (await ports.recovery.remains(host)).data === undefined)
-                return progress.warn(
-                    `${host} has no etcd data and is not started; run \`quorate etcd replace ${host}\``,
-                );
             await ports.restore.giveDataBack(host, settings.id);
-            await restartAsBefore(scope, host);
-            if (!hasApiServer(inventory, host)) return;
+            if (!(await restartMember(scope, host)) || !hasApiServer(inventory, host)) return;
             await ports.balancers.setApi(host, "ready").catch((error: unknown) => {
                 progress.warn(`${host} may stay out of rotation (${errorLine(error)}); see \`quorate status\``);
             });

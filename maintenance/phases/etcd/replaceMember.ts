@@ -6,7 +6,7 @@ import { type EtcdView, isHealthyVoter } from "../../cluster/etcd";
 import type { ReplacementTraces } from "../../cluster/replacement";
 import type { HostScope, RecoveryContext } from "../hostScope";
 import { corruptHosts, lackOfQuorum } from "./preflight";
-import { restartAsBefore } from "./swapData";
+import { restartAsBefore, restartMember } from "./swapData";
 
 /** The phases that replace an etcd member with a new one on the same host. Each reads from the host and from etcd what is left to do. */
 type ReplaceScope = HostScope<RecoveryContext<{ readonly id: string }>>;
@@ -75,7 +75,7 @@ const stopMember: Phase<ReplaceScope> = {
     async undo(scope) {
         // Lets the member start again if the next phase was interrupted before it moved any data.
         await scope.ports.restore.giveDataBack(scope.host.name, scope.settings.id);
-        await restartAsBefore(scope, scope.host.name);
+        await restartMember(scope, scope.host.name);
     },
 };
 

@@ -49,7 +49,7 @@ export const stopEtcd: Phase<SwapScope> = {
     async undo(scope) {
         const { members, id } = scope.settings;
         await onAllHosts(members, (host) => scope.ports.restore.giveDataBack(host, id));
-        await onAllHosts(members, (host) => restartAsBefore(scope, host));
+        await onAllHosts(members, (host) => restartMember(scope, host));
     },
 };
 
@@ -103,6 +103,14 @@ export async function restartAsBefore(scope: Scope<RecoveryContext<unknown>>, ho
         if (!(error instanceof RemoteError) || error.exit === undefined) throw error;
         scope.progress.warn(errorLine(error));
     });
+}
+
+/** The same for a member's host. Returns false, with a warning, if the member has no data: it must never start empty under its old ID. */
+export async function restartMember(scope: Scope<RecoveryContext<unknown>>, host: string): Promise<boolean> {
+    const hasData = (await scope.ports.recovery.remains(host)).data !== undefined;
+    if (hasData) await restartAsBefore(scope, host);
+    else scope.progress.warn(`${host} has no etcd data and is not started; run \`quorate etcd replace ${host}\``);
+    return hasData;
 }
 
 /** Progress of one host in a lockstep phase. Each activity is reported once, not each percentage. */

@@ -105,6 +105,7 @@ describe("a host of etcd alone, whose member a recovery has stopped before it br
     });
 
     it("does not start one whose data is away: it would begin with nothing", () => {
+        host().run(`mkdir -p ${DATA}/member`);
         assert.equal(wake().code, 0);
         assert.ok(host().exists(held));
         assert.deepEqual(host().calls(), []);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import {
     claimScript,
     exchangeDataScript,
@@ -106,6 +107,15 @@ describe("a member whose data is exchanged", function () {
             assert.ok(host().exists(`${DATA}/member`) || !host().exists(MANIFEST), renamed);
         }
     });
+
+    for (const isSwapped of [true, false])
+        it(`may not start after a rollback ${isSwapped ? "after" : "before"} the swap if it had no data`, () => {
+            rmSync(host().at(`${DATA}/member`), { recursive: true });
+            if (isSwapped) assert.equal(host().run(exchangeDataScript(sampleInventory(), "0a")).code, 0);
+            assert.equal(host().run(giveDataBackScript(sampleInventory(), "0a")).code, 0);
+            assert.ok(!host().exists(MANIFEST));
+            assert.equal(host().read("/etc/kubernetes/quorate/etcd-manifest.yaml"), "kind: Pod\n");
+        });
 
     it("keeps what it has while it runs", () => {
         host().fake("pgrep", "echo 7");

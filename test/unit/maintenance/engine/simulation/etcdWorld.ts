@@ -468,7 +468,7 @@ export class EtcdWorld {
                         host.data = host.kept.get(id);
                     }
                     for (const each of [host.kept, host.made]) each.delete(id);
-                    Object.assign(host, { isHeld: false, hasOtherKeys: false });
+                    Object.assign(host, { isHeld: host.data === undefined, hasOtherKeys: false });
                 }),
                 startEtcd: (hosts) =>
                     onAllHosts(
