@@ -105,6 +105,8 @@ export interface RestoreChanges extends AdoptionChanges {
     makeData(host: string, source: RestoreSource, report: Report): Promise<void>;
     /** External etcd: stages the encryption keys for another cluster's snapshot on a control plane. */
     stageKeys(host: string, source: RestoreSource, report: Report): Promise<void>;
+    /** External etcd: deletes the decrypted database from a control plane, from which `makeData` has copied it. */
+    deleteDatabase(host: string): Promise<void>;
     /** Ends API server and etcd. Without an end of the restore they come back after ten minutes. */
     stop(host: string, report: Report, how?: { readonly isImmediate: boolean }): Promise<void>;
     /** Puts the data that was made to use, and keeps the member's own. */

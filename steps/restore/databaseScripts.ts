@@ -2,6 +2,7 @@ import type { InventoryMember } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { MEMBER } from "../members/memberProcess";
+import { databaseOf } from "./restoreFiles";
 
 /** Copies databases between the hosts of external etcd and the control planes, which alone can take and decrypt snapshots. */
 
@@ -26,6 +27,9 @@ export function readDatabaseScript(part: {
 }): string {
     return maintenanceScript("read-database", part, load("passOn.sh"));
 }
+
+/** Deletes every decrypted database from a control plane, including partial ones and those of earlier restores. */
+export const DELETE_DATABASES = maintenanceScript("delete-databases", databaseOf(""), 'rm -f "$database"*');
 
 /** On the member's host, which reads the part. @param size of the whole */
 export function takeDatabaseScript(run: string, part: { readonly offset: number; readonly size: number }): string {

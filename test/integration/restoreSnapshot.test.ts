@@ -145,6 +145,7 @@ describe("a snapshot that is to be restored", function () {
         const staged = "/var/lib/quorate/keys-0b";
         assert.match(host().read(staged), /secret: b25l[^]*secret: b25l/);
         assert.equal(host().run(`stat -c %a ${staged}`).stdout, "600\n");
+        assert.equal(host().exists("/var/lib/quorate/database-0b"), false);
 
         // What a restore has set aside on an etcd host becomes a snapshot on a control plane.
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0c"), { recursive: true });

@@ -47,7 +47,7 @@ const stageData: Phase<RestoreScope> = {
     async run(scope) {
         const { id, members, servers, source } = scope.settings;
         const { restore } = scope.ports;
-        if (source === undefined) return;
+        if (source === undefined) return deleteDatabases(scope);
         try {
             const staged = { ...source, id, token: `restored-${id}` };
             // First, so that everything is staged once all members have their data.
@@ -59,6 +59,8 @@ const stageData: Phase<RestoreScope> = {
         } catch (error) {
             if (error instanceof LockLostError) throw error;
             throw new RefusedError(`restore of ${source.snapshot.name}`, [errorLine(error)], "no member was touched");
+        } finally {
+            await deleteDatabases(scope);
         }
     },
     undo: ({ settings, ports, progress }) =>
@@ -66,6 +68,13 @@ const stageData: Phase<RestoreScope> = {
             progress.warn(`staged data is left behind: ${errorLine(error)}`),
         ),
 };
+
+/** With external etcd, control planes decrypt the snapshot for the members. */
+function deleteDatabases({ settings, ports, progress }: RestoreScope): Promise<void> {
+    return onAllHosts(settings.servers, (host) => ports.restore.deleteDatabase(host)).catch((error: unknown) =>
+        progress.warn(`the decrypted database stays until the lock is released: ${errorLine(error)}`),
+    );
+}
 
 const saveNodes: Phase<RestoreScope> = {
     name: "save-nodes",

@@ -77,8 +77,8 @@ export async function makeExternalData(
 const decrypting = new Map<string, Promise<string>>();
 
 /**
- * Decrypts a snapshot on a control plane, which keeps the database, and the keys of another cluster, until the lock is released. Members that
- * are prepared concurrently share one upload and one decryption.
+ * Decrypts a snapshot on a control plane, which keeps the database until `deleteDatabase`, and another cluster's keys until the lock is released.
+ * Members that are prepared concurrently share one upload and one decryption.
  */
 export function decryptOnce(
     caller: SnapshotCaller,

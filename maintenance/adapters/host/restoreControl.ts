@@ -3,6 +3,7 @@ import { Version } from "../../../model/version";
 import { initialCluster, inService, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
+import { DELETE_DATABASES } from "../../../steps/restore/databaseScripts";
 import {
     claimScript,
     exchangeDataScript,
@@ -43,6 +44,9 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isExternal = inventory.etcd.topology === "external";
     const hosts = { remote, caller, scripts: { run, change }, inventory };
+    const deleteDatabase = async (host: string) => {
+        await run(host, DELETE_DATABASES, "deleting the decrypted database");
+    };
     return {
         traces: async (host) =>
             parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
@@ -77,7 +81,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 : makeData(caller, inventory, host, source, report),
         async stageKeys(host, source, report) {
             await decryptOnce(caller, host, source, report);
+            // The members copy it from that one only.
+            if (host !== source.place.host) await deleteDatabase(host);
         },
+        deleteDatabase,
         async exchangeData(host, id) {
             await run(host, exchangeDataScript(inventory, id), "swapping etcd's data directory");
         },

@@ -213,6 +213,7 @@ export const SENT: readonly string[] = [
     restore.SHOW_RESTORES,
     database.readDatabaseScript({ database: "/db", offset: 0, bytes: 7 }),
     database.previousDataScript("0a"),
+    database.DELETE_DATABASES,
     fromOther.installKeysScript("0a"),
     database.takeDatabaseScript("0a", { offset: 0, size: 7 }),
     database.makeDataScript("0a", { own: sampleMember, members: "cp1=x", token: "x", bump: 7, sha256: "0a" }),

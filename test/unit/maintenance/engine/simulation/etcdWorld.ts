@@ -438,6 +438,7 @@ export class EtcdWorld {
                             lock: undefined,
                             adopting: undefined,
                             hasStagedKeys: false,
+                            hasDatabase: false,
                             isMarkedDrained: false,
                         });
                 }),
@@ -452,7 +453,11 @@ export class EtcdWorld {
                     this.forbid(host.apiRuns || !host.hasStagedKeys, `${host.name} cannot install the other keys`);
                     host.hasOtherKeys = true;
                 }),
-                makeData: change("makeData", (host, { id }) => stage(host, id, "snapshot", this.members)),
+                makeData: change("makeData", (host, { id, place }) => {
+                    if (!host.hasApi) this.host(place.host).hasDatabase = true;
+                    stage(host, id, "snapshot", this.members);
+                }),
+                deleteDatabase: change("deleteDatabase", (host) => (host.hasDatabase = false)),
                 stop: change("stop", (host) => Object.assign(host, { etcdRuns: false, apiRuns: false })),
                 stopServer: change("stopServer", (host) => (host.apiRuns = false)),
                 exchangeData: change("exchangeData", (host, id) => {
