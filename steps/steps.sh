@@ -187,18 +187,23 @@ keeps_edits() { [ -z "${QUORATE_REVERT-}" ]; }
 # is_input PATH: other files are rendered from those in quorate's own directories, so a kept edit would be rolled out.
 is_input() { [[ $1 == */quorate/* && $1 != */quorate/kubelet/* ]]; }
 
+# warn MESSAGE
+warn() { echo "$(hostname): warning: $1" | tee -a "$log" >&4; }
+
 # keep_edit NAME
-keep_edit() {
-    echo "$(hostname): warning: $1 was edited by hand and is kept; quorate diff shows the edit, and quorate reconcile reverts it" >&4
+keep_edit() { warn "$1 was edited by hand and is kept; quorate diff shows the edit, and quorate reconcile reverts it"; }
+
+# copy_to_edits FILE PATH: copies FILE to PATH below a new directory of /var/lib/quorate/edits, and prints the copy's path.
+copy_to_edits() {
+    local saved=${QUORATE_REVERT:-/var/lib/quorate/edits/$(date -u +%Y%m%dT%H%M%SZ)}$2
+    (umask 077; mkdir -p "${saved%/*}") && cp -p --backup=numbered "$1" "$saved" && sync -d "$saved" && printf '%s' "$saved"
 }
 
-# save_edit NAME FILE PATH: copies FILE to PATH below a new directory of /var/lib/quorate/edits.
+# save_edit NAME FILE PATH [was|may have been]
 save_edit() {
-    local saved=${QUORATE_REVERT:-/var/lib/quorate/edits/$(date -u +%Y%m%dT%H%M%SZ)}$3
-    (umask 077; mkdir -p "${saved%/*}")
-    cp -p --backup=numbered "$2" "$saved" || refuse "could not save your edit of $1; check whether the disk is full: df /var/lib/quorate"
-    sync -d "$saved"
-    echo "$(hostname): warning: $1 was edited by hand and is replaced; it is saved as $saved, so that you can move the edit into the stack's configuration or repeat it" | tee -a "$log" >&4
+    local saved
+    saved=$(copy_to_edits "$2" "$3") || refuse "could not save your edit of $1; check whether the disk is full: df /var/lib/quorate"
+    warn "$1 ${4:-was} edited by hand and is replaced; it is saved as $saved, so that you can move the edit into the stack's configuration or repeat it"
 }
 
 # staged_beside PATH: where its new content lies before it is moved into place. Hidden: readers of whole folders skip it.

@@ -5,17 +5,20 @@ import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from ".
 import { ETCD_CONFIG, MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "./etcdCertificates";
 import { machines } from "../machines";
 import { type HostScript, loadScript } from "../hostScript";
+import { RETRY } from "../maintenanceScript";
+import { APPLY_MANIFESTS, MANIFESTS } from "../manifests/manifestScripts";
 import { proxyEnvironment } from "../proxy";
 import { SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
 
 /** kubeadm's phases by what they touch: the single host, or the cluster as a whole. */
-const HOST_PHASES = ["certs", "kubeconfig", "etcd", "control-plane", "kubelet-start"];
+const HOST_PHASES = ["certs", "kubeconfig", "etcd", "kubelet-start"];
 const CLUSTER_PHASES = ["upload-config", "bootstrap-token", "addon"];
-/** Replaced by quorate's own: preflight, waiting, labels and taints, certificates carried as a secret. */
+/** Replaced by quorate's own: preflight, manifests, waiting, labels and taints, certificates carried as a secret. */
 const UNUSED_PHASES = [
     "preflight",
+    "control-plane",
     "wait-control-plane",
     "upload-certs",
     "mark-control-plane",
@@ -86,9 +89,14 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
             { path: `${SETTINGS_DIRECTORY}/founding.yaml`, mode: "0600", content: renderFoundingConfig(config, host) },
             ...(external ? [etcdConfigFile(config, host)] : []),
         ],
-        body: external
-            ? [MAKE_ETCD_CERTIFICATES, scripts("foundBeside.sh", "reverted.sh")].join("\n")
-            : scripts("secrets.sh", "founders.sh", "found.sh", "reverted.sh"),
+        body: [
+            MANIFESTS,
+            script("declaredSettings.sh"),
+            ...(external
+                ? [MAKE_ETCD_CERTIFICATES, script("foundBeside.sh")]
+                : [scripts("secrets.sh", "founders.sh", "found.sh")]),
+            script("reverted.sh"),
+        ].join("\n"),
     };
 }
 
@@ -115,13 +123,17 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
             other_servers: hostsWithRole(config, "control-plane")
                 .filter(({ name }) => name !== host.name)
                 .map(({ address }) => address),
+            is_external: isExternal(config),
             // A recovery has API servers leave out lost members: they ask them again when others are there in their place.
             ...(isExternal(config) && { machines: machines(etcdHosts(config)) }),
             configuration: configurationHash(config, host),
         },
         files: [{ path: `${SETTINGS_DIRECTORY}/join.yaml`, mode: "0600", content: renderJoinConfig(config, host) }],
         body: [
-            scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh", "applySettings.sh"),
+            RETRY,
+            APPLY_MANIFESTS,
+            scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh"),
+            scripts("declaredSettings.sh", "applySettings.sh"),
             ...beside,
             script("member.sh"),
         ].join("\n"),

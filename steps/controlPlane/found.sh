@@ -6,6 +6,7 @@ if [ ! -e member ] && is_founder; then
     chmod 0700 /var/log/kubernetes/audit /var/lib/etcd
     open_private
     filled founding.yaml "@INITIAL_CLUSTER@=$founding" "@ETCD_TOKEN@=$etcd_token" | keep founding.yaml
+    install_declared
     with_proxy limited 600 kubeadm init --config "$private/founding.yaml" --skip-phases="$skipped_phases"
     printf '%s\n' "$configuration" >applied
     touch member

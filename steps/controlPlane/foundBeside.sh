@@ -7,6 +7,7 @@ if [ ! -e member ]; then
         changed "control plane founded"
         mkdir -p -m 0700 /var/log/kubernetes/audit
         make_etcd_certificates etcd-healthcheck-client apiserver-etcd-client
+        install_declared
         with_proxy limited 600 kubeadm init --config founding.yaml --skip-phases="$skipped_phases"
         printf '%s\n' "$configuration" >applied
         touch member

@@ -69,7 +69,7 @@ join() {
     token=$(<"$private/token")
     at_end=forget_token
     # kubeadm would render the settings that were uploaded last, whose files this host may not have.
-    write_manifests
+    install_declared
     join_cluster $kubernetes/pki/ca.crt control-plane-prepare/control-plane
     wait_for 180 "this API server to be ready" local_api_ready
     touch $kubernetes/quorate/formed $kubernetes/quorate/member
@@ -87,4 +87,5 @@ elif [ -e $kubernetes/quorate/formed ]; then
     ! look_at_members || remove_the_departed
 fi
 # After an interrupted step, the host may have settings that nobody wants any more.
-if [ -e "$applying" ] || [ "$(cat $kubernetes/quorate/applied 2>/dev/null)" != "$configuration" ]; then apply_settings; fi
+if [ -e "$applying" ] || [ "$(cat $kubernetes/quorate/applied 2>/dev/null)" != "$configuration" ] || [ -n "$(etcd_override)" ]; then apply_settings; fi
+adopt_manifests

@@ -1,5 +1,5 @@
 # Compares a host with what its steps have recorded (steps.sh). Prints a line for each difference: kind, step, name, summary and a
-# diff in base64, separated by tabs. Changes nothing. Needs release.sh, missingPackages.sh, manifests.sh and podSubnet.sh.
+# diff in base64, separated by tabs. Changes nothing. Needs release.sh, missingPackages.sh, render.sh and podSubnet.sh.
 set -uo pipefail
 baseline=/var/lib/quorate/baseline
 export KUBECONFIG=/etc/kubernetes/admin.conf
@@ -63,21 +63,22 @@ compare_taints() {
 }
 
 compare_manifests() {
-    local rendered component said
-    if ! are_applied; then
+    local scratch component said live
+    if [ "$1" != "$(cat /etc/kubernetes/quorate/applied 2>/dev/null)" ]; then
         report unknown "the control plane's settings" "the last pulumi up has not applied them; run it again"
-        return
+        has_accepted_settings || return 0
     fi
-    rendered=$(mktemp -d)
-    said=$(render_control_plane "$rendered" 2>&1) || report unknown "the static pod manifests" "$said"
-    for component in "${components[@]}"; do
-        [ -e "$rendered/$component.yaml" ] || continue
+    scratch=$(mktemp -d /run/quorate-compare.XXXXXX)
+    said=$(render_manifests "$scratch" accepted "$active_release" kubeadm 2>&1) || report unknown "the static pod manifests" "$said"
+    for component in "${control_plane[@]}"; do
+        [ -e "$scratch/$component.yaml" ] || continue
+        live=$(manifest_of "$component")
         # They hold the proxy's URL, so only flags and images are shown.
-        cmp -s "$rendered/$component.yaml" "$manifests/$component.yaml" ||
-            report manifest "$manifests/$component.yaml" "$([ -e "$manifests/$component.yaml" ] && echo "was edited" || echo "is missing")" \
-                "$(diff -u "$manifests/$component.yaml" "$rendered/$component.yaml" 2>/dev/null | grep -E '^[-+] +(- --|image:)')"
+        cmp -s "$scratch/$component.yaml" "$live" ||
+            report manifest "$manifests/$component.yaml" "$([ -e "$live" ] && echo "was edited" || echo "is missing")" \
+                "$(diff -u "$live" "$scratch/$component.yaml" 2>/dev/null | grep -E '^[-+] +(- --|image:)')"
     done
-    rm -rf "$rendered"
+    rm -rf "$scratch"
 }
 
 step=
@@ -95,7 +96,7 @@ for list in "$baseline"/*.list; do
             holds) compare_holds "${words[@]}" ;;
             objects) compare_objects "$item" ;;
             taints) compare_taints "$item" ;;
-            manifests) compare_manifests ;;
+            manifests) compare_manifests "$item" ;;
         esac
     done 3<"$list"
 done

@@ -1,6 +1,7 @@
 import { MISSING_PACKAGES } from "../host/hostPackages";
-import { loadScript, RELEASE_LIBRARY } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { type HostScript, loadScript, RELEASE_LIBRARY, renderHostScript } from "../hostScript";
+import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { APPLY_MANIFESTS, MANIFESTS } from "../manifests/manifestScripts";
 import { FLANNEL_ANNOTATION, REBUILD_POD_NETWORK } from "../network/podNetworkFiles";
 
 const load = (name: string) => loadScript(__dirname, name);
@@ -29,15 +30,26 @@ export const COMPARE = maintenanceScript(
     {},
     RELEASE_LIBRARY,
     MISSING_PACKAGES,
-    load("manifests.sh"),
+    MANIFESTS,
     POD_SUBNET,
     load("compare.sh"),
 );
 
+/** Takes the place of `found`. It brings its functions, because the host's may be those of an earlier quorate. */
+export const RECONCILE_CONTROL_PLANE: HostScript = {
+    step: "reconcile",
+    bringsLibrary: true,
+    usesRelease: true,
+    body: [APPLY_MANIFESTS, load("controlPlane.sh")].join("\n"),
+};
+
 /** Repairs the drift of these steps and units. Idempotent. */
 export function reconcileScript(steps: readonly string[], units: readonly string[]): string {
-    const settings = { steps: STEPS.filter((step) => steps.includes(step)), units };
+    const settings = {
+        steps: STEPS.filter((step) => steps.includes(step)),
+        units,
+        control_plane_step: steps.includes("found") ? renderHostScript(RECONCILE_CONTROL_PLANE) : "",
+    };
     const rebuild = `rebuild_pod_network() (\nset +e\n${REBUILD_POD_NETWORK})`;
-    const parts = [RELEASE_LIBRARY, RETRY, OWN_SERVERS, POD_SUBNET, rebuild, load("manifests.sh")];
-    return maintenanceScript("reconcile", settings, ...parts, load("reconcile.sh"));
+    return maintenanceScript("reconcile", settings, RETRY, POD_SUBNET, rebuild, load("reconcile.sh"));
 }

@@ -1,4 +1,4 @@
-# Prints what `quorate status` reads of a host's services, as lines of a key, a tab and a value. Changes nothing. Needs manifestCopies.sh.
+# Prints what `quorate status` reads of a host's services, as lines of a key, a tab and a value. Changes nothing. Needs copies.sh.
 timeout 5 systemctl is-active "${units[@]}" | sed 's/^/unit\t/'
 [ "$is_control_plane" = true ] || exit 0
 manifest_copies | sed 's/^/manifest-copy\t/'

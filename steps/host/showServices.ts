@@ -1,12 +1,9 @@
-import path from "node:path";
 import { WATCHDOG_UNIT } from "../etcd/watchdogScript";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
+import { MANIFEST_COPIES } from "../manifests/manifestScripts";
 
-const TEXTS = [
-    loadScript(path.join(__dirname, "../controlPlane"), "manifestCopies.sh"),
-    loadScript(__dirname, "showServices.sh"),
-];
+const TEXTS = [MANIFEST_COPIES, loadScript(__dirname, "showServices.sh")];
 
 /** Prints the states of units and, on a control plane, of the etcd watchdog and the manifests; see showServices.sh. */
 export function showServicesScript(units: readonly string[], isControlPlane: boolean): string {

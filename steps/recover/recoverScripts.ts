@@ -1,9 +1,8 @@
 import type { InventoryMember } from "../../model/inventory";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
+import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { ETCD_BINARY, type EtcdTopology, MEMBER, memberProcess } from "../members/memberProcess";
-import { SERVER } from "../restore/restoreFiles";
 
 const load = (name: string) => loadScript(__dirname, name);
 
@@ -50,14 +49,15 @@ export function keepProgramScript(topology: EtcdTopology, run: string): string {
 /** Prints the client URLs of the members that an API server asks which have hosts of their own, with commas between. */
 export const SHOW_ASKED_MEMBERS = maintenanceScript(
     "asked-members",
-    SERVER,
-    `sed -n 's/^ *- --etcd-servers=//p' "$server"`,
+    {},
+    WRITE_MANIFESTS,
+    'etcd_servers_in "$(manifest_of kube-apiserver)"',
 );
 
-/** Has it ask only these. */
+/** Limits its etcd endpoints to these, also in later renderings: lost members may boot, and form the previous cluster. */
 export function askMembersScript(clientUrls: readonly string[]): string {
-    const settings = { ...SERVER, applied: `${SETTINGS_DIRECTORY}/applied`, urls: clientUrls.join(",") };
-    return maintenanceScript("ask-members", settings, load("askMembers.sh"));
+    const settings = { urls: clientUrls.join(",") };
+    return maintenanceScript("ask-members", settings, WRITE_MANIFESTS, 'override_etcd_servers "$urls"');
 }
 
 export interface RecoveredCluster {

@@ -17,10 +17,10 @@ for image in "${images[@]}"; do grep -qxF "$image" <<<"$present" || echo "missin
 
 scratch=$(mktemp -d /run/quorate-inspect.XXXXXX) || exit
 trap 'rm -rf "$scratch"' EXIT
-render_manifests "$scratch" "${phases[@]}" || exit
+render_staged "$scratch" || exit
 for manifest in "$scratch"/*.yaml; do
     # No context and no bootstrap flags: they may hold a proxy's password and etcd's cluster token.
     diff --unchanged-line-format= --old-line-format="diff ${manifest##*/} -%L" --new-line-format="diff ${manifest##*/} +%L" \
-        "/etc/kubernetes/manifests/${manifest##*/}" "$manifest" | grep -v -e --initial-cluster -e '://.*@'
+        "$(manifest_of "$(basename "$manifest" .yaml)")" "$manifest" | grep -v -e --initial-cluster -e '://.*@'
 done
 exit 0

@@ -1,4 +1,4 @@
-# Backs up what the activation replaces, renders the manifests and writes the kubelet's configuration, which kubelet reads only at
+# Backs up what the activation replaces, checks that the manifests render, and writes the kubelet's configuration, which kubelet reads only at
 # startup. Nothing restarts. Needs the API, staged.sh and switch.sh.
 if is_prepared; then exit 0; fi
 printf '%s\n' "${release[@]}" | cmp -s - "$staged_directory/release" || { echo "the release of this run is not staged" >&2; exit 1; }
@@ -14,22 +14,27 @@ if ! has_backup; then
     mkdir -m 0700 "$backup" "$backup/files"
     : >"$backup/absent"
     mapfile -t binaries < <(find "$staged_directory/files" -type f -printf '/%P\n')
-    for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} /etc/kubernetes/kubelet.conf \
-        /etc/kubernetes/manifests/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml; do
+    for file in "${binaries[@]}" /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env} /etc/kubernetes/kubelet.conf; do
         [ -e "$file" ] || { echo "$file" >>"$backup/absent"; continue; }
         mkdir -p "$backup/files${file%/*}"
         cp -p "$file" "$backup/files$file"
     done
+    back_up_manifests "$backup/files$manifests" etcd "${control_plane[@]}"
     cp -p "$active_release" "$backup/release"
     timeout 300 sync -f "$backup"
     echo "$run" >"$backup/run"
     sync -d "$backup/run"
 fi
 
-rm -rf "$backup/manifests"
-[ ${#phases[@]} = 0 ] || render_manifests "$backup/manifests" "${phases[@]}"
+[ ${#phases[@]} = 0 ] || render_staged "$rendered"
+rm -rf "$rendered"
 # post-upgrade removes the flags that the next kubelet no longer has.
 for phase in "${kubelet_phases[@]}"; do timeout 120 "$(next_binary kubeadm)" upgrade node phase "$phase" >/dev/null; done
+# Nothing records what kubeadm wrote there last, but another version only adds lines.
+config=/var/lib/kubelet/config.yaml
+if [ -e "$backup/files$config" ] && grep -qvxFf $config "$backup/files$config"; then
+    save_edit $config "$backup/files$config" $config "may have been"
+fi
 [ ${#kubelet_phases[@]} = 0 ] || timeout 300 sync -f /var/lib/kubelet
 timeout 300 sync -f "$backup"
 touch "$backup/prepared"

@@ -9,6 +9,7 @@ import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
 import { LOOPBACK } from "../localBalancer/localBalancerConfig";
 import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { IS_SERVING, MANIFESTS, MANIFESTS_WITHOUT_STEP } from "../manifests/manifestScripts";
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
 
@@ -31,6 +32,7 @@ export type Addon = keyof typeof ADDONS;
 const load = (name: string): string => loadScript(__dirname, name);
 /** Stands before every change that an upgrade makes to a host. */
 export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
+const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, MANIFESTS_WITHOUT_STEP];
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
@@ -70,6 +72,7 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
     return maintenanceScript(
         "show-running",
         { name: host.name, address: host.address, components },
+        IS_SERVING,
         load("running.sh"),
     );
 }
@@ -85,7 +88,8 @@ export const SHOW_ACTIVE = maintenanceScript(
 /** Prints a host's active and staged release, what is wrong with the staged one, and how the manifests would change. */
 export function inspectScript(inventory: ClusterInventory, host: InventoryHost, to: Release): string {
     const settings = { images: imagesOn(inventory, host, to), ...manifestSettings(inventory, host, SERVICES) };
-    return maintenanceScript("inspect-release", settings, RELEASE_LIBRARY, load("staged.sh"), load("inspect.sh"));
+    const texts = ["staged.sh", "inspect.sh"].map(load);
+    return maintenanceScript("inspect-release", settings, RELEASE_LIBRARY, MANIFESTS, ...texts);
 }
 
 /** Backs up and prepares; idempotent within a run. */
@@ -101,7 +105,7 @@ export function prepareScript(inventory: ClusterInventory, host: InventoryHost, 
         ...manifestSettings(inventory, host, restarts),
     };
     const texts = ["staged.sh", "switch.sh", "prepare.sh"].map(load);
-    return maintenanceScript("prepare-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
+    return maintenanceScript("prepare-release", settings, ...SWITCHING, ...texts);
 }
 
 /**
@@ -136,9 +140,10 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
             ? `https://${host.address}:${PORTS.apiServer}`
             : "",
         kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
+        ...manifestSettings(inventory, host, restarts),
     };
-    const texts = ["switch.sh", "kubeletServer.sh", "activate.sh"].map(load);
-    return maintenanceScript("activate-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...texts);
+    const texts = ["staged.sh", "switch.sh", "kubeletServer.sh", "activate.sh"].map(load);
+    return maintenanceScript("activate-release", settings, ...SWITCHING, ...texts);
 }
 
 /** Restarts these services, except containerd, which the activation restarts. */
@@ -151,7 +156,7 @@ export function restartScript(restarts: readonly Service[]): string {
 export function rollBackScript(runId: string, restarts: readonly Service[]): string {
     const settings = { run: runId, restarts, ...RESTART_SETTINGS };
     const texts = ["switch.sh", "rollBack.sh", "restart.sh"].map(load);
-    return maintenanceScript("roll-back-release", settings, UPGRADE_LOCK, RELEASE_LIBRARY, ...ENDING, ...texts);
+    return maintenanceScript("roll-back-release", settings, ...SWITCHING, ...ENDING, ...texts);
 }
 
 /** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */

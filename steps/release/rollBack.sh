@@ -11,8 +11,12 @@ if [[ " ${restarts[*]} " == *" control-plane "* ]]; then
 fi
 # Manifests last: after a power loss, kubelet must not be newer than its API server.
 replace_all "$backup/files" ! -path '*/manifests/*'
-replace_all "$backup/files" -path '*/manifests/*'
-xargs -r rm -f <"$backup/absent"
+if [ -e "$backup/manifests" ]; then
+    render_previous "$rendered" "$backup/release"
+    roll_back_manifests "$backup/files$manifests" "$rendered"
+    rm -rf "$rendered"
+fi
+sed '\|/manifests/|d' "$backup/absent" | xargs -r rm -f
 switch_to "$backup/release"
 # The last call of a rollback restarts nothing. Afterwards `pulumi up` may change the host, so a resumed run needs a new backup.
 [ ${#restarts[@]} -gt 0 ] || rm -f "$backup/run"

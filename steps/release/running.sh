@@ -19,11 +19,10 @@ query() {
                     https://127.0.0.1:2379/version
             ;;
         kube-apiserver)
-            fetch --output /dev/null --cacert /etc/kubernetes/pki/ca.crt "https://$address:6443/readyz" &&
+            is_serving kube-apiserver &&
                 timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:6443" get --raw /version | grep gitVersion
             ;;
-        kube-controller-manager) fetch --output /dev/null --insecure https://127.0.0.1:10257/healthz ;;
-        kube-scheduler) fetch --output /dev/null --insecure https://127.0.0.1:10259/healthz ;;
+        kube-controller-manager | kube-scheduler) is_serving "$1" ;;
     esac
 }
 

@@ -1,12 +1,13 @@
 # What preparing, activating and rolling back a release share. Needs release.sh.
 set -euo pipefail
-# `run` names the run that made it, `release` and `files/` are what the host had before, `absent` lists what it lacked, and `manifests/` what it gets.
+# `run` names the run that made it, `release` and `files/` are what the host had before, and `absent` lists what it lacked.
+# `manifests/` exists once manifests may have been installed.
 backup=/usr/local/lib/quorate/previous
 
 has_backup() { [ "$(cat "$backup/run" 2>/dev/null)" = "$run" ]; }
 is_prepared() { has_backup && [ -e "$backup/prepared" ]; }
 
-# replace SOURCE DESTINATION: atomically. kubelet ignores hidden files among the manifests.
+# replace SOURCE DESTINATION: atomically.
 replace() {
     local temporary=${2%/*}/.${2##*/}.quorate
     ! cmp -s "$1" "$2" || return 0

@@ -12,6 +12,6 @@ rm -rf ".restored-$run"
 rm -rf "undone-$run" ".restored-$run" ".recovery-$run"
 sync -f .
 [ ! -e "$keys.own" ] || mv -f "$keys.own" "$keys" || exit 1
-[ ! -e "$server_kept" ] || mv "$server_kept" "$server" || exit 1
+release_manifest kube-apiserver || exit 1
 # Without data it would bootstrap a cluster of its own, or vote again under its old ID.
 if [ -e member/snap/db ]; then allow_start; else forbid_start; fi

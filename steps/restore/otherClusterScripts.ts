@@ -2,8 +2,9 @@ import { Duration } from "../../model/duration";
 import { START_API_SERVER, KUBELET_RETURN } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, memberProcess } from "../members/memberProcess";
-import { ADDONS, CLIENTS, KEYS, OTHER_KEYS, ownOf, SERVER, stagedKeysOf, storeOf } from "./restoreFiles";
+import { ADDONS, CLIENTS, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 
 /**
  * What is done besides when a cluster gets the state of another one, which had other authorities, other keys and other hosts.
@@ -69,16 +70,24 @@ export const STOP_CONTROL_PLANE_UNIT = "quorate-stop-control-plane";
 /** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. */
 export const START_CONTROL_PLANE = maintenanceScript(
     "start-control-plane",
-    SERVER,
+    {},
+    WRITE_MANIFESTS,
     `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
-    load("returnServer.sh"),
+    "release_manifest kube-apiserver",
     START_API_SERVER,
 );
 
 /** For a control plane without an etcd member; on the others, the swap of the data does this. */
 export function installKeysScript(run: string): string {
-    const settings = { ...KEYS, ...SERVER, ...stagedKeysOf(run) };
-    return maintenanceScript("install-keys", settings, OWN_SERVERS, OTHER_KEYS, load("installKeys.sh"));
+    const settings = { ...KEYS, ...stagedKeysOf(run) };
+    return maintenanceScript(
+        "install-keys",
+        settings,
+        OWN_SERVERS,
+        WRITE_MANIFESTS,
+        OTHER_KEYS,
+        load("installKeys.sh"),
+    );
 }
 
 /** Puts what was kept into the other cluster's data. @param revision of the snapshot */

@@ -31,9 +31,3 @@ export const ownOf = (run: string) => ({ own_file: `/var/lib/quorate/own-before-
 
 /** The encryption configuration of API servers. What it was before they also got another cluster's keys lies beside it, as `.own`. */
 export const KEYS = { keys: `${SETTINGS_DIRECTORY}/encryption.yaml` };
-
-/** The API server's manifest, and where it is while etcd runs alone. */
-export const SERVER = {
-    server: "/etc/kubernetes/manifests/kube-apiserver.yaml",
-    server_kept: `${SETTINGS_DIRECTORY}/kube-apiserver-manifest.yaml`,
-};

@@ -4,6 +4,7 @@ import { API_SERVER_STOP_DEADLINE, stopApiServerScript } from "../apiServer/apiS
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import {
     AS_POD,
     AS_UNIT,
@@ -23,7 +24,6 @@ import {
     nodesOf,
     OTHER_KEYS,
     ownOf,
-    SERVER,
     stagedKeysOf,
     storeOf,
 } from "./restoreFiles";
@@ -91,7 +91,10 @@ export function markDrainedScript(isDrained: boolean): string {
 /** For what changes the data of a member that is stopped, and what API servers need for that. */
 function dataOf(topology: EtcdTopology, run: string): MemberProcess {
     const { settings, functions } = memberProcess(topology);
-    return { settings: { ...MEMBER, ...settings, ...KEYS, ...SERVER, run }, functions: [...functions, HOLD_MEMBER] };
+    return {
+        settings: { ...MEMBER, ...settings, ...KEYS, run },
+        functions: [...functions, HOLD_MEMBER, WRITE_MANIFESTS],
+    };
 }
 
 /** Puts data to use that was made on this host. @param run names it */

@@ -82,7 +82,6 @@ describe("with_proxy", () => {
                 ),
             );
         assert.deepEqual(used.sort(), [
-            "applySettings.sh: kubeadm init phase control-plane",
             "found.sh: kubeadm init",
             "found.sh: kubeadm init phase etcd",
             "foundBeside.sh: kubeadm init",
@@ -90,7 +89,6 @@ describe("with_proxy", () => {
             "joining.sh: kubeadm join",
             "prepare.sh: ensure_sshd",
             "prepare.sh: install",
-            "reverted.sh: kubeadm init phase control-plane",
         ]);
     });
 

@@ -20,7 +20,7 @@ import {
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
 import { connectScript, dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
-import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
+import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
 import { SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
@@ -111,6 +111,7 @@ export function steps(): readonly HostScript[] {
         renderMember(config, cp1),
         renderInitialise(config, cp1),
         renderFinalize(config),
+        RECONCILE_CONTROL_PLANE,
         renderJoinToken("1"),
         renderWithdrawTokens("1"),
         renderWorkerJoin(config, w1, pool.pool),

@@ -3,56 +3,29 @@ import { renderFound, renderMember } from "../../../../steps/controlPlane/contro
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { COMPONENTS, fakeKubelet, MANIFESTS, running } from "../manifests/fakeControlPlane";
 import { config, cp1 } from "./fakePki";
 
-const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-const MANIFESTS = "/etc/kubernetes/manifests";
-
-/**
- * A member whose kubeadm writes manifests as `wanted` says, and whose kubelet starts a component again when it is looked at
- * for the second time after its manifest has changed. What each runs with is kept in /running.
- */
+/** A member whose kubeadm renders manifests as `wanted` says. It is killed after it has installed one, if /break-off exists. */
 function prepare(host: BashHost, wanted: Readonly<Record<string, string>>): void {
     fakeCluster(host, { members: [{ name: "cp1", address: "10.89.0.21" }] });
     for (const name of ["member", "formed", "cluster.yaml"]) host.write(`/etc/kubernetes/quorate/${name}`, "");
     for (const component of COMPONENTS) {
         host.write(`${MANIFESTS}/${component}.yaml`, "old\n");
-        host.write(`/running/${component}`, "old\n");
-        host.write(`/wanted/${component}`, `${wanted[component] ?? "old"}\n`);
+        host.write(`/wanted/${component}.yaml`, `${wanted[component] ?? "old"}\n`);
     }
-    const [manifests, running, looked] = [host.at(MANIFESTS), host.at("/running"), host.at("/looked")];
-    const kubeadm = host
-        .read("/fakes/kubeadm")
-        .replace('case "$*" in\n', 'case "$*" in\n"init phase control-plane"*) write_manifests ;;\n');
+    fakeKubelet(host);
+    const render = `[ "$3" != control-plane ] || exec cp "${host.at("/wanted")}"/* "$KUBEADM_INIT_DRYRUN_DIR"`;
+    host.run(`cp ${host.at("/fakes/kubeadm")} ${host.at("/fakes/cluster-kubeadm")}`);
+    host.fake("kubeadm", `${render}\nexec cluster-kubeadm "$@"`);
     host.fake(
-        "kubeadm",
-        `write_manifests() {
-            for file in "${host.at("/wanted")}"/*; do cp "$file" "${manifests}/\${file##*/}.yaml"; done
-            [ ! -e "${host.at("/break-off")}" ] || { rm "${host.at("/break-off")}"; kill -KILL $PPID; sleep 0.2; kill -KILL $(ps -o ppid= -p $PPID); }
-        }
-        ${kubeadm.split("\n").slice(2).join("\n")}`,
-    );
-    host.fake(
-        "pgrep",
-        `component=\${!#}; component=\${component#^}; component=\${component% }
-        if ! cmp -s "${manifests}/$component.yaml" "${running}/$component"; then
-            if [ -e "${looked}-$component" ]; then
-                rm -f "${looked}-$component"
-                cp "${manifests}/$component.yaml" "${running}/$component"
-                date +%s >"${host.at("/started")}-$component"
-            else touch "${looked}-$component"; fi
-        fi
-        echo "$component"`,
-    );
-    host.fake(
-        "ps",
-        `started=$(cat "${host.at("/started")}-\${!#}" 2>/dev/null || echo 1000)
-        echo $(($(date +%s) - started))`,
+        "mv",
+        `/bin/mv "$@" || exit
+        [[ \${!#} != */kubernetes/manifests/* ]] || ! rm "${host.at("/break-off")}" 2>/dev/null || kill -KILL $PPID`,
     );
 }
 
 const apply = (host: BashHost) => host.step({ ...renderMember(config, cp1), bringsLibrary: true });
-const running = (host: BashHost, component: string) => host.read(`/running/${component}`);
 
 describe("changed settings of a member", () => {
     const host = bashHost();
@@ -96,7 +69,7 @@ describe("changed settings of a member", () => {
         prepare(host(), { "kube-apiserver": "new" });
         host().write("/break-off", "");
         apply(host());
-        host().write("/wanted/kube-scheduler", "newer\n");
+        host().write("/wanted/kube-scheduler.yaml", "newer\n");
         assert.equal(apply(host()).code, 0);
         assert.equal(running(host(), "kube-apiserver"), "new\n");
         assert.equal(running(host(), "kube-scheduler"), "newer\n");
@@ -105,11 +78,11 @@ describe("changed settings of a member", () => {
     it("that a broken turn has written are taken back when nobody wants them any more", () => {
         prepare(host(), {});
         assert.equal(apply(host()).code, 0);
-        host().write("/wanted/kube-apiserver", "new\n");
+        host().write("/wanted/kube-apiserver.yaml", "new\n");
         host().write("/break-off", "");
         host().write("/etc/kubernetes/quorate/applied", "before\n");
         assert.notEqual(apply(host()).code, 0);
-        host().write("/wanted/kube-apiserver", "old\n");
+        host().write("/wanted/kube-apiserver.yaml", "old\n");
         const before = { ...renderMember(config, cp1).settings, configuration: "before" };
         const { code, stderr } = host().step({ ...renderMember(config, cp1), settings: before, bringsLibrary: true });
         assert.equal(code, 0, stderr);
@@ -120,7 +93,8 @@ describe("changed settings of a member", () => {
     it("that were interrupted are reverted by the step before, which Pulumi reruns after a revert", () => {
         prepare(host(), {});
         assert.equal(apply(host()).code, 0);
-        host().write(`${MANIFESTS}/kube-apiserver.yaml`, "wrong\n");
+        for (const directory of [MANIFESTS, "/var/lib/quorate/manifests"])
+            host().write(`${directory}/kube-apiserver.yaml`, "wrong\n");
         host().write("/etc/kubernetes/quorate/applying", "");
         host().changes(renderFound(config, cp1));
         assert.equal(host().read(`${MANIFESTS}/kube-apiserver.yaml`), "old\n");
@@ -156,7 +130,7 @@ describe("changed settings of a member", () => {
         it("are applied if this one is down, too", () => {
             host().fake(
                 "curl",
-                `[[ $* != *10.89.0.2[23]:6443* ]] && grep -q new ${host().at("/running/kube-apiserver")}`,
+                `[[ $* != *10.89.0.2[23]:6443* ]] && grep -q new ${host().at("/running/kube-apiserver/manifest")}`,
             );
             assert.equal(attempt().code, 0);
         });
@@ -165,13 +139,10 @@ describe("changed settings of a member", () => {
     describe("with which a component crashes", () => {
         beforeEach(() => {
             prepare(host(), { "kube-scheduler": "wrong", "kube-apiserver": "new" });
-            // No two events happen in the same second.
-            const clock = host().at("/clock");
-            host().fake("date", `echo >>${clock}; echo $((2000 + $(wc -l <${clock})))`);
             const logs = host().at("/var/log/pods/kube-system_kube-scheduler-cp1_0a/kube-scheduler");
             host().fake(
                 "curl",
-                `[[ $* == *:10259/* ]] && grep -q wrong ${host().at("/running/kube-scheduler")} || exit 0
+                `[[ $* == *:10259/* ]] && grep -q wrong ${host().at("/running/kube-scheduler/manifest")} || exit 0
                 mkdir -p ${logs} && echo 'time stderr F Error: unknown flag' >${logs}/2.log && touch ${logs}/.. && false`,
             );
         });
@@ -187,7 +158,7 @@ describe("changed settings of a member", () => {
 
         it("are rolled back, and corrected ones are applied", () => {
             assertRolledBack();
-            host().write("/wanted/kube-scheduler", "right\n");
+            host().write("/wanted/kube-scheduler.yaml", "right\n");
             assert.equal(apply(host()).code, 0);
             assert.equal(running(host(), "kube-scheduler"), "right\n");
         });
@@ -202,6 +173,7 @@ describe("changed settings of a member", () => {
     it("come to the same end when their turn is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         prepare(host(), { "kube-apiserver": "new", "kube-scheduler": "new" });
-        assertSameEndWhenKilled(host(), renderMember(config, cp1), { ignore: /^\/(started|looked)/ });
+        const ignore = /^\/(running\/.*\/(stat|looked)|var\/lib\/quorate\/edits)/;
+        assertSameEndWhenKilled(host(), renderMember(config, cp1), { ignore });
     });
 });

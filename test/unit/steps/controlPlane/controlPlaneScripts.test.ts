@@ -38,7 +38,7 @@ describe("the steps of a control plane", () => {
         const host = PHASES.filter((phase) => !skipped(found().settings?.["skipped_phases"]).includes(phase));
         const { settings } = renderInitialise(config, first(config));
         const once = PHASES.filter((phase) => !skipped(settings?.["skipped_phases"]).includes(phase));
-        assert.deepEqual(host, ["certs", "kubeconfig", "etcd", "control-plane", "kubelet-start"]);
+        assert.deepEqual(host, ["certs", "kubeconfig", "etcd", "kubelet-start"]);
         assert.deepEqual(once, ["upload-config", "bootstrap-token", "addon"]);
         assert.ok(skipped(settings?.["skipped_phases"]).includes("addon/coredns"));
     });

@@ -94,7 +94,7 @@ describe("founding a member", () => {
 
     it("starts it with the recorded members and the token of this creation, once", () => {
         given();
-        host().fake("kubeadm", 'case $1 in init) grep -A1 "name: initial-cluster" "$3" ;; esac');
+        host().fake("kubeadm", 'case "$1 $2" in "init --config") grep -A1 "name: initial-cluster" "$3" ;; esac');
         assert.match(found().stdout, /"control plane founded"/);
         const log = host().read("/var/log/quorate/found.log");
         assert.match(log, /value: "cp1=https:\/\/10\.89\.0\.21:2380,cp2=https:\/\/10\.89\.0\.22:2380"\n/);

@@ -8,6 +8,7 @@ import { shellQuote } from "../../../../steps/shellQuote";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { fakeKubelet } from "../manifests/fakeControlPlane";
 
 /** Runs a step as sshd does, so that it records its text. */
 function up(host: BashHost, script) {
@@ -126,10 +127,8 @@ describe("a control plane's settings and manifests that were edited by hand", ()
             step: "found",
             hasBaseline: true,
             files,
-            body: `declares manifests hash; cp ${SETTINGS} $baseline/found.inputs`,
+            body: "declares manifests hash",
         });
-        // The script names this copy by a path that the sandbox does not move.
-        host().write(`/var/lib/quorate/baseline/files${SETTINGS}`, "declared\n");
         const components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
         for (const name of components) host().write(`/etc/kubernetes/manifests/${name}.yaml`, "declared\n");
         for (const path of [SETTINGS, MANIFEST]) host().write(path, "edited\n");
@@ -137,8 +136,8 @@ describe("a control plane's settings and manifests that were edited by hand", ()
             "kubeadm",
             `for name in ${components.join(" ")}; do cp "\${!#}" "$KUBEADM_INIT_DRYRUN_DIR/$name.yaml"; done`,
         );
-        host().fake("pgrep", "echo 7");
-        host().fake("ps", "[[ $* == *etimes* ]] && echo 0 || echo pod0123456789abcdef");
+        fakeKubelet(host());
+        host().fake("curl");
         const { code, stdout, stderr } = host().run(reconcileScript(["found"], []));
         assert.equal(code, 0, stderr);
         assert.deepEqual(

@@ -151,7 +151,9 @@ describe("a staged release", () => {
         run(PREPARE, ROLL_BACK);
         assert.deepEqual(inUse(), before);
         assert.equal(host.calls().at(-1), "systemctl restart kubelet");
-        const order = callsOf(/^mv .*\/(kubelet|kube-apiserver\.yaml)$/).map((call) => call.split("/").at(-1));
+        const order = callsOf(
+            /^mv .* \/(usr\/local\/bin\/kubelet|etc\/kubernetes\/manifests\/kube-apiserver\.yaml)$/,
+        ).map((call) => call.split("/").at(-1));
         assert.deepEqual(
             order,
             ["kube-apiserver.yaml", "kubelet", "kubelet", "kube-apiserver.yaml"],

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
-import path from "node:path";
-import { loadScript } from "../../../../steps/hostScript";
+import { MANIFEST_COPIES } from "../../../../steps/manifests/manifestScripts";
 import { bashHost } from "../bashHost";
 
 const MANIFESTS = "/etc/kubernetes/manifests";
-const LIBRARY = loadScript(path.join(__dirname, "../../../../steps/controlPlane"), "manifestCopies.sh");
-
 const yaml = (name: string, namespace = "kube-system") => `apiVersion: v1
 kind: Pod
 metadata:
@@ -35,7 +32,7 @@ describe("manifest_copies", () => {
 
     function copies(files: Record<string, string>): string[] {
         for (const [name, content] of Object.entries(files)) host().write(`${MANIFESTS}/${name}`, content);
-        const { code, stdout, stderr } = host().run(`set -euo pipefail\n${LIBRARY}manifest_copies`);
+        const { code, stdout, stderr } = host().run(`set -euo pipefail\n${MANIFEST_COPIES}manifest_copies`);
         assert.deepEqual([code, stderr], [0, ""]);
         return stdout.replaceAll(`${MANIFESTS}/`, "").split("\n").filter(Boolean).sort();
     }

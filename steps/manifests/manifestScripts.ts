@@ -1,0 +1,22 @@
+import { loadScript, stepLibrary } from "../hostScript";
+import { OWN_SERVERS } from "../maintenanceScript";
+
+const load = (name: string): string => loadScript(__dirname, name).trimEnd();
+
+/** The one writer of static pod manifests; enough to hold one, or to override its etcd endpoints. */
+export const WRITE_MANIFESTS = load("write.sh");
+
+/** The function `manifest_copies`. */
+export const MANIFEST_COPIES = load("copies.sh");
+
+/** The writer, with rendering and installation. Needs release.sh; installing needs steps.sh, too. */
+export const MANIFESTS = [WRITE_MANIFESTS, load("render.sh"), MANIFEST_COPIES].join("\n");
+
+/** The same for a script that is not a step. It prints the warnings about edits by hand. */
+export const MANIFESTS_WITHOUT_STEP = [stepLibrary().trimEnd(), "log=/dev/null", "exec 4>&1", MANIFESTS].join("\n");
+
+/** The function `is_serving`. */
+export const IS_SERVING = [OWN_SERVERS.trimEnd(), load("serving.sh")].join("\n");
+
+/** For a step that changes manifests while kubelet runs. */
+export const APPLY_MANIFESTS = [MANIFESTS, IS_SERVING, load("apply.sh")].join("\n");

@@ -1,0 +1,49 @@
+# Renders static pod manifests from their inputs; see write.sh. Needs it, and release.sh.
+# For the holder of the host's lock. It is in memory, because manifests hold the proxy's URL.
+rendered=/run/quorate-manifests
+
+# copy_settings DIRECTORY: the declared ones. pulumi up writes them on all control planes at once, before any has tried them.
+copy_settings() {
+    mkdir -p "$1/patches" && cp /etc/kubernetes/quorate/cluster.yaml "$1" || return
+    [ ! -d /etc/kubernetes/patches ] || cp -rL /etc/kubernetes/patches/. "$1/patches" || return
+    if [ -e /var/lib/quorate/proxy ]; then cat /var/lib/quorate/proxy; fi >"$1/proxy"
+}
+
+has_accepted_settings() { [ -e "$manifest_state/settings.tar" ]; }
+
+# accept_settings DIRECTORY: of a rendering. An archive is replaced atomically. The user's own patches are read where they are.
+accept_settings() {
+    write_output "$manifest_state/settings.tar" archive_settings "$1/settings"
+}
+archive_settings() (
+    cd "$1" && shopt -s nullglob && timeout 30 tar --create --mtime=@0 cluster.yaml proxy patches/*[a-z]0+strategic.yaml
+)
+
+# render_manifests DIRECTORY SETTINGS RELEASE KUBEADM [PHASE...]: SETTINGS is `declared` or `accepted`, which are the declared ones on a
+# host that has none yet. RELEASE is a file. A phase is `control-plane all`, the default, or `etcd local`, which needs $members.
+render_manifests() (
+    umask 077
+    directory=$1 settings=$1/settings phases=("${@:5}")
+    rm -rf "$directory" && copy_settings "$settings" || exit
+    if [ "$2" = accepted ] && has_accepted_settings; then timeout 30 tar --extract --touch -f "$manifest_state/settings.tar" -C "$settings" || exit; fi
+    with_release "$3" <"$settings/cluster.yaml" | sed "/^patches:/{n;s|directory: .*|directory: $settings/patches|}" >"$settings/config" || exit
+    # kubeadm copies these variables into the manifests.
+    mapfile -t variables <"$settings/proxy"
+    for variable in "${variables[@]}"; do [ -z "$variable" ] || export "${variable?}"; done
+    [ ${#phases[@]} -gt 0 ] || phases=("control-plane all")
+    for phase in "${phases[@]}"; do
+        read -ra words <<<"$phase"
+        KUBEADM_INIT_DRYRUN_DIR=$directory timeout 120 "$4" init phase "${words[@]}" --dry-run --config "$settings/config" >/dev/null || exit
+    done
+    [ ! -e "$directory/kube-apiserver.yaml" ] || write_output "$directory/kube-apiserver.yaml" with_overrides "$directory/kube-apiserver.yaml" || exit
+    # As kubeadm renders it, a member that has lost its disk would bootstrap a cluster of its own (TRAPS 5).
+    [ ! -e "$directory/etcd.yaml" ] ||
+        sed -i "s|^\( *- --initial-cluster\)=.*|\1=${members-}\n\1-state=existing|" "$directory/etcd.yaml"
+)
+
+# render_previous DIRECTORY RELEASE: for roll_back_manifests, which falls back on its backup if this renders nothing.
+render_previous() {
+    has_accepted_settings && render_manifests "$1" accepted "$2" kubeadm && return
+    rm -rf "$1"
+    mkdir -m 0700 "$1"
+}
