@@ -58,7 +58,9 @@ export const poolSchema = z.strictObject({
         }),
     taints: z.array(taintSchema).default([]).meta({ description: "Taints of the pool's nodes.", later: "yes" }),
     kubelet: kubeletFieldsSchema.optional().meta({
-        description: "Like `kubelet.extraConfig`, for the pool's nodes. A field here replaces the same field there.",
+        description:
+            "Like `kubelet.extraConfig`, for the pool's nodes. A field here replaces the same field there. " +
+            "A staged field drains only this pool.",
         later: "yes",
     }),
 });

@@ -1,4 +1,4 @@
-import { loadScript, renderSettings, type ShellSettings } from "./hostScript";
+import { loadScript, renderSettings, type ShellSettings, stepLibrary } from "./hostScript";
 
 /** Stands before a change that no step of `pulumi up` may meet; the script fails beside one. */
 export const HOST_LOCK = loadScript(__dirname, "hostLock.sh");
@@ -8,6 +8,8 @@ export const RETRY = loadScript(__dirname, "retry.sh");
 export const OWN_SERVERS = loadScript(__dirname, "ownServers.sh");
 /** The function `end_servers`; needs both. */
 export const END_SERVERS = loadScript(__dirname, "endServers.sh");
+/** The functions of steps.sh, for a script that replaces files. It prints their warnings about edits by hand. */
+export const STEP_FUNCTIONS = `${stepLibrary()}log=/dev/null\nexec 4>&1\n`;
 
 /**
  * Shell that `quorate` sends to a host while it maintains a cluster. Unlike a step it needs nothing that lies on the host, prints its

@@ -22,6 +22,7 @@ import { etcdWatchdog } from "./etcdWatchdog";
 import { healthChecks, healthChecksRead } from "./healthChecks";
 import { hostServices } from "./hostServices";
 import { hostsReachable } from "./hostsReachable";
+import { kubeletSettings } from "./kubeletSettings";
 import { leases } from "./leases";
 import { manifestCopies } from "./manifestCopies";
 import { goingNodes, nodes } from "./nodesReady";
@@ -74,6 +75,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     excludedNodes,
     undeclared,
     versions,
+    kubeletSettings,
     packageInstallation,
     deletedLibraries,
     expiredCertificates,

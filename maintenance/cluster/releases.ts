@@ -1,7 +1,8 @@
 import type { Release } from "../../model/release";
+import type { KubeletChange } from "../../steps/kubelet/stagedSettings";
 import type { PackageScope } from "../../steps/packages/packageScript";
 import type { Addon, ReleaseChange, Service } from "../../steps/release/releaseScripts";
-import type { Report } from "./report";
+import type { Report, Reporter } from "./report";
 
 /** The keys of a release whose version a binary or a server reports. */
 export type ReportedKey = "kubernetes" | "etcd" | "containerd";
@@ -18,6 +19,8 @@ export interface HostReleases {
     /** Undefined until a `pulumi up` has recorded it. */
     readonly active: Release | undefined;
     readonly staged: Release | undefined;
+    /** Fields of the KubeletConfiguration that `pulumi up` has left for a drain. They are not part of a release. */
+    readonly stagedKubeletFields: readonly string[];
     /** Paths of staged binaries that do not have their checksum. */
     readonly damaged: readonly string[];
     readonly missingImages: readonly string[];
@@ -65,13 +68,17 @@ export interface ReleaseReadings {
 export interface ReleaseChanges {
     /** Takes a snapshot, compares each stored copy with its checksum, and returns its name. */
     snapshot(label: string, report: Report): Promise<string>;
-    prepare(host: string, change: ReleaseChange, report: Report): Promise<void>;
-    activate(host: string, change: ReleaseChange, report: Report): Promise<void>;
+    prepare(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
+    activate(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
+    /** May leave kubelet stopped until {@link restart}. */
+    activateKubelet(host: string, change: KubeletChange, reporter: Reporter): Promise<void>;
+    /** Reverts this run's {@link activateKubelet}, and restarts kubelet. */
+    rollBackKubelet(host: string, change: KubeletChange, reporter: Reporter): Promise<void>;
     restart(host: string, services: readonly Service[], report: Report): Promise<void>;
     /** Restarts a kubelet that the activation has connected directly to its own API server. */
     useLocalBalancer(controlPlane: string, report: Report): Promise<void>;
     /** Restores the files that this run has replaced, and restarts these services. */
-    rollBack(host: string, runId: string, services: readonly Service[], report: Report): Promise<void>;
+    rollBack(host: string, runId: string, services: readonly Service[], reporter: Reporter): Promise<void>;
     /** @throws RemoteError unless a write, a read, a watch and a pod log succeed through the host's own API server */
     canary(controlPlane: string): Promise<void>;
     installUpdates(host: string, scope: PackageScope, report: Report): Promise<void>;

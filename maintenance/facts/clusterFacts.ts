@@ -51,6 +51,8 @@ export interface ClusterFacts {
     readonly dnsFailures: ByHost<string>;
     /** Of nodes and etcd hosts; undefined where none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
+    /** Of the same hosts: the kubelet fields that wait for a drain. */
+    readonly stagedKubeletFields: ByHost<readonly string[]>;
     readonly packages: ByHost<PackageState>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }

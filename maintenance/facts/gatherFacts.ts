@@ -40,6 +40,9 @@ export async function gatherFacts(
         ports.systemd.services(host, unitsOf(inventory, host), controlPlanes.includes(host)),
     );
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
+    const releases = askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
+        ports.hosts.releaseState(host),
+    );
     const observedAt = clock.now();
     // All queries start here, and none rejects.
     const pending = {
@@ -55,9 +58,8 @@ export async function gatherFacts(
         dnsFailures: askEach(bridged.length === 0 ? [] : controlPlanes, timeout, (host) =>
             ports.hosts.dnsFailure(host),
         ),
-        activeReleases: askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
-            ports.hosts.activeRelease(host),
-        ),
+        activeReleases: partOf(releases, "active"),
+        stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
         packages: askEach(inventory.hosts, timeout, (host) => ports.hosts.packageState(host)),
         apiServers,
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),

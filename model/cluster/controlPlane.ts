@@ -113,7 +113,8 @@ export const kubeletSchema = z.strictObject({
     extraConfig: kubeletFieldsSchema.optional().meta({
         description:
             "Fields of the KubeletConfiguration of every node, such as `maxPods`. Fields that quorate manages are " +
-            "refused. A change restarts the kubelets one at a time; containers keep running.",
+            "refused. `pulumi up` applies fields that cannot affect running pods, one kubelet at a time, and stages " +
+            "all others for a drain by `quorate upgrade`.",
         later: "yes",
     }),
 });

@@ -2,18 +2,17 @@ import { nodeTimes, type NodeTimes } from "../../model/cluster/failureDetection"
 import { securityOf } from "../../model/cluster/security";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { KUBELET_CONFIG } from "../containerRuntime/containerdConfig";
-import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
 import { poolOf } from "../workers/pools";
 import { yamlDocuments } from "../yaml";
+import { KUBELET_FIELDS, KUBELET_FOLDER } from "./kubeletFiles";
 
-/** Whatever ends in `.conf` here comes on top of what kubeadm has written when the node joined (`--config-dir`). */
-const FOLDER = `${SETTINGS_DIRECTORY}/kubelet`;
 const DROP_IN_FOLDER = "/etc/systemd/system/kubelet.service.d";
 
 /**
  * The step that gives a node's kubelet its timings, security settings and extra fields. kubeadm writes a kubelet's configuration
  * once, when its node joins, so that would never reach nodes that are there. Without any, the step changes nothing.
+ * On a node that has joined, it stages the fields that can affect running pods for `quorate upgrade`.
  */
 export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScript {
     const times = nodeTimes(config);
@@ -23,19 +22,25 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
         step: "kubelet",
         hasBaseline: true,
         settings: {
-            folder: FOLDER,
+            declared: document(fields),
             drop_in_folder: DROP_IN_FOLDER,
             has_settings: hasSettings,
             requests_certificate: securityOf(config).verifyKubelets,
         },
+        // kubelet does not start if the drop-in names a directory that is missing.
+        ...(hasSettings && { prelude: `mkdir -p ${KUBELET_FOLDER}` }),
         files: [
-            ...(times ? [{ path: `${FOLDER}/times.conf`, mode: "0644", content: document(timeFields(times)) }] : []),
-            ...(hasSettings ? [{ path: `${FOLDER}/settings.conf`, mode: "0600", content: document(fields) }] : []),
+            ...(times
+                ? [{ path: `${KUBELET_FOLDER}/times.conf`, mode: "0644", content: document(timeFields(times)) }]
+                : []),
             ...(times || hasSettings
                 ? [{ path: `${DROP_IN_FOLDER}/20-quorate.conf`, mode: "0644", content: dropIn(times) }]
                 : []),
         ],
-        body: loadScript(__dirname, "kubelet.sh"),
+        body: [
+            KUBELET_FIELDS,
+            ...["health.sh", "settings.sh", "kubelet.sh"].map((name) => loadScript(__dirname, name)),
+        ].join(""),
     };
 }
 
@@ -65,7 +70,7 @@ function timeFields({ nodeStatusInterval, nodeLeaseDuration }: NodeTimes): objec
 
 function dropIn(times: NodeTimes | undefined): string {
     return `[Service]
-Environment="KUBELET_CONFIG_ARGS=${KUBELET_CONFIG} --config-dir=${FOLDER}"
+Environment="KUBELET_CONFIG_ARGS=${KUBELET_CONFIG} --config-dir=${KUBELET_FOLDER}"
 ${times ? connectionTimes(times) : ""}`;
 }
 

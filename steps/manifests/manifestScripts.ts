@@ -1,4 +1,4 @@
-import { loadScript, stepLibrary } from "../hostScript";
+import { loadScript } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 
 const load = (name: string): string => loadScript(__dirname, name).trimEnd();
@@ -11,9 +11,6 @@ export const MANIFEST_COPIES = load("copies.sh");
 
 /** The writer, with rendering and installation. Needs release.sh; installing needs steps.sh, too. */
 export const MANIFESTS = [WRITE_MANIFESTS, load("render.sh"), MANIFEST_COPIES].join("\n");
-
-/** The same for a script that is not a step. It prints the warnings about edits by hand. */
-export const MANIFESTS_WITHOUT_STEP = [stepLibrary().trimEnd(), "log=/dev/null", "exec 4>&1", MANIFESTS].join("\n");
 
 /** The function `is_serving`. */
 export const IS_SERVING = [OWN_SERVERS.trimEnd(), load("serving.sh")].join("\n");

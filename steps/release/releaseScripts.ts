@@ -7,9 +7,10 @@ import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
 import { images } from "../artifacts/catalogue";
 import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
+import { SHOW_STAGED_FIELDS } from "../kubelet/kubeletFiles";
 import { LOOPBACK } from "../localBalancer/localBalancerConfig";
-import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
-import { IS_SERVING, MANIFESTS, MANIFESTS_WITHOUT_STEP } from "../manifests/manifestScripts";
+import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
+import { IS_SERVING, MANIFESTS } from "../manifests/manifestScripts";
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
 
@@ -32,7 +33,7 @@ export type Addon = keyof typeof ADDONS;
 const load = (name: string): string => loadScript(__dirname, name);
 /** Stands before every change that an upgrade makes to a host. */
 export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
-const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, MANIFESTS_WITHOUT_STEP];
+const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS, MANIFESTS];
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
@@ -77,10 +78,11 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
     );
 }
 
-/** Prints a host's active release, as {@link inspectScript} does. */
+/** Prints a host's active release and staged kubelet fields, as {@link inspectScript} does. */
 export const SHOW_ACTIVE = maintenanceScript(
     "show-active-release",
     {},
+    SHOW_STAGED_FIELDS,
     RELEASE_LIBRARY,
     `[ ! -e "$active_release" ] || sed 's/^/active /' "$active_release"`,
 );
@@ -89,7 +91,7 @@ export const SHOW_ACTIVE = maintenanceScript(
 export function inspectScript(inventory: ClusterInventory, host: InventoryHost, to: Release): string {
     const settings = { images: imagesOn(inventory, host, to), ...manifestSettings(inventory, host, SERVICES) };
     const texts = ["staged.sh", "inspect.sh"].map(load);
-    return maintenanceScript("inspect-release", settings, RELEASE_LIBRARY, MANIFESTS, ...texts);
+    return maintenanceScript("inspect-release", settings, SHOW_STAGED_FIELDS, RELEASE_LIBRARY, MANIFESTS, ...texts);
 }
 
 /** Backs up and prepares; idempotent within a run. */

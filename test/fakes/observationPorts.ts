@@ -50,7 +50,10 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
         hosts: {
             lock: async (host) => given(facts.hostLocks[host.name]),
             hasEtcdData: async (host) => given(facts.etcdData[host.name]),
-            activeRelease: async (host) => given(facts.activeReleases[host.name]),
+            releaseState: async (host) => ({
+                active: given(facts.activeReleases[host.name]),
+                stagedKubeletFields: given(facts.stagedKubeletFields[host.name]),
+            }),
             packageState: async (host) => given(facts.packages[host.name]),
             dnsFailure: async (host) => given(facts.dnsFailures[host.name]),
             podBridge: async (host) => given(facts.podBridges[host.name]),

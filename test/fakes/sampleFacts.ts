@@ -143,6 +143,9 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 answered(undefined),
             ]),
         ),
+        stagedKubeletFields: Object.fromEntries(
+            [...nodes, ...inventory.etcd.members.map(({ host }) => host)].map((name) => [name, answered([])]),
+        ),
         packages: Object.fromEntries(inventory.hosts.map(({ name }) => [name, answered(CLEAN_PACKAGES)])),
         dnsFailures: Object.fromEntries(
             nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),

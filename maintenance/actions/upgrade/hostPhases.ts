@@ -1,4 +1,6 @@
-import { bypassesLocalBalancer, type ReleaseChange } from "../../../steps/release/releaseScripts";
+import { isNode } from "../../../model/hosts";
+import type { KubeletChange } from "../../../steps/kubelet/stagedSettings";
+import { bypassesLocalBalancer, type ReleaseChange, type Service } from "../../../steps/release/releaseScripts";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
@@ -7,7 +9,7 @@ import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
-import { seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
+import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
@@ -29,6 +31,7 @@ const reportTo =
     (line) =>
         progress.report(line);
 const changesRelease = (scope: Scope): boolean => workOf(scope).from !== undefined;
+const hasKubeletFields = (scope: Scope): boolean => workOf(scope).kubeletFields !== undefined;
 const restartOf = ({ notes }: Scope): Restart | undefined => notes.read(RESTART) as Restart | undefined;
 
 function changeOf(scope: Scope): ReleaseChange {
@@ -37,16 +40,22 @@ function changeOf(scope: Scope): ReleaseChange {
     return { runId: scope.runId, from, to, restarts };
 }
 
+function kubeletChangeOf(scope: Scope): KubeletChange {
+    const { runId, from, to } = changeOf(scope);
+    return { runId, hasNewReleaseSettings: from.kubeletSettings !== to.kubeletSettings };
+}
+
 /** A script that has run to its end has left the host in a known state; one whose connection broke may still be running. */
 function hasFailed(error: unknown): error is RemoteError {
     return error instanceof RemoteError && error.exit !== undefined;
 }
 
-/** The error for a release that has failed on the host: a RollbackError wherever a rollback is possible. */
+/** The error for a release or kubelet settings that have failed on the host: a RollbackError wherever a rollback is possible. */
 function releaseFailure(scope: Scope, why: string): Error {
     if (workOf(scope).isIrreversible && restartOf(scope) !== undefined)
         return new Error(`${why}; it is not rolled back, because etcd may have upgraded its data`);
-    return changesRelease(scope) ? new RollbackError(`${scope.host.name} was rolled back: ${why}`) : new Error(why);
+    const canRollBack = changesRelease(scope) || hasKubeletFields(scope);
+    return canRollBack ? new RollbackError(`${scope.host.name} was rolled back: ${why}`) : new Error(why);
 }
 
 function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
@@ -64,7 +73,7 @@ async function hasBootedIrreversibly({ host, ports, notes }: Scope): Promise<boo
 /** Restores the files that the run has replaced, and restarts nothing. */
 async function restoreFiles(scope: Scope): Promise<void> {
     if (!changesRelease(scope) || (await hasBootedIrreversibly(scope))) return;
-    await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], reportTo(scope));
+    await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], scope.progress);
 }
 
 /** For a phase whose undo starts kubelet, which must not read the configuration that {@link prepareRelease} has written. */
@@ -86,7 +95,7 @@ export const prepareRelease: Phase<Scope> = {
     shouldRun: changesRelease,
     async run(scope) {
         const { host, ports } = scope;
-        await ports.releases.prepare(host.name, changeOf(scope), reportTo(scope)).catch((error: unknown) => {
+        await ports.releases.prepare(host.name, changeOf(scope), scope.progress).catch((error: unknown) => {
             if (!hasFailed(error)) throw error;
             throw new RefusedError(`upgrade of ${host.name}`, [errorLine(error)], "fix this, then run again");
         });
@@ -106,6 +115,46 @@ export const installPackages: Phase<Scope> = {
     undo: ({ host, ports }) => ports.releases.holdPackages(host.name),
 };
 
+/** Since the restart, the member may have become the leader, and the API server may have returned to rotation. */
+async function withdrawForRollback(scope: Scope, restarts: readonly Service[]): Promise<void> {
+    const warn = (error: unknown): void => {
+        if (error instanceof LockLostError) throw error;
+        scope.progress.warn(`${errorLine(error)}; rolling back anyway`);
+    };
+    if (restarts.includes("etcd")) await seeLeaderElsewhere(scope).catch(warn);
+    if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope)) await withdrawApi.run(scope).catch(warn);
+}
+
+/** A kubelet that starts with other settings may reject or restart static pods, too. */
+function mayRestartMember(scope: Scope): boolean {
+    return runsMember(scope) && changesKubelet(scope);
+}
+
+function changesKubelet(scope: Scope): boolean {
+    return isNode(scope.host) && (hasKubeletFields(scope) || kubeletChangeOf(scope).hasNewReleaseSettings);
+}
+
+/**
+ * Comes before {@link activateRelease}, so that it is rolled back last: kubelet then starts with the previous release, and without
+ * state that it wrote with the new settings.
+ */
+export const activateKubeletSettings: Phase<Scope> = restoringFilesFirst({
+    name: "activate-kubelet-settings",
+    purpose: "change",
+    title: ({ host }) => `activate the staged kubelet settings on ${host.name}`,
+    shouldRun: changesKubelet,
+    async run(scope) {
+        await scope.ports.releases
+            .activateKubelet(scope.host.name, kubeletChangeOf(scope), scope.progress)
+            .catch(rethrowAsReleaseFailure(scope));
+    },
+    async undo(scope) {
+        if (scope.host.role === "control-plane" && restartOf(scope) !== undefined)
+            await withdrawForRollback(scope, mayRestartMember(scope) ? ["etcd", "control-plane"] : ["control-plane"]);
+        await scope.ports.releases.rollBackKubelet(scope.host.name, kubeletChangeOf(scope), scope.progress);
+    },
+});
+
 /** Replaces files. The processes that serve keep their old binaries until the restart. */
 export const activateRelease: Phase<Scope> = {
     name: "activate-release",
@@ -117,26 +166,19 @@ export const activateRelease: Phase<Scope> = {
         if (workOf(scope).isIrreversible && notes.read(BOOT_BEFORE) === undefined)
             await notes.write(BOOT_BEFORE, await ports.hosts.bootId(host.name));
         await scope.ports.releases
-            .activate(scope.host.name, changeOf(scope), reportTo(scope))
+            .activate(scope.host.name, changeOf(scope), scope.progress)
             .catch(rethrowAsReleaseFailure(scope));
     },
     async undo(scope) {
         const { host, ports, runId } = scope;
         if (await hasBootedIrreversibly(scope)) {
             scope.progress.warn("it keeps the new release: it has rebooted, and etcd may have upgraded its data");
-            return ports.releases.activate(host.name, changeOf(scope), reportTo(scope));
+            return ports.releases.activate(host.name, changeOf(scope), scope.progress);
         }
         // A member that has never restarted still runs the previous release.
         const restarts = workOf(scope).restarts.filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
-        const warn = (error: unknown): void => {
-            if (error instanceof LockLostError) throw error;
-            scope.progress.warn(`${errorLine(error)}; rolling back anyway`);
-        };
-        // Since the restart, the member may have become the leader, and the API server may have returned to rotation.
-        if (restarts.includes("etcd")) await seeLeaderElsewhere(scope).catch(warn);
-        if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope))
-            await withdrawApi.run(scope).catch(warn);
-        await ports.releases.rollBack(host.name, runId, restarts, reportTo(scope));
+        await withdrawForRollback(scope, restarts);
+        await ports.releases.rollBack(host.name, runId, restarts, scope.progress);
     },
 };
 
@@ -158,7 +200,7 @@ export const restartHost: Phase<Scope> = {
         if (restartOf(scope) === "services restarted") return;
         const { restarts } = workOf(scope);
         await scope.confirmOut();
-        if (restarts.includes("etcd")) await seeLeaderElsewhere(scope);
+        if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
         // Without a boot, containers that are still there are not stale.

@@ -39,6 +39,8 @@ export interface UpgradePlan {
     readonly hosts: readonly {
         readonly host: string;
         readonly changes: readonly VersionChange[];
+        /** Staged fields of its KubeletConfiguration. */
+        readonly kubeletFields: readonly string[];
         readonly packages: readonly string[];
         /** Services that map a deleted library. */
         readonly staleServices: readonly string[];
@@ -84,8 +86,10 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
         const { host, from = to, needsReboot } = facts;
         const updates = packagesToInstall(facts, wishes);
         const changed = changedKeys(from, to);
+        const kubeletFields = [...(facts.releases?.stagedKubeletFields ?? [])];
         const isOutOfService =
             needsReboot ||
+            kubeletFields.length > 0 ||
             updates.length > 0 ||
             (isNode(host) &&
                 (minorDistance(from.kubernetes, to.kubernetes) !== 0 ||
@@ -104,12 +108,16 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
         // An API server stops before its etcd member does, and kubelet stops before the API server.
         const stopsApi = isServer && (isOutOfService || own.length > 0);
         const restarts = SERVICES.filter(
-            (each) => own.includes(each) || (stopsApi && (each === "kubelet" || each === "control-plane")),
+            (each) =>
+                own.includes(each) ||
+                (each === "kubelet" && (stopsApi || kubeletFields.length > 0)) ||
+                (each === "control-plane" && stopsApi),
         );
         const inPlace = stopsApi ? "control-plane-in-place" : own.includes("etcd") ? "etcd" : "in-place";
         const work: HostWork = {
             ...(changed.length > 0 && { from }),
             restarts,
+            ...(kubeletFields.length > 0 && { kubeletFields }),
             ...(updates.length > 0 && { packages: wishes.packages }),
             reboot: needsReboot ? "always" : isOutOfService ? wishes.reboot : "never",
             isIrreversible: false,
@@ -258,7 +266,8 @@ function describe({ host, from, updates, packageState, work }: Turn, to: Release
         .filter(isUsed)
         .map((key) => ({ component: key, from: from?.[key] ?? "", to: to[key] }));
     const staleServices = packageState?.staleServices ?? [];
-    return { host: host.name, changes, packages: updates, staleServices, reboot: work.reboot };
+    const { kubeletFields = [] } = work;
+    return { host: host.name, changes, kubeletFields, packages: updates, staleServices, reboot: work.reboot };
 }
 
 function manifestDiff(turns: readonly Turn[]): readonly string[] {

@@ -13,6 +13,8 @@ const hostWork = z.object({
     /** What the host runs; missing if that is the declared release. */
     from: releaseSchema.optional(),
     restarts: z.array(z.enum(SERVICES)),
+    /** The kubelet fields that were staged on the host when the run was planned. */
+    kubeletFields: z.array(z.string()).optional(),
     packages: z.enum(PACKAGE_SCOPES).optional(),
     reboot: z.enum(REBOOT_MODES),
     /** The last etcd member to get a new minor version: its start upgrades the data of all members. */

@@ -36,6 +36,7 @@ import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { configureCluster, rollOut, takeSnapshot } from "./clusterPhases";
 import {
+    activateKubeletSettings,
     activateRelease,
     installPackages,
     orRollBack,
@@ -79,6 +80,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [moveLeaderAway, withdrawApi],
             [restoringFilesFirst(stopApiServer({ withIngress: true }))],
             [again],
+            [activateKubeletSettings],
             [activateRelease],
         ],
         change: restartHost,
@@ -112,7 +114,15 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         back: Object.keys(ADDONS).map((addon) => [rollOut(addon as Addon)]),
     },
     worker: {
-        away: [[before], [prepareRelease], ...DRAIN, [installPackages], [again], [activateRelease]],
+        away: [
+            [before],
+            [prepareRelease],
+            ...DRAIN,
+            [installPackages],
+            [again],
+            [activateKubeletSettings],
+            [activateRelease],
+        ],
         change: restartHost,
         back: [
             [verifyRelease],

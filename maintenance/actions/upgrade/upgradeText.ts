@@ -29,6 +29,7 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     const changes = groupBy(hosts, (host) => {
         const lines = [
             ...host.changes.map(changeText),
+            ...labeled("kubelet fields", host.kubeletFields),
             ...labeled("packages", host.packages),
             ...labeled("services with deleted libraries", host.staleServices),
             ...REBOOTS[host.reboot],

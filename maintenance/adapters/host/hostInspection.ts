@@ -1,5 +1,4 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { Release } from "../../../model/release";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
@@ -7,6 +6,7 @@ import { lookForDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import type { PackageState } from "../../cluster/hosts";
+import type { HostReleases } from "../../cluster/releases";
 import type { RestoreClaim } from "../../cluster/restore";
 import { parseAddresses } from "../keepalived/addressOutput";
 import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
@@ -24,8 +24,7 @@ export interface HostInspection {
     podBridge(host: RemoteHost): Promise<readonly string[]>;
     /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */
     dnsFailure(host: RemoteHost): Promise<string>;
-    /** Undefined on a host that has not recorded one. */
-    activeRelease(host: RemoteHost): Promise<Release | undefined>;
+    releaseState(host: RemoteHost): Promise<Pick<HostReleases, "active" | "stagedKubeletFields">>;
     packageState(host: RemoteHost): Promise<PackageState>;
 }
 
@@ -50,9 +49,9 @@ export function openHostInspection(remote: Remote, inventory: ClusterInventory):
                 throw error;
             }
         },
-        async activeRelease(host) {
+        async releaseState(host) {
             const output = await execOk(remote, host, SHOW_ACTIVE, { what: "reading its active release" });
-            return parseReleases(output, host.name).active;
+            return parseReleases(output, host.name);
         },
         packageState: async (host) =>
             parsePackageState(await execOk(remote, host, SHOW_PACKAGE_STATE, { what: "checking its packages" })),

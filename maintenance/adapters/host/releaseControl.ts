@@ -1,11 +1,12 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { Version } from "../../../model/version";
+import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kubelet/stagedSettings";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import * as scripts from "../../../steps/release/releaseScripts";
 import { findSnapshot } from "../../cluster/findSnapshot";
 import type { ReleaseControl } from "../../cluster/releases";
-import type { Report } from "../../cluster/report";
+import type { Report, Reporter } from "../../cluster/report";
 import type { Snapshots } from "../../cluster/snapshots";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { removedApisInUse } from "../kubernetes/upgradeObstacles";
@@ -43,6 +44,12 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
         report: Report,
         deadline = LONG,
     ) => void (await change(host, { unit: `quorate-${unit}`, what, script, deadline }, report));
+    /** For scripts that replace files, and warn of the edits in them. */
+    const replacing = async (host: string, unit: string, what: string, script: string, reporter: Reporter) => {
+        const step = { unit: `quorate-${unit}`, what, script, deadline: LONG };
+        const output = await change(host, step, (line) => reporter.report(line));
+        for (const warning of output.match(/(?<=^\S*: warning: ).+/gm) ?? []) reporter.warn(warning);
+    };
     const reportLockHolder = async (host: string, report: Report): Promise<void> => {
         const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
         if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);
@@ -77,21 +84,37 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             return (await run(host, script, `checking the rollout of ${addon}`)).trim();
         },
         snapshot: (label, report) => verifiedSnapshot(snapshots, inventory, label, report),
-        prepare: (host, release, report) =>
-            detached(
+        prepare: (host, release, reporter) =>
+            replacing(
                 host,
                 "prepare-release",
                 "preparing the release",
                 scripts.prepareScript(inventory, at(host), release),
-                report,
+                reporter,
             ),
-        activate: (host, release, report) =>
-            detached(
+        activate: (host, release, reporter) =>
+            replacing(
                 host,
                 "activate-release",
                 "activating the release",
                 scripts.activateScript(inventory, at(host), release),
-                report,
+                reporter,
+            ),
+        activateKubelet: (host, settings, reporter) =>
+            replacing(
+                host,
+                "activate-kubelet-settings",
+                "activating kubelet's settings",
+                activateKubeletScript(settings),
+                reporter,
+            ),
+        rollBackKubelet: (host, settings, reporter) =>
+            replacing(
+                host,
+                "roll-back-kubelet-settings",
+                "rolling kubelet's settings back",
+                rollBackKubeletScript(settings),
+                reporter,
             ),
         restart: (host, services, report) =>
             detached(host, "restart-services", "restarting services", scripts.restartScript(services), report),
@@ -103,13 +126,13 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 scripts.useLocalBalancerScript(inventory),
                 report,
             ),
-        rollBack: (host, runId, services, report) =>
-            detached(
+        rollBack: (host, runId, services, reporter) =>
+            replacing(
                 host,
                 "roll-back-release",
                 "rolling the release back",
                 scripts.rollBackScript(runId, services),
-                report,
+                reporter,
             ),
         canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
         async installUpdates(host, scope, report) {

@@ -16,6 +16,7 @@ export function parseReleases(output: string, host: string): HostReleases {
     return {
         active: parseRelease(output, "active", host),
         staged: parseRelease(output, "staged", host),
+        stagedKubeletFields: linesOf(output, "kubelet-field"),
         damaged: linesOf(output, "damaged"),
         missingImages: linesOf(output, "missing"),
         binaries: pairsOf(output, "binary", " ").map(([name, text]) => {

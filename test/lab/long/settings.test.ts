@@ -70,7 +70,7 @@ describe("a cluster with extra settings", function () {
                 extraArgs: { config: "/etc/kubernetes/extra/scheduler.yaml" },
                 files: { "scheduler.yaml": SCHEDULER },
             },
-            pools: [{ name: "default", kubelet: { maxPods: 77 } }],
+            pools: [{ name: "default", kubelet: { eventBurst: 77 } }],
         }));
         await whileProbing(lab, "new settings", async () => void (await applied(lab)), LOAD);
         assert.match(await commandOf("cp3", "kube-apiserver"), /plugins=NodeRestriction,DenyServiceExternalIPs\b/);
@@ -79,8 +79,8 @@ describe("a cluster with extra settings", function () {
             /: 77/,
         );
         assert.deepEqual(
-            [(await kubeletConfig(lab, "w2")).maxPods, (await kubeletConfig(lab, "cp2")).maxPods],
-            [77, 110],
+            [(await kubeletConfig(lab, "w2")).eventBurst, (await kubeletConfig(lab, "cp2")).eventBurst],
+            [77, 100],
         );
     });
 
@@ -122,12 +122,12 @@ describe("a cluster with extra settings", function () {
     });
 
     it("rolls back a field that stops the first kubelet, and fails no request", async () => {
-        const pools = [{ name: "default", kubelet: { maxPods: -1 } }];
+        const pools = [{ name: "default", kubelet: { eventBurst: -1 } }];
         const said = await refused("wrong kubelet field", (cluster) => ({ ...cluster, pools }));
-        assert.match(said, /w1: kubelet did not become healthy .* rolled back.*maxPods/);
+        assert.match(said, /w1: kubelet did not become healthy .* rolled back.*eventBurst/);
         await applied(lab);
         await healthy(lab);
-        assert.equal((await kubeletConfig(lab, "w1")).maxPods, 77);
+        assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
     });
 
     it("serves an Ingress with its Secret's certificate, and replaces a client's X-Forwarded-For", async () => {

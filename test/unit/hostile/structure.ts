@@ -18,9 +18,13 @@ const known = new Map<string, string>();
  * What a step is made of, without what stands in it: another value leaves it as it is, and one that breaks out does not. Its
  * body is left out, and how settings are quoted: bash is asked about those.
  */
-export function structureOf({ settings = {}, files = [] }: HostScript): readonly string[] {
+export function structureOf({ step, settings = {}, files = [] }: HostScript): readonly string[] {
     const lists = Object.entries(settings).filter(([, value]) => typeof value === "object");
     return [
+        // A field of kubelet's may be any text.
+        ...(step === "kubelet"
+            ? [JSON.stringify(valueStructure(parse(String(settings["declared"]), { version: "1.1" })))]
+            : []),
         ...lists.map(
             ([name, value]) => `${name}: ${JSON.stringify((value as readonly string[]).map((text) => linesOf(text)))}`,
         ),
@@ -45,8 +49,6 @@ export function structureOf({ settings = {}, files = [] }: HostScript): readonly
  */
 function fileStructure({ path, content }: HostFile): unknown {
     if (path.startsWith("/etc/systemd/")) return linesOf(content, OTHERS_IN_UNIT);
-    // A field of kubelet's may be any text.
-    if (path.endsWith("/kubelet/settings.conf")) return valueStructure(parse(content, { version: "1.1" }));
     if (!/\.(yaml|json)$/.test(path)) return linesOf(content);
     return parseAllDocuments(content.replace(EXPRESSION, '"expression": ""'), { version: "1.1" }).map((document) => {
         if (document.errors.length > 0) throw document.errors[0]!;

@@ -31,6 +31,7 @@ import type { HostScript } from "../../../steps/hostScript";
 import { renderEtcdWatchdog } from "../../../steps/etcd/watchdogScript";
 import { renderApprover } from "../../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../../steps/kubelet/kubeletScript";
+import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kubelet/stagedSettings";
 import { renderMakeCertificates, renderTakeCertificates } from "../../../steps/loadBalancer/balancerCertificates";
 import { renderForgetPeer } from "../../../steps/loadBalancer/forgetPeer";
 import { renderLoadBalancer } from "../../../steps/loadBalancer/loadBalancerScript";
@@ -202,6 +203,8 @@ export const SENT: readonly string[] = [
     release.rollBackScript("1", release.SERVICES),
     release.canaryScript(controlPlane),
     release.SHOW_ACTIVE,
+    activateKubeletScript({ runId: "1", hasNewReleaseSettings: false }),
+    rollBackKubeletScript({ runId: "1", hasNewReleaseSettings: false }),
     release.SHOW_CLUSTER,
     release.rolloutScript("flannel", ["w3"]),
     release.CONFIGURE_CLUSTER,

@@ -95,6 +95,13 @@ export const hostCases: readonly Case[] = [
         says: /^cp2: quorate-etcd-watchdog is inactive.*`systemctl start quorate-etcd-watchdog`/,
     },
     {
+        check: "kubelet-settings",
+        when: "some are staged",
+        change: () => ({ stagedKubeletFields: { w1: answered(["maxPods", "systemReserved"]) } }),
+        severity: "warning",
+        says: /^w1: kubelet settings are staged: maxPods and systemReserved; .*`quorate upgrade`/,
+    },
+    {
         check: "deleted-libraries",
         when: "services still map one",
         change: () => ({ packages: { lb1: answered({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),

@@ -1,25 +1,15 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { KUBELET_DROP_IN } from "../../../../steps/containerRuntime/containerdConfig";
-import { renderKubelet } from "../../../../steps/kubelet/kubeletScript";
-import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
-import { fakeSystemd, loaded } from "../fakeServices";
+import { loaded } from "../fakeServices";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { fakeKubelet, join, restartsOn, stepWith, withPool } from "./kubeletHost";
 
-function stepWith(settings, name = "w1") {
-    const config = configWith((input) => Object.assign(input, { security: { preset: "none" } }, settings));
-    return renderKubelet(
-        config,
-        config.hosts.find((host) => host.name === name)!,
-    );
-}
 const withPreset = (preset) => stepWith({ failureDetection: { preset } });
-const withPool = (kubelet) => stepWith({ pools: [{ name: "default", kubelet }] });
 
 const step = withPreset("fast");
 const [configuration, dropIn] = step.files ?? [];
-const RESTART = "systemctl restart kubelet.service";
 
 describe("the times of a kubelet", () => {
     it("come on top of its configuration, and leave whole reports as rare as they are", () => {
@@ -49,36 +39,10 @@ describe("the times of a kubelet", () => {
 
 describe("the step that tells a kubelet its times", () => {
     const host = bashHost();
-    const restarts = () =>
-        host()
-            .calls()
-            .filter((call) => call === RESTART).length;
-    const joined = () => {
-        host().write("/etc/kubernetes/kubelet.conf", "server: x\n");
-        assert.equal(host().run("systemctl start kubelet.service").code, 0);
-    };
+    const restarts = () => restartsOn(host());
+    const joined = () => join(host());
 
-    beforeEach(() => {
-        fakeSystemd(host(), {
-            "kubelet.service": [
-                "/etc/kubernetes/quorate/kubelet/times.conf",
-                "/etc/kubernetes/quorate/kubelet/settings.conf",
-                "/etc/systemd/system/kubelet.service.d/",
-            ],
-        });
-        host().fake("curl");
-        host().fake("ps", "echo 3");
-        // kubelet crashes with a negative number.
-        const systemctl = host()
-            .read("/fakes/systemctl")
-            .split("\n")
-            .slice(2)
-            .join("\n")
-            .replaceAll('"/', `"${host().at("/")}`);
-        const crashes = `grep -c 'maxPods: -' ${host().at("/services/kubelet.service.loaded")}`;
-        host().fake("systemctl", `[[ $* != *NRestarts* ]] || { ${crashes}; exit; }\n${systemctl}`);
-        host().fake("journalctl", "echo 'E1227 invalid configuration: maxPods'");
-    });
+    beforeEach(() => fakeKubelet(host()));
 
     it("restarts one that runs, waits until it is well, and nothing happens the second time", () => {
         joined();
@@ -110,25 +74,25 @@ describe("the step that tells a kubelet its times", () => {
     it("gives a pool's fields to its workers only, over those of all nodes, and removes them again", () => {
         joined();
         const settings = {
-            kubelet: { extraConfig: { maxPods: 1 } },
-            pools: [{ name: "default", kubelet: { maxPods: 2 } }],
+            kubelet: { extraConfig: { eventBurst: 1 } },
+            pools: [{ name: "default", kubelet: { eventBurst: 2 } }],
         };
         host().changes(stepWith(settings, "cp1"));
-        assert.match(loaded(host(), "kubelet.service"), /maxPods: 1/);
+        assert.match(loaded(host(), "kubelet.service"), /eventBurst: 1/);
         host().changes(stepWith(settings));
-        assert.match(loaded(host(), "kubelet.service"), /maxPods: 2/);
+        assert.match(loaded(host(), "kubelet.service"), /eventBurst: 2/);
         host().changes(stepWith({}));
-        assert.doesNotMatch(loaded(host(), "kubelet.service"), /maxPods/);
+        assert.doesNotMatch(loaded(host(), "kubelet.service"), /eventBurst/);
     });
 
     it("rolls back fields with which kubelet crashes, every time", () => {
         joined();
-        host().changes(withPool({ maxPods: 2 }));
-        for (const maxPods of [-1, -1, -2]) {
-            assert.match(host().step(withPool({ maxPods })).stderr, /rolled back.*invalid configuration: maxPods/);
-            assert.match(loaded(host(), "kubelet.service"), /maxPods: 2/);
+        host().changes(withPool({ eventBurst: 2 }));
+        for (const eventBurst of [-1, -1, -2]) {
+            assert.match(host().step(withPool({ eventBurst })).stderr, /rolled back.*invalid configuration: negative/);
+            assert.match(loaded(host(), "kubelet.service"), /eventBurst: 2/);
         }
-        assert.deepEqual(host().changes(withPool({ maxPods: 2 })), []);
+        assert.deepEqual(host().changes(withPool({ eventBurst: 2 })), []);
     });
 
     it("ends alike when it is killed at any line @simulation", () => {

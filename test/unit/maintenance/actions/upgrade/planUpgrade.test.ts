@@ -79,6 +79,14 @@ describe("the plan of an upgrade after earlier package updates", () => {
 });
 
 describe("the plan of an upgrade", () => {
+    it("drains only the hosts with staged kubelet fields, and names those", async () => {
+        const edit = reporting("w2", { stagedKubeletFields: ["maxPods", "systemReserved"] });
+        const planned = await plan({ edit });
+        assert.equal(order(planned.plan), "w2");
+        assert.match(upgradeText(planned.plan), /^w2:\n {2}kubelet fields: maxPods, systemReserved\n/m);
+        assert.equal(order((await plan({ edit, to: PATCH })).plan), "snapshot ~cp2 ~cp3 ~cp1 cluster ~w1 ~w3 w2");
+    });
+
     for (const [title, given, expected] of [
         ["nothing", {}, ""],
         ["a minor version", { to: MINOR }, "snapshot cp2 cp3 cp1 cluster w1 w2 w3"],

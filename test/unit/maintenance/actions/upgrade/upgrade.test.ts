@@ -28,6 +28,23 @@ describe("an upgrade", () => {
             assert.deepEqual(hostsWith(world, to), []);
         });
 
+    for (const [name, change] of [
+        ["w1", {}],
+        ["cp2", {}],
+        ["w1", NEXT_MINOR],
+    ] as const)
+        it(`stages the fields again with which the kubelet of ${name} fails, ${change === NEXT_MINOR ? "with" : "without"} a release`, async () => {
+            const { world, hosts } = staged(change);
+            for (const each of [name, "w3"]) hosts[each]!.kubelet = { fields: ["maxPods"] };
+            hosts[name]!.fault = "kubelet settings";
+            assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
+            assertConsistent(world);
+            assert.deepEqual(
+                [hosts[name]!.kubelet!.isActive, hosts[name]!.files, hosts.w3!.cordons],
+                [false, OLD_RELEASE, 0],
+            );
+        });
+
     it("rolls a worker back whose pod network fails with new CNI plugins", async () => {
         const { world, hosts, staged: to } = staged({ cniPlugins: "1.9.9" });
         hosts.w1!.fault = "pod network";

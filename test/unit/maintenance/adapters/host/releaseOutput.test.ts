@@ -15,7 +15,7 @@ const printed = (which: string, release = OLD_RELEASE) =>
 
 describe("the output of the release scripts", () => {
     it("has no release on a host that has recorded none", () => {
-        const nothing = { damaged: [], missingImages: [], binaries: [], manifestDiff: [] };
+        const nothing = { stagedKubeletFields: [], damaged: [], missingImages: [], binaries: [], manifestDiff: [] };
         assert.deepEqual(parseReleases("", "cp1"), { active: undefined, staged: undefined, ...nothing });
     });
 
@@ -24,6 +24,7 @@ describe("the output of the release scripts", () => {
         const output = [
             printed("active"),
             printed("staged", staged),
+            "kubelet-field maxPods",
             "damaged /staged/files/kubelet",
             "binary kubernetes v1.36.3",
             "binary etcd cannot execute binary file",
@@ -34,6 +35,7 @@ describe("the output of the release scripts", () => {
         assert.deepEqual(parseReleases(output.join("\n"), "cp1"), {
             active: OLD_RELEASE,
             staged,
+            stagedKubeletFields: ["maxPods"],
             damaged: ["/staged/files/kubelet"],
             missingImages: ["registry.k8s.io/pause:3.10.1"],
             binaries: [

@@ -23,6 +23,8 @@ export interface SimInstallation {
     isPrepared: boolean;
     /** Whether kubelet.conf names its own API server instead of the node-local load balancer. */
     isBypassing?: boolean;
+    /** Its staged kubelet fields, whether they are in place, and whether kubelet has started with them. */
+    kubelet?: { readonly fields: string[]; isActive?: boolean; isLoaded?: boolean };
     updates: string[];
     /** Whether the updates bring a kernel. */
     hasKernelUpdate: boolean;
@@ -31,7 +33,7 @@ export interface SimInstallation {
     /** Of its API server. */
     startedAt: number;
     /** How the staged release fails there. */
-    fault?: "crash-loop" | "canary" | "activation" | "restart" | "pod network";
+    fault?: "crash-loop" | "canary" | "activation" | "restart" | "pod network" | "kubelet settings";
 }
 
 export interface SimReleases {
@@ -94,6 +96,7 @@ function startServices(world: World, name: string, services: readonly Service[])
     const { hosts } = world.releases!;
     const [host, own] = [world.hosts.get(name)!, hosts[name]!];
     for (const service of services) if (own.running[service]) own.running[service] = own.files;
+    if (services.includes("kubelet") && own.kubelet) own.kubelet.isLoaded = own.kubelet.isActive === true;
     if (services.includes("control-plane")) own.startedAt = world.now;
     if (hasFault(world, name, "crash-loop")) host.readyAt = Infinity;
     if (hasFault(world, name, "crash-loop", "canary") && !world.apiDrained.has(name))
@@ -135,9 +138,11 @@ function restart(world: World, name: string, services: readonly Service[]): void
 /** running.sh */
 function components(world: World, name: string): RunningComponents {
     const host = world.hosts.get(name)!;
-    const { running, startedAt } = world.releases!.hosts[name]!;
-    const isHealthy = (service: Service) =>
-        service === "etcd" ? isMemberUp(world, host) : service === "containerd" || isReady(world, host);
+    const { running, startedAt, kubelet, fault } = world.releases!.hosts[name]!;
+    const isHealthy = (service: Service) => {
+        if (service === "kubelet" && fault === "kubelet settings" && kubelet?.isLoaded) return false;
+        return service === "etcd" ? isMemberUp(world, host) : service === "containerd" || isReady(world, host);
+    };
     const services = Object.keys(running) as Service[];
     const crashes = BACK_OFF.filter((seconds) => world.now >= Math.max(startedAt, host.upAt) + seconds * 1000).length;
     return {
@@ -223,7 +228,8 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
         },
         releases: {
-            inspect: script(({ files }) => ({
+            inspect: script(({ files, kubelet }) => ({
+                stagedKubeletFields: kubelet && !kubelet.isActive ? kubelet.fields : [],
                 active: files,
                 staged: releases.staged,
                 ...{ damaged: [], missingImages: [], binaries: [], manifestDiff: [] },
@@ -249,6 +255,16 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 own.isBypassing = bypassesLocalBalancer(world.inventory, host.host, change);
                 switchTo(name, releases.staged, restarts);
                 if (own.fault === "activation") throw failed(name, "activating the release");
+            }),
+            activateKubelet: script(({ kubelet }, name) => {
+                if ([...world.pods.values()].some(({ node }) => node === name))
+                    broken(`kubelet settings of ${name} activated before its drain`);
+                if (kubelet) kubelet.isActive = true;
+            }),
+            rollBackKubelet: script((own, name) => {
+                if (own.isPrepared) broken(`the previous kubelet of ${name} started with the next one's configuration`);
+                if (own.kubelet) own.kubelet.isActive = false;
+                restart(world, name, ["kubelet"]);
             }),
             restart: script((own, name, services) => {
                 if (own.fault === "restart") throw failed(name, "restarting services");

@@ -64,6 +64,8 @@ export function assertConsistent(world: World): void {
     assertNothingLeft(world);
     for (const [name, { isBypassing }] of Object.entries(world.releases!.hosts))
         assert.ok(!isBypassing, `kubelet of ${name} bypasses its load balancer`);
+    for (const [name, { kubelet }] of Object.entries(world.releases!.hosts))
+        assert.equal(!!kubelet?.isLoaded, !!kubelet?.isActive, `kubelet fields of ${name}`);
     for (const [name, { files, running }] of Object.entries(world.releases!.hosts))
         for (const [service, started] of Object.entries(running))
             for (const key of READ_AT_STARTUP[service as Service])

@@ -24,6 +24,7 @@ interface Scenario {
     readonly change: Partial<Release>;
     readonly options?: Partial<UpgradeOptions>;
     readonly hasKernelUpdate?: boolean;
+    readonly hasKubeletFields?: boolean;
     readonly drains: boolean;
     readonly boots: 0 | 1;
 }
@@ -32,12 +33,13 @@ const SCENARIOS: Record<string, Scenario> = {
     "a minor version": { change: NEXT_MINOR, drains: true, boots: 0 },
     "a minor version, packages and a reboot": {
         ...{ change: NEXT_MINOR, options: { packages: "all", reboot: "always" } },
-        ...{ drains: true, boots: 1 },
+        ...{ hasKubeletFields: true, drains: true, boots: 1 },
     },
     "a patch version": { change: { kubernetes: "1.35.5" }, drains: false, boots: 0 },
     "a minor version of etcd": { change: { etcd: "3.7.5" }, drains: false, boots: 0 },
     "etcd settings": { change: { etcdSettings: "e2" }, drains: false, boots: 0 },
     "kubelet settings": { change: { kubeletSettings: "k2" }, drains: true, boots: 0 },
+    "kubelet fields": { change: {}, hasKubeletFields: true, drains: true, boots: 0 },
     packages: { change: {}, options: { packages: "security" }, drains: true, boots: 0 },
     "packages that require a reboot": {
         ...{ change: {}, options: { packages: "all" }, hasKernelUpdate: true },
@@ -59,7 +61,7 @@ function smallWorld(topology: keyof typeof TOPOLOGIES): World {
     return { ...world, budgets: [{ owner: "app", minAvailable: 1 }] };
 }
 
-function prepare(world: World, { change, options, hasKernelUpdate = false }: Scenario): void {
+function prepare(world: World, { change, options, hasKernelUpdate = false, hasKubeletFields }: Scenario): void {
     const { hosts } = stage(
         world,
         OLD_RELEASE,
@@ -67,6 +69,8 @@ function prepare(world: World, { change, options, hasKernelUpdate = false }: Sce
     );
     for (const host of Object.values(hosts))
         Object.assign(host, { updates: options?.packages ? ["openssl"] : [], hasKernelUpdate });
+    for (const host of Object.values(hosts))
+        if (hasKubeletFields && host.running.kubelet) host.kubelet = { fields: ["maxPods"] };
 }
 
 async function assertUpgraded(world: World, { drains, boots, options }: Scenario): Promise<void> {
@@ -161,8 +165,9 @@ describe("a simulated upgrade @simulation", function () {
                     await abort();
                     assertConsistent(world);
                     const { staged, hosts } = world.releases!;
-                    for (const [name, { files, running, cordons }] of Object.entries(hosts)) {
+                    for (const [name, { files, running, cordons, kubelet }] of Object.entries(hosts)) {
                         const isNew = changed.includes(name);
+                        if (kubelet) assert.equal(!!kubelet.isActive, isNew, `kubelet fields of ${name}`);
                         if (Object.keys(running).length > 0) assert.equal(files, isNew ? staged : OLD_RELEASE, name);
                         assert.equal(world.hosts.get(name)!.boots, isNew ? scenario.boots : 0, `boots of ${name}`);
                         assert.ok(cordons <= 1, `${name} was cordoned ${cordons} times`);
