@@ -6,6 +6,7 @@ look_at_ground() {
     look_at_clock
     check_bundle
     [ "$is_node" = false ] || look_at_kernel
+    [ "$is_node" = false ] || check_apparmor
 }
 
 # check_space FOLDER: kubelet evicts pods below 15 % free, or 5 % of the inodes.
@@ -63,6 +64,14 @@ look_at_kernel() {
         has_module "$module" ||
             object "its kernel has no module $module; install the package that has it (kernel-modules-extra on the RHEL family, linux-modules-extra on Ubuntu), or boot another kernel"
     done
+}
+
+# With this sysctl, Ubuntu's kernel stacks containerd's profile with "unconfined", and the profile's signal rule no longer
+# matches (containerd#12886).
+check_apparmor() {
+    local key=kernel.apparmor_restrict_unprivileged_unconfined
+    at_least "$(uname -r)" 6.17 && [ "$(timeout 10 sysctl -n $key 2>/dev/null)" = 1 ] || return 0
+    caution "AppArmor will deny signals within containers, such as those of exec probes and preStop hooks (containerd issue 12886); write $key = 0 into /etc/sysctl.d/99-containerd.conf and run sysctl --system, which also lets unprivileged processes change their AppArmor profile"
 }
 
 # has_module NAME: loaded, built in or loadable. A container cannot ask modprobe, so what the module provides counts as well.

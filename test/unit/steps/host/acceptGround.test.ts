@@ -104,6 +104,28 @@ describe("the ground of a host", () => {
         assert.match(stderr, /warning: its clock is not synchronised/);
     });
 
+    it("gets a warning with the fix if AppArmor would deny signals in containers", () => {
+        const warnings = (kernel: string, restricted: string, name = "w1") => {
+            host().run("rm -rf /var/lib/quorate");
+            acceptable(host(), {
+                uname: `echo ${kernel}`,
+                sysctl: `[ "$2" = kernel.apparmor_restrict_unprivileged_unconfined ] || exec echo 1; ${restricted}`,
+            });
+            const { code, stderr } = accept(host(), { name });
+            assert.equal(code, 0, stderr);
+            return stderr;
+        };
+        for (const kernel of ["6.17.0-40-generic", "7.0.0-14-generic"])
+            assert.match(
+                warnings(kernel, "echo 1"),
+                /warning: AppArmor .*preStop.*kernel\.apparmor_restrict_unprivileged_unconfined = 0/,
+            );
+        assert.equal(warnings("6.14.0-37-generic", "echo 1"), "");
+        assert.equal(warnings("7.0.0-14-generic", "echo 0"), "");
+        assert.equal(warnings("7.0.0-1-amd64", "echo 'sysctl: cannot stat' >&2; exit 1"), "");
+        assert.equal(warnings("7.0.0-14-generic", "echo 1", "lb1"), "");
+    });
+
     it("may be full where a balancer needs little, and old where only nodes need nftables", () => {
         acceptable(host(), { stat: stat("500000 10485760 4096 1 100"), uname: "echo 4.18.0" });
         assert.equal(accept(host(), { name: "lb1" }).code, 0);
