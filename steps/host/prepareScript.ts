@@ -12,8 +12,8 @@ const SYSCTL_FILE = "/etc/sysctl.d/90-quorate.conf";
 
 const PARTS = ["prepare.sh", "automaticUpdates.sh", "networkManagers.sh"];
 
-/** By minor version, the first kube-proxy that works next to the sets of nft 1.1.3 (kubernetes#136786). */
-const NFT_FIXED_IN: Readonly<Record<number, string>> = { 34: "1.34.7", 35: "1.35.4" };
+/** By minor version, the first kube-proxy known to have an nft that reads the sets of nft 1.1.3 (kubernetes#140405). */
+const NFT_FIXED_IN: Readonly<Record<number, string>> = { 34: "1.34.10", 35: "1.35.8", 36: "1.36.3" };
 
 const NODE_SYSCTLS = {
     "net.ipv4.ip_forward": 1,

@@ -128,8 +128,15 @@ describe("packages of a host that is prepared", () => {
             const config = configWith((input) => (input.versions.kubernetes = kubernetes));
             return host().step(renderPrepare(config.hosts.at(-1)!, config)).stderr;
         };
-        assert.match(said("v1.35.3", "1.1.3"), /warning: kube-proxy stops .* use Kubernetes 1\.35\.4 or newer/);
-        assert.deepEqual([said("v1.35.4", "1.1.3"), said("v1.34.6", "1.0.9")], ["", ""]);
+        for (const [crashes, fixed] of [
+            ["1.34.7", "1.34.10"],
+            ["1.35.4", "1.35.8"],
+            ["1.36.2", "1.36.3"],
+        ] as const) {
+            assert.match(said(crashes, "1.1.3"), new RegExp(`warning: kube-proxy stops .* use Kubernetes ${fixed} or`));
+            assert.equal(said(fixed, "1.1.3"), "");
+        }
+        assert.equal(said("v1.34.6", "1.0.9"), "");
     });
 
     it("are excluded from dnf's updates next to the operator's own exclusions", () => {
