@@ -10,6 +10,9 @@ import { MISSING_PACKAGES, packageSettings } from "./hostPackages";
 
 const SYSCTL_FILE = "/etc/sysctl.d/90-quorate.conf";
 
+/** The reset as it is installed. It loads no other file, because it deletes them. */
+export const RESET_SCRIPT = ["#!/bin/bash", PACKAGE_MANAGER, loadScript(__dirname, "reset.sh")].join("\n");
+
 const PARTS = ["prepare.sh", "automaticUpdates.sh", "networkManagers.sh"];
 
 /** By minor version, the first kube-proxy known to have an nft that reads the sets of nft 1.1.3 (kubernetes#140405). */
@@ -65,7 +68,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
         },
         files: [
             // First: nothing is put that could not be taken away.
-            { path: `${LIBRARY_DIRECTORY}/reset`, mode: "0755", content: loadScript(__dirname, "reset.sh") },
+            { path: `${LIBRARY_DIRECTORY}/reset`, mode: "0755", content: RESET_SCRIPT },
             { path: `${LIBRARY_DIRECTORY}/steps.sh`, mode: "0644", content: stepLibrary() },
             { path: "/var/lib/quorate/network", mode: "0644", content: `pods=${config.network.pods}\n` },
             // For `quorate upgrade`, which runs package managers and kubeadm.

@@ -1,9 +1,9 @@
-#!/bin/bash
 # Takes everything away that quorate put onto this host: services, containers, files, data. Run as root: reset [CLUSTER [FOUNDING]].
 # The cluster must have let go of the host before: members removed, pods drained.
 #
 # It touches nothing on a host without the mark of ownership. It works where folders really lie, never through a mount, and
 # can be repeated after any interruption: what it needs itself goes last, the mark very last. Data left is a failure.
+# Needs packageManager.sh.
 set -u
 mark=/var/lib/quorate/owner
 left=()
@@ -126,9 +126,13 @@ restore_files() {
 }
 
 release_packages() {
+    local errors
     [ ! -e /etc/dnf/dnf.conf ] ||
         sed -i -E --follow-symlinks '/^excludepkgs *=/{s/^(excludepkgs *=)((haproxy|keepalived|pound) )+/\1/;/^excludepkgs=$/d}' /etc/dnf/dnf.conf
-    command -v apt-mark >/dev/null && timeout 60 apt-mark unhold pound haproxy keepalived containerd kubelet kubeadm kubectl >/dev/null 2>&1
+    command -v apt-mark >/dev/null || return 0
+    # apt-mark also fails for a name that no repository has, and releases the others.
+    errors=$(with_package_lock timeout 60 apt-mark unhold pound haproxy keepalived containerd kubelet kubeadm kubectl 2>&1 >/dev/null) ||
+        [ $? != 75 ] || left+=("package holds ($errors)")
 }
 
 main() {

@@ -188,6 +188,29 @@ describe("a host after its reset", () => {
         assert.ok(!host().exists("/etc/systemd/logind.conf.d"));
     });
 
+    const LOCKED = "echo 'dpkg: error: dpkg frontend lock was locked by another process with pid 812' >&2; exit 100";
+
+    it("has no held packages, although apt was locked at first", () => {
+        install();
+        const [waited, released] = [host().at("/waited"), host().at("/released")];
+        host().fake("sleep", `: >${waited}`);
+        host().fake("apt-mark", `[ -e ${waited} ] || { ${LOCKED}; }; echo "$*" >${released}`);
+        const { code, stderr } = reset();
+        assert.equal(code, 0, stderr);
+        assert.match(host().read("/released"), /^unhold .*haproxy/);
+    });
+
+    it("is not clean while apt stays locked, and names the holder", () => {
+        install();
+        host().fake("apt-mark", LOCKED);
+        const { code, stderr } = host().runWith(PROGRAMS, `sleep() { SECONDS=$((SECONDS + 150)); }\n${script}`);
+        assert.equal(code, 1);
+        assert.match(stderr, /not clean.*package holds \(timed out after 300 s .* pid 812\)/);
+        assert.ok(host().exists(MARK));
+        host().fake("apt-mark", "echo 'E: Unable to locate package pound' >&2; exit 100");
+        assert.equal(reset().code, 0);
+    });
+
     for (const theirs of ["/etc/containerd/config.toml", "/etc/cni/net.d/99-theirs.conflist", "/opt/cni/bin/theirs"]) {
         it(`still has its owner's ${theirs}`, () => {
             host().write(theirs, "theirs\n");

@@ -1,9 +1,8 @@
-import path from "node:path";
-import { loadScript } from "../../../../steps/hostScript";
+import { RESET_SCRIPT } from "../../../../steps/host/prepareScript";
 import type { BashHost } from "../bashHost";
 
 /** The reset, as it is installed. */
-export const script = loadScript(path.resolve(__dirname, "../../../../steps/host"), "reset.sh");
+export const script = RESET_SCRIPT;
 
 export const MARK = "/var/lib/quorate/owner";
 export const OURS = "cluster=sample\nhost=w1\nfounding=0f1e2d3c4b5a6978\n";
@@ -17,6 +16,7 @@ export const PROGRAMS = [
     "grep",
     "ls",
     "mkdir",
+    "mktemp",
     "readlink",
     "rm",
     "rmdir",
