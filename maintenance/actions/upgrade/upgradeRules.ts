@@ -10,9 +10,17 @@ import type { HostFacts, UpgradeFacts } from "./upgradeFacts";
 const ETCD_NEEDS: Readonly<Record<string, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
 /** By Kubernetes minor version, the oldest containerd that containerd's RELEASES.md recommends. */
 const CONTAINERD_FOR: Readonly<Record<string, string>> = { "1.35": "2.1.5", "1.36": "2.2.0", "1.37": "2.3.0" };
+/** containerd's long-term stable minor versions, in order. Its RELEASES.md supports an upgrade from each to the next. */
+const CONTAINERD_LTS: readonly string[] = ["2.0", "2.3"];
 
 const minorOf = (version: string): string => version.split(".", 2).join(".");
 const isOlder = (version: string, than: string): boolean => Version.parse(version).compare(Version.parse(than)) < 0;
+
+/** Either direction counts, so that an upgrade can be reverted. */
+function skipsContainerd(from: string, to: string): boolean {
+    const [first, second] = [CONTAINERD_LTS.indexOf(minorOf(from)), CONTAINERD_LTS.indexOf(minorOf(to))];
+    return Math.abs(first >= 0 && second >= 0 ? first - second : minorDistance(from, to)) > 1;
+}
 
 /** Every version that these hosts run, with `cp1, cp2 run 1.35.4` for a message. */
 function running(hosts: readonly HostFacts[], key: ReportedKey): { version: string; text: string }[] {
@@ -32,7 +40,7 @@ export function versionObjections(
     const nodes = facts.hosts.filter(({ host }) => isNode(host));
     const members = facts.hosts.filter(({ host }) => inventoryMembers(inventory).includes(host));
     const containerd = running(nodes, "containerd")
-        .filter(({ version }) => Math.abs(minorDistance(version, facts.to.containerd)) > 1)
+        .filter(({ version }) => skipsContainerd(version, facts.to.containerd))
         .map(
             ({ text }) =>
                 `containerd ${facts.to.containerd} skips a minor version (${text}): ${skipAdvice(facts, "containerd")}`,
