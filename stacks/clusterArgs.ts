@@ -3,6 +3,7 @@ import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { ClusterConfigInput } from "../model/clusterConfig";
 import { clusterWarnings } from "../model/clusterWarnings";
 import { isInService } from "../model/hosts";
+import { securityWarnings } from "../steps/artifacts/securityFixes";
 import { formedCluster } from "../steps/machines";
 import { requireCliLogin } from "./cliLogin";
 import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
@@ -31,7 +32,8 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
     if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun())
         await requireCliLogin({ ssh: config.ssh, hosts: config.hosts.filter(isInService) }, agent);
-    for (const { path, message } of clusterWarnings(config)) await pulumi.log.warn(`${path}: ${message}`);
+    for (const { path, message } of [...clusterWarnings(config), ...securityWarnings(config)])
+        await pulumi.log.warn(`${path}: ${message}`);
     const notice = stagingNotice(config, recorded);
     if (notice !== undefined) await pulumi.log.warn(notice);
     for (const line of serviceNotices(config, recorded)) await pulumi.log.warn(line);

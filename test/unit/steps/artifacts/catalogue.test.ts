@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { images, programs, releaseDownloads } from "../../../../steps/artifacts/catalogue";
+import { completeVersions, images, programs, releaseDownloads } from "../../../../steps/artifacts/catalogue";
 import releases from "../../../../steps/artifacts/releases.json";
 import { configWith } from "../../model/sampleConfig";
 
@@ -14,6 +14,10 @@ describe("the table of releases", () => {
             assert.equal(new Set(sums).size, sums.length, "two releases cannot have the same checksum");
         });
     }
+
+    it("has every checksum and digest of an etcd 3.7", () => {
+        assert.ok(completeVersions("etcd").includes("v3.7.0"));
+    });
 
     it("has kubeadm, kubelet and kubectl in the same versions", () => {
         assert.deepEqual(Object.keys(releases.kubelet), Object.keys(releases.kubeadm));
