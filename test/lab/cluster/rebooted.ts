@@ -42,8 +42,9 @@ export function rebooted(lab: ClusterLab, rate: number): void {
 
     it("has no drift after the reboot, which has recorded Events on the nodes", async () => {
         await noDrift(lab);
-        const events = await lab.kubectl("get", "events", "--field-selector", "source=quorate,involvedObject.name=w1");
-        for (const reason of ["MaintenanceStarted", "MaintenanceFinished"])
-            assert.match(events.stdout, new RegExp(`${reason} .*quorate reboot`), events.stderr);
+        const selector = "--field-selector=source=quorate,involvedObject.name=w1";
+        const events = await kubectlOk(lab, "get", "events", selector, "--sort-by=.firstTimestamp");
+        const reasons = [...events.matchAll(/(Maintenance\w+) .*quorate reboot/g)].map(([, reason]) => reason);
+        assert.deepEqual(reasons.slice(-2), ["MaintenanceStarted", "MaintenanceFinished"], events);
     });
 }
