@@ -1,20 +1,17 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { conclude, type Counts } from "./runner/counts";
-import { fileByFile } from "./runner/fileByFile";
 import { handleInterrupts, mocha, runScript } from "./runner/programs";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
 const FOLDER = "test/lab/long";
 const ENDING = ".test.ts";
-/** Names all of test/integration, which needs no lab. */
-const INTEGRATION = "integration";
 
 /** The tests that `npm run test:long` can run, by name: those that take too long for `npm test` and `npm run test:lab`. */
 function available(): string[] {
     const folder = path.resolve(__dirname, "..", FOLDER);
     const files = existsSync(folder) ? readdirSync(folder) : [];
-    return [...files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length)), INTEGRATION];
+    return files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length));
 }
 
 /** The names that were asked for. Ends this process with 2, and a list of all, when there is none or an unknown one. */
@@ -36,10 +33,11 @@ async function longTest(name: string, grep: readonly string[]): Promise<Counts> 
 async function main(): Promise<void> {
     const words = process.argv.slice(2);
     const grep = words.slice(0, -1).includes("--grep") ? words.splice(words.indexOf("--grep"), 2) : [];
-    const tests = asked(words).map((name): Step => {
-        if (name === INTEGRATION) return { title: name, run: () => fileByFile(INTEGRATION) };
-        return { title: name, missing: missingForLab, run: () => longTest(name, grep) };
-    });
+    const tests = asked(words).map((name): Step => ({
+        title: name,
+        missing: missingForLab,
+        run: () => longTest(name, grep),
+    }));
     const build: Step = { title: "build", run: (title) => runScript("build", title) };
     process.exitCode = conclude(await performAll([build, ...tests]));
 }

@@ -52,7 +52,7 @@ function stepsOf(parts: ReadonlySet<Part>): readonly Step[] {
         }),
         ...step(QUICK),
         ...step(SLOW),
-        ...step(["lab"], { missing: missingForLab }),
+        ...step(["lab"], { missing: missingForLab, isRequired: true }),
     ];
 }
 

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { missingForLab } from "../runner/steps";
 import { TYPESCRIPT } from "../runner/typescript";
 
 const checkout = path.resolve(__dirname, "../..");
@@ -106,9 +107,28 @@ describe("the runner behind npm test", function () {
         ] as const) {
             it(`runs what QUORATE_TEST=${selection} selects`, () => {
                 const { status, lines } = run('it("good", () => {});', selection);
-                assert.deepEqual([status, steps(lines)], [0, expected]);
+                assert.deepEqual([status, steps(lines)], [missingForLab() === undefined ? 0 : 1, expected]);
             });
         }
+
+        it("fails when the lab skips its tests", () => {
+            write("lab/sample.test.ts", 'before(function () { this.skip(); }); it("reboots", () => {});');
+            const { status, lines } = run("", "lab");
+            assert.equal(status, 1);
+            assert.match(lines.at(-2) ?? "", /^failed: lab: was skipped/);
+        });
+
+        it("fails on a machine that cannot run the lab, but only if the lab is selected", () => {
+            writeFileSync(path.join(folder, "user.cjs"), "process.getuid = () => 1000;");
+            const user = { NODE_OPTIONS: `--require ${path.join(folder, "user.cjs")}` };
+            const { status, lines } = run('it("good", () => {});', "lab", user);
+            assert.equal(status, 1);
+            assert.match(
+                lines.slice(-3).join("\n"),
+                /^skipped: lab: the lab's hosts need .*\nfailed: lab: was skipped/,
+            );
+            assert.equal(run('it("good", () => {});', "unit", user).status, 0);
+        });
 
         it("runs contract test files concurrently", () => {
             const meets = (own: string, other: string) => `const fs = require("node:fs");
@@ -172,7 +192,7 @@ describe("the runner behind npm test", function () {
             for (const words of [[], ["first", "third"]]) {
                 const { status, stderr } = start(["test/long.ts", ...words]);
                 assert.equal(status, 2);
-                assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second, integration$/m);
+                assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second$/m);
             }
         });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { cisBenchmark } from "./cluster/cis";
 import { created } from "./cluster/created";
+import { passesDrill } from "./cluster/drilled";
 import { hardened } from "./cluster/hardened";
 import { rebooted } from "./cluster/rebooted";
 import { renewed } from "./cluster/renewed";
@@ -35,5 +36,6 @@ describe("a cluster on the lab", function () {
     describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
     describe("when its certificates are renewed", () => renewed(lab, RATE.light));
     describe("when it is upgraded", () => upgraded(lab, RATE.light));
+    describe("when a drill injects a fault", () => passesDrill(lab, "api-server-hung"));
     describe("when it is restored from a snapshot", () => restored(lab));
 });

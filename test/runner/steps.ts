@@ -6,6 +6,8 @@ export interface Step {
     readonly title: string;
     /** Why the step cannot run here; undefined when it can. */
     readonly missing?: () => string | undefined;
+    /** The step fails if it is skipped, or any of its tests. */
+    readonly isRequired?: boolean;
     readonly run: (title: string) => Promise<Counts>;
 }
 
@@ -25,15 +27,21 @@ export async function performAll(steps: readonly Step[]): Promise<Counts[]> {
     return results;
 }
 
-async function perform({ title, missing, run }: Step): Promise<Counts> {
+function withSkipsFailed({ title, isRequired = false }: Step, counts: Counts): Counts {
+    if (!isRequired || counts.skipped.length === 0) return counts;
+    return { ...counts, failed: [...counts.failed, `${title}: was skipped, in whole or in part; the reason is above`] };
+}
+
+async function perform(step: Step): Promise<Counts> {
+    const { title, missing, run } = step;
     const reason = missing?.();
     if (reason !== undefined) {
         console.log(`\n== ${title}: skipped: ${reason}`);
-        return { passed: 0, failed: [], skipped: [`${title}: ${reason}`] };
+        return withSkipsFailed(step, { passed: 0, failed: [], skipped: [`${title}: ${reason}`] });
     }
     console.log(`\n== ${title}`);
     const started = Date.now();
-    const counts = await run(title);
+    const counts = withSkipsFailed(step, await run(title));
     const verdict = counts.failed.length === 0 ? "ok" : `${counts.failed.length} failed`;
     console.log(`== ${title}: ${verdict}, ${((Date.now() - started) / 1000).toFixed(1)} s`);
     return counts;

@@ -24,6 +24,19 @@ export async function drilled(lab: ClusterLab, expected: number, ...words: reado
     return report.drills;
 }
 
+/** A skipped drill also exits with 0, so this checks the verdict. */
+export function passesDrill(lab: ClusterLab, name: string): void {
+    it(`passes ${name}, and is healthy afterwards`, async () => {
+        await healthy(lab);
+        const drills = await drilled(lab, 0, name);
+        assert.deepEqual(
+            drills.map((drill) => [drill.name, drill.verdict]),
+            [[name, "passed"]],
+        );
+        await healthy(lab);
+    });
+}
+
 /** @param skipped the drills that the topology cannot have */
 export function passesAllDrills(lab: ClusterLab, repeat: number, skipped: readonly string[]): void {
     it(`passes all drills ${repeat === 1 ? "once" : `${repeat} times in a row`}, and is healthy afterwards`, async () => {
