@@ -7,6 +7,7 @@ import {
     kubeletSchema,
     schedulerSchema,
 } from "./cluster/controlPlane";
+import { containerdSchema } from "./cluster/containerd";
 import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
 import { healthChecksSchema } from "./cluster/healthChecks";
@@ -69,6 +70,10 @@ const fields = z.strictObject({
         .meta({ description: "kube-controller-manager on every control plane.", later: "yes" }),
     scheduler: schedulerSchema.optional().meta({ description: "kube-scheduler on every control plane.", later: "yes" }),
     kubelet: kubeletSchema.prefault({}).meta({ description: "kubelet on every node." }),
+    containerd: containerdSchema.optional().meta({
+        description: "containerd on every node. A change restarts it on one node at a time; containers keep running.",
+        later: "yes",
+    }),
     security: securitySchema
         .optional()
         .meta({ description: "Hardening, on by default for a new cluster.", later: "yes" }),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { containerdSchema } from "./cluster/containerd";
 import { kubeletFieldsSchema } from "./cluster/extraSettings";
 import { nameSchema } from "./fields";
 import { labelKeySchema, labelValueSchema } from "./labels";
@@ -41,7 +42,7 @@ const taintSchema = z.strictObject({
     }),
 });
 
-/** Workers that share labels, taints and kubelet settings. */
+/** Workers that share labels, taints, and settings of kubelet and containerd. */
 export const poolSchema = z.strictObject({
     name: nameSchema.meta({
         description: "Name of the pool. Its nodes have it in the label `quorate.dev/pool`.",
@@ -61,6 +62,10 @@ export const poolSchema = z.strictObject({
         description:
             "Like `kubelet.extraConfig`, for the pool's nodes. A field here replaces the same field there. " +
             "A staged field drains only this pool.",
+        later: "yes",
+    }),
+    containerd: containerdSchema.optional().meta({
+        description: "Like `containerd`, for the pool's nodes. An entry here replaces the one of the same name there.",
         later: "yes",
     }),
 });

@@ -94,7 +94,7 @@ export class HaCluster extends pulumi.ComponentResource {
         // the endpoint.
         const afterJoined = balancerHosts(config).some((host) => serves(host) || isNode(host));
         const told = kubeletsInTurn(
-            { config, access, first, joining, admitted, runtimes: this.runtimes(args, hosts) },
+            { config, access, first, joining, admitted, runtimes: this.runtimes(args, hosts, admitted) },
             below,
         );
         const localBalancers = new LocalBalancers(
@@ -276,11 +276,16 @@ export class HaCluster extends pulumi.ComponentResource {
         return new Etcd(`${name}-etcd`, { config, access, identity, joining, prepared }, { parent: this }).members;
     }
 
+    /** containerd restarts on one running node at a time, on workers first. Downloads, pulls and new nodes are parallel. */
     private runtimes(
-        { config, access, registryPasswords }: HaClusterArgs,
+        { config, access, registryPasswords, joining }: HaClusterArgs,
         hosts: ReadonlyMap<string, Host>,
+        admitted: pulumi.Resource,
     ): ReadonlyMap<string, pulumi.Resource> {
-        const nodes = nodesInService(config);
+        const nodes = [...nodesInService(config)].sort(
+            (a, b) => Number(b.role === "worker") - Number(a.role === "worker"),
+        );
+        let last = admitted;
         return new Map(
             nodes.map((host) => {
                 const prepared = hosts.get(host.name);
@@ -289,11 +294,13 @@ export class HaCluster extends pulumi.ComponentResource {
                     { host, access, config },
                     { parent: this, ...(prepared && { dependsOn: prepared.prepared }) },
                 );
+                const runs = !joining.has(host.name);
                 const runtime = new ContainerRuntime(
                     `${host.name}-runtime`,
-                    { host, access, config, registryPasswords },
+                    { host, access, config, registryPasswords, after: runs ? [last] : [] },
                     { parent: this, dependsOn: artifacts },
                 );
+                if (runs) last = runtime.configured;
                 return [host.name, runtime.ready];
             }),
         );

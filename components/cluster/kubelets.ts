@@ -38,7 +38,8 @@ export function kubeletsInTurn(args: KubeletsArgs, options: pulumi.CustomResourc
     );
     const others = nodesInService(config).filter(({ name }) => name !== first.name);
     const steps = new Map<string, pulumi.Resource>();
-    let last = admitted;
+    // No kubelet restarts while containerd does on another node.
+    let last = [admitted, ...[...runtimes].flatMap(([name, runtime]) => (joining.has(name) ? [] : [runtime]))];
     for (const host of [...others, first]) {
         const runs = !joining.has(host.name);
         const step = hostCommand(
@@ -46,13 +47,13 @@ export function kubeletsInTurn(args: KubeletsArgs, options: pulumi.CustomResourc
             { host, access, script: renderKubelet(config, host) },
             {
                 ...options,
-                dependsOn: [runtimes.get(host.name), ...(runs ? [last, ...approvers] : [])].filter(
+                dependsOn: [runtimes.get(host.name), ...(runs ? [...last, ...approvers] : [])].filter(
                     (before) => before !== undefined,
                 ),
             },
         );
         steps.set(host.name, step);
-        if (runs) last = step;
+        if (runs) last = [step];
     }
     return steps;
 }

@@ -62,11 +62,14 @@ export class LocalBalancers {
     }
 
     /**
-     * Gives all other nodes theirs, which hear of new control planes when these are there.
+     * Gives all other nodes theirs, one at a time. They hear of new control planes when these are there.
      * @param members every control plane, finished
      */
     ofOthers(members: readonly pulumi.Resource[]): readonly pulumi.Resource[] {
-        return this.running().map((host) => this.balancer(host, [this.args.admitted, ...members]));
+        return this.running().reduce<pulumi.Resource[]>((done, host) => {
+            const before = done.length === 0 ? [this.args.admitted, ...members] : done.slice(-1);
+            return [...done, this.balancer(host, before)];
+        }, []);
     }
 
     /**

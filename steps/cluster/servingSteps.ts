@@ -8,7 +8,7 @@ import {
 } from "../../model/clusterConfig";
 import { renderEtcdInstall, renderInstall } from "../release/installScript";
 import { effectiveRegistries, renderRegistries } from "../containerRuntime/registries";
-import { renderRuntime } from "../containerRuntime/runtimeScript";
+import { renderImages, renderRuntime } from "../containerRuntime/runtimeScript";
 import {
     renderFinalize,
     renderFound,
@@ -43,6 +43,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
         renderInstall("control-plane", config),
         ...(effectiveRegistries(config).length > 0 ? [renderRegistries(config)] : []),
         renderRuntime("control-plane", config),
+        renderImages("control-plane", config),
         renderPki(config, first),
         ...(config.endpoint.kind === "pound"
             ? [renderMakeCertificates(config, kubeconfigEdition), renderTakeCertificates(config)]
@@ -56,8 +57,9 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
     ];
     // A kubelet that restarts during a drain would be in the way, too.
     const pools = config.pools.flatMap(({ kubelet }) => kubelet ?? []);
+    const runtimes = config.pools.flatMap(({ containerd }) => containerd ?? []);
     return createHash("sha256")
-        .update(JSON.stringify([steps, pools]))
+        .update(JSON.stringify([steps, pools, runtimes]))
         .digest("hex")
         .slice(0, 16);
 }

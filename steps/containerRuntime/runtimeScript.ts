@@ -1,40 +1,45 @@
 import { optionalAddons } from "../../model/cluster/security";
-import { type ClusterConfig, balancerHosts } from "../../model/clusterConfig";
+import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
 import { type PinnedImage, pinnedImages } from "../artifacts/digests";
+import { RESTART_GATE } from "../cluster/restartGate";
 import { type HostScript, loadScript } from "../hostScript";
 import { POD_NETWORK_UNITS, podNetworkFiles } from "../network/podNetworkFiles";
 import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { proxyDropIn, proxyDropInPath, proxyEnvironment } from "../proxy";
 import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig } from "./containerdConfig";
+import { dropIns } from "./dropIns";
 import { effectiveRegistries, REMOVE_REGISTRIES } from "./registries";
 import { shutdownDelay } from "./shutdownDelay";
 
-/** The step that configures and starts containerd and brings the images of this role, and those of the bundle that are named. */
-export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript {
-    const { artifacts, kubelet, network, versions } = config;
+/**
+ * The step that configures and starts containerd. It may restart containerd, so running nodes get it one at a time.
+ * @param pool of a worker
+ */
+export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: PoolConfig): HostScript {
+    const { registries = [], kubelet, network, versions } = config;
     const proxy = proxyEnvironment(config);
     const balancers = balancerHosts(config);
     // The step of a balancer on the same host brings the same file.
     const rules = balancers.some((host) => host.role === role) ? balancingNodeRules : nodeRules;
-    const own = artifacts.source === "bundle" ? artifacts.images : [];
+    const extra = dropIns(config.containerd, pool?.containerd);
     return {
         step: "container-runtime",
         hasBaseline: true,
         settings: {
-            bundle: artifacts.source === "bundle" ? artifacts.directory : "",
-            images: [...ofNode(role, config), ...own].map(imageLine),
-            optional_images: optionalImages(config),
-            registry: artifacts.source === "mirror" ? artifacts.imageRegistry : "",
+            ...extra.settings,
             ...REMOVE_REGISTRIES.settings,
             has_registries: effectiveRegistries(config).length > 0,
+            // A mirror's images are pinned, so containerd need not know it before its next start.
+            loads_registries: registries.length > 0,
             proxy,
             proxy_file: proxyDropInPath("containerd.service"),
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.
             release: releaseLines(declaredRelease(config)),
             units: network.mode === "none" ? [] : POD_NETWORK_UNITS,
         },
+        prelude: RESTART_GATE + loadScript(__dirname, "beforeRuntime.sh"),
         files: [
             {
                 path: "/etc/containerd/config.toml",
@@ -42,6 +47,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
                 content: renderContainerdConfig(pauseImage(versions)),
                 isVersioned: true,
             },
+            ...extra.files,
             { path: "/etc/systemd/system/containerd.service", mode: "0644", content: CONTAINERD_UNIT },
             { path: "/etc/systemd/system/kubelet.service", mode: "0600", content: KUBELET_UNIT },
             { path: "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", mode: "0600", content: KUBELET_DROP_IN },
@@ -51,6 +57,23 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig): HostScript
             ...packetFilterFiles(rules(balancers)),
         ],
         body: packetFilterBody() + REMOVE_REGISTRIES.body + loadScript(__dirname, "runtime.sh"),
+    };
+}
+
+/** The step that brings the images of this role, and those of the bundle that are named. It restarts nothing. */
+export function renderImages(role: NodeRole, config: ClusterConfig): HostScript {
+    const { artifacts } = config;
+    const own = artifacts.source === "bundle" ? artifacts.images : [];
+    return {
+        step: "images",
+        settings: {
+            bundle: artifacts.source === "bundle" ? artifacts.directory : "",
+            images: [...ofNode(role, config), ...own].map(imageLine),
+            optional_images: optionalImages(config),
+            registry: artifacts.source === "mirror" ? artifacts.imageRegistry : "",
+            hosts_directory: REMOVE_REGISTRIES.settings.hosts_directory,
+        },
+        body: loadScript(__dirname, "images.sh"),
     };
 }
 

@@ -1,4 +1,4 @@
-# Has the kubelet of a node dial another server; its certificates and its containers stay. Needs steps.sh.
+# Has the kubelet of a node dial another server; its certificates and its containers stay. Needs steps.sh and restartGate.sh.
 kubeconfig=/etc/kubernetes/kubelet.conf
 is_well() { curl --fail --silent --show-error --max-time 2 http://127.0.0.1:10248/healthz; }
 
@@ -21,6 +21,7 @@ dial() { # dial SERVER [NAME]
     local staged
     wait_for 120 "the API to be ready at $1" api_answers "$@"
     if [ "$(told "$@")" != "$(<"$kubeconfig")" ]; then
+        keep_previous kubelet.service "$kubeconfig"
         staged=$(staged_beside "$kubeconfig")
         (umask 077; told "$@" >"$staged")
         sync -d "$staged"
@@ -28,9 +29,8 @@ dial() { # dial SERVER [NAME]
         mv -f "$staged" "$kubeconfig"
     fi
     # One that somebody has stopped reads it when it is started.
-    if is_changed "$kubeconfig" && limited 60 systemctl is-active --quiet kubelet.service; then
-        changed "kubelet.service restart"
-        limited 180 systemctl restart kubelet.service
-        wait_for 60 "kubelet to be healthy" is_well
+    if is_changed "$kubeconfig" && was_running kubelet.service; then
+        restart_safely kubelet.service is_well
     fi
+    drop_previous
 }

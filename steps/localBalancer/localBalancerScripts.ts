@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { RESTART_GATE } from "../cluster/restartGate";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
@@ -42,6 +43,7 @@ export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): Ho
             admin_socket: LOCAL_ADMIN_SOCKET,
             end_sessions: LOCAL_END_SESSIONS,
         },
+        prelude: `${RESTART_GATE}keep_previous "$unit" "/etc/systemd/system/$unit" "$rendered" "$config" "$end_sessions"`,
         files: [
             endSessionsFile(LOCAL_END_SESSIONS),
             { path: RENDERED, mode: "0644", content: renderLocalBalancerConfig(host, config) },
@@ -57,7 +59,7 @@ export function renderKubeletServer(config: ClusterConfig): HostScript {
     return {
         step: "kubelet-server",
         settings: { former: FORMER, server, server_name: name },
-        body: scripts("dial.sh", "kubeletServer.sh"),
+        body: RESTART_GATE + scripts("dial.sh", "kubeletServer.sh"),
     };
 }
 
@@ -67,7 +69,7 @@ export function renderEndLocalBalancer(config: ClusterConfig): HostScript {
     return {
         step: "end-local-balancer",
         settings: { former: FORMER, server, unit_file: UNIT_PATH, config: LOCAL_BALANCER_CONFIG, rendered: RENDERED },
-        body: scripts("dial.sh", "endLocalBalancer.sh"),
+        body: RESTART_GATE + scripts("dial.sh", "endLocalBalancer.sh"),
     };
 }
 

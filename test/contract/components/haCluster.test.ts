@@ -51,7 +51,7 @@ describe("the resources of a cluster", () => {
             },
         );
         assert.equal(program.ofType(LOCAL).length, 9 + 2);
-        assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 * 4 + 2 + 3 * 6 + 8);
+        assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 * 5 + 2 + 3 * 6 + 8);
     });
 
     it("all belong to the cluster, through components of ours", () => {

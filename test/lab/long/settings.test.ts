@@ -130,6 +130,24 @@ describe("a cluster with extra settings", function () {
         assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
     });
 
+    it("gives containerd a runtime one node at a time, rolls back a wrong drop-in, and fails no request", async () => {
+        const containerd = { runtimes: { second: {} }, defaultRuntime: "second" };
+        lab.configure((cluster) => ({ ...cluster, containerd }));
+        await whileProbing(lab, "new runtime", async () => void (await applied(lab)), LOAD);
+        assert.match(await lab.on("cp3", "containerd config dump"), /default_runtime_name = 'second'/);
+        const others = () => Promise.all(["w2", "cp1"].map((host) => lab.on(host, "pgrep -x containerd")));
+        const before = await others();
+        const wrong = "[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir = '/etc/cni/none'\n";
+        const said = await refused("wrong drop-in", (cluster) => ({
+            ...cluster,
+            containerd: { ...containerd, dropIns: { wrong } },
+        }));
+        assert.match(said, /w1: containerd.service did not work .* rolled back.*not Ready/);
+        assert.deepEqual(await others(), before);
+        await applied(lab);
+        await healthy(lab);
+    });
+
     it("serves an Ingress with its Secret's certificate, and replaces a client's X-Forwarded-For", async () => {
         const [cert, key] = ["tls.crt", "tls.key"].map((name) => path.join(lab.state, name));
         const subject = ["-subj", `/CN=${applicationHost}`, "-addext", `subjectAltName=DNS:${applicationHost}`];

@@ -16,7 +16,8 @@ const keys = stringKeys(clusterSchema);
  * CAs, CEL expressions and extra settings are validated as a whole and written to files, which the structure shows. What reaches a step's settings
  * is checked for every key.
  */
-const ONLY_IN_FILES = /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig)\.|^pools\.\[\]\.kubelet\./;
+const ONLY_IN_FILES =
+    /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
 

@@ -13,7 +13,7 @@ import { renderInstall } from "../../../steps/release/installScript";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify } from "../../../steps/cluster/verifyScript";
-import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
+import { renderImages, renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import {
     renderFound,
     renderInitialise,
@@ -81,7 +81,8 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     ...onEachRole("acceptance", (host, config) => renderAccept(host, config, { founding: "0a" })),
     ...onEachRole("preparation", renderPrepare),
     artifacts: (config) => renderInstall("control-plane", config),
-    runtime: (config) => renderRuntime("control-plane", config),
+    runtime: (config) => renderRuntime("control-plane", config, config.pools[0]),
+    images: (config) => renderImages("control-plane", config),
     balancer: (config) => onRole(config, "load-balancer", (host) => renderLoadBalancer(host, config)),
     "balancer with Pound": firstAs("control-plane", (_, config) =>
         onRole(config, "load-balancer", (host) => renderLoadBalancer(host, withPound(config))),

@@ -51,6 +51,10 @@ const STORES: readonly Stores[] = [
 
 const EXTRAS = { extraArgs: { "log-level": "info" }, featureGates: { Gate: true }, files: { "a.txt": "text" } };
 
+const CONTAINERD = { runtimes: { kata: { sandboxer: "shim" } }, dropIns: { own: "[debug]" } };
+/** Not where runtimes are tried: the same name in both adds a check of the runtime's binaries. */
+const DEFAULT_RUNTIME = { containerd: { defaultRuntime: "kata" } };
+
 /** One for each source of artifacts. */
 const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index) => {
     const { hosts, ...sample } = sampleInput();
@@ -81,6 +85,8 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                 labels: { "example.org/purpose": "gpu" },
                 taints: [{ key: "example.org/gpu", value: "l4", effect: "NoSchedule" }],
                 kubelet: { cpuManagerPolicy: "static" },
+                ...(index === 0 && { containerd: CONTAINERD }),
+                ...(index === 2 && DEFAULT_RUNTIME),
             },
         ],
         ssh: { user: "deploy", proxy: { host: "bastion.example.org", user: "jump", hostKey: HOST_KEY } },
@@ -125,7 +131,8 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         scheduler: EXTRAS,
         etcd: EXTRAS,
         // Not where a pool's fields are tried: the same name in both is one field.
-        ...(index === 1 && { kubelet: { extraConfig: { topologyManagerPolicy: "none" } } }),
+        ...(index === 1 && { kubelet: { extraConfig: { topologyManagerPolicy: "none" } }, containerd: CONTAINERD }),
+        ...(index === 2 && DEFAULT_RUNTIME),
         security: { preset: "hardened", podSecurity: "restricted" },
         leaderElection: { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s" },
         artifacts,

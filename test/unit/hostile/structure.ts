@@ -12,6 +12,8 @@ const OTHERS_IN_UNIT = /[^"'`#\\{}[\]%$;]/g;
 /** A health check's expression may be any text, as long as it is one JSON string. */
 const EXPRESSION = /"expression": ?"(\\.|[^"\\\n])*"/g;
 
+const TOML_STRING = /"(\\.|[^"\\\p{Cc}]|[\x80-\x9f])*"/gu;
+
 const known = new Map<string, string>();
 
 /**
@@ -33,6 +35,8 @@ export function structureOf({ step, settings = {}, files = [] }: HostScript): re
             if (/\/ca-[a-z0-9-]+\.crt$/.test(file.path)) return `a CA: ${file.content.replace(CERTIFICATE, "")}`;
             // Its content is the operator's own.
             if (file.path.includes("/quorate/files/")) return "an extra file";
+            if (file.path.includes("/50-quorate-")) return "a drop-in";
+            if (file.path.includes("/40-quorate-")) return linesOf(file.content.replace(TOML_STRING, "text")).join();
             const key = `${file.path}\n${file.content}`;
             const structure =
                 known.get(key) ??

@@ -119,13 +119,8 @@ describe("containerd's proxy", () => {
 
     beforeEach(() => {
         host().fake("systemctl");
-        // It knows the images that were given a name.
-        host().write("/images", "NAME TYPE DIGEST\n");
-        const images = `"${host().at("/images")}"`;
-        host().fake(
-            "ctr",
-            `case "$*" in *" ls "*) cat ${images} ;; *" tag "*) echo "\${@: -1} index \${6#*@}" >>${images} ;; esac`,
-        );
+        host().fake("containerd");
+        host().fake("ctr", "echo io.containerd.grpc.v1 cri - ok");
         runtime();
     });
 

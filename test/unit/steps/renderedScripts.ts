@@ -10,7 +10,7 @@ import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
 import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
-import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
+import { renderImages, renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import {
     renderFinalize,
     renderFound,
@@ -96,7 +96,7 @@ export function steps(): readonly HostScript[] {
         renderInstall("worker", bundle),
         renderRuntime("control-plane", config),
         renderRegistries(config),
-        renderRuntime("worker", bundle),
+        renderImages("worker", bundle),
         renderLoadBalancer(lb1, config),
         renderLoadBalancer(lb1, pound),
         renderMakeCertificates(pound, 0),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { pauseImage } from "../../../../steps/artifacts/catalogue";
 import { renderContainerdConfig } from "../../../../steps/containerRuntime/containerdConfig";
-import { renderRuntime } from "../../../../steps/containerRuntime/runtimeScript";
+import { renderImages, renderRuntime } from "../../../../steps/containerRuntime/runtimeScript";
 import { configWith, withExternalEtcd } from "../../model/sampleConfig";
 
 const paths = (mode: "host-gw" | "none") =>
@@ -30,7 +30,7 @@ describe("containerd's configuration", () => {
 describe("the runtime step", () => {
     it("brings the images of the node's role", () => {
         const names = (role: "control-plane" | "worker", config = configWith()) => {
-            const wanted = renderRuntime(role, config).settings?.["images"];
+            const wanted = renderImages(role, config).settings?.["images"];
             assert.ok(Array.isArray(wanted));
             return wanted.map((item) => String(item).split(" ")[0]);
         };
@@ -94,14 +94,14 @@ describe("the runtime step", () => {
         };
         const config = configWith((input) => (input.artifacts = artifacts));
         for (const role of ["control-plane", "worker"] as const) {
-            const wanted = renderRuntime(role, config).settings?.["images"];
+            const wanted = renderImages(role, config).settings?.["images"];
             assert.ok(Array.isArray(wanted) && wanted.includes("shop registry.example/shop:1.4.2"), String(wanted));
         }
     });
 
     it("takes images from the bundle, from the mirror, or from where they are made", () => {
         const from = (artifacts: Parameters<typeof configWith>[0]) =>
-            renderRuntime("worker", configWith(artifacts)).settings;
+            renderImages("worker", configWith(artifacts)).settings;
         const bundle = from(
             (input) => (input.artifacts = { source: "bundle", directory: "/b", sha256sums: "a".repeat(64) }),
         );

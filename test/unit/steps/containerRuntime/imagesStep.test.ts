@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { renderRuntime } from "../../../../steps/containerRuntime/runtimeScript";
+import { renderImages } from "../../../../steps/containerRuntime/runtimeScript";
 import type { HostScript } from "../../../../steps/hostScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
@@ -8,12 +8,12 @@ const PROXY = "registry.k8s.io/kube-proxy:v1.36.3";
 const DIGEST = `sha256:${"a".repeat(64)}`;
 const OTHER = `sha256:${"b".repeat(64)}`;
 
-/** The part of the runtime's step that brings images. */
+/** The step with other settings. */
 function step(settings: HostScript["settings"]): Partial<HostScript> {
-    const { body } = renderRuntime("worker", configWith());
+    const { body } = renderImages("worker", configWith());
     return {
         settings: { hosts_directory: "/certs.d", bundle: "", registry: "", optional_images: [], ...settings },
-        body: body.slice(body.indexOf("# has_image")),
+        body,
     };
 }
 

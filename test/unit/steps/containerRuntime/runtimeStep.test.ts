@@ -8,8 +8,7 @@ import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 
 const CNI = "/usr/local/lib/quorate/cni";
-const whole = withoutPacketFilter(renderRuntime("worker", configWith()));
-const step: HostScript = { ...whole, settings: { ...whole.settings, images: [] } };
+const step = withoutPacketFilter(renderRuntime("worker", configWith()));
 /** The same with another line in each of its files. */
 const later: HostScript = {
     ...step,
@@ -25,7 +24,8 @@ describe("the step of the container runtime", () => {
             "quorate-cni.service": [CNI],
             "systemd-logind.service": ["/etc/systemd/logind.conf.d/"],
         });
-        host().fake("ctr");
+        host().fake("containerd");
+        host().fake("ctr", "echo io.containerd.grpc.v1 cri - ok");
         host().write("/run/flannel/subnet.env", "FLANNEL_SUBNET=10.244.3.1/24\nFLANNEL_MTU=1450\n");
     });
 

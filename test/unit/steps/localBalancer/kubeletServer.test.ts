@@ -52,6 +52,7 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
     beforeEach(() => {
         fakeSystemd(host(), { [UNIT]: [KUBECONFIG] });
         host().fake("curl");
+        host().fake("kubectl", "exit 1");
         host().write(KUBECONFIG, BEFORE, 0o600);
         assert.equal(host().run(`systemctl start ${UNIT}`).code, 0);
     });

@@ -83,6 +83,18 @@ describe("the step of a node's own load balancer", () => {
         assert.equal(loaded(host(), UNIT), before);
     });
 
+    it("rolls back a unit that does not start", () => {
+        const right = step();
+        host().changes(right);
+        const path = `/etc/systemd/system/${UNIT}`;
+        const before = host().read(path);
+        host().fake("journalctl", "echo '[ALERT] no such option'");
+        host().fake("systemctl", `[ "$1" != restart ] || ! grep -q wrong ${host().at(path)}`);
+        const files = right.files.map((file) => (file.path === path ? { ...file, content: "wrong" } : file));
+        assert.match(host().step({ ...right, files }).stderr, /so it was rolled back.*no such option/);
+        assert.equal(host().read(path), before);
+    });
+
     it("ends alike when it is killed at any line of its first run, and the host boots @simulation", () => {
         assertSameEndWhenKilled(host(), step(), { between: reboot });
     }).timeout(KILL_TIMEOUT_MS);

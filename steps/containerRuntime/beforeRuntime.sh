@@ -1,0 +1,10 @@
+# Runs before containerd's files are replaced. Needs steps.sh and restartGate.sh.
+for binary in "${default_binaries[@]}"; do
+    type -P -- "$binary" >/dev/null ||
+        refuse "the default runtime needs $binary, without which no pod would start; install it, or remove containerd.defaultRuntime"
+done
+
+present_drop_ins=()
+for file in /etc/containerd/conf.d/[45]0-quorate-*.toml; do [ ! -e "$file" ] || present_drop_ins+=("$file"); done
+keep_previous containerd.service /etc/containerd/{config.toml,conf.d/10-host.toml} /etc/systemd/system/containerd.service \
+    "$proxy_file" "${present_drop_ins[@]}" "${drop_ins[@]}"

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { RECORDED, record, settledCluster, usual } from "./support/recordedCluster";
+
+describe("steps that may restart a service of a node", () => {
+    it("run on one running node at a time: containerd, workers first, and then kubelet", async () => {
+        const { program } = await settledCluster();
+        let previous = "sample-turn";
+        for (const name of ["w1", "w2", "w3", "cp1", "cp2", "cp3"]) {
+            assert.deepEqual(program.get(`${name}-runtime`).dependsOn, [previous]);
+            previous = `${name}-runtime`;
+            assert.deepEqual(program.get(`${name}-runtime-images`).dependsOn, [previous]);
+            assert.ok(program.inTurn("cp3-runtime", `${name}-kubelet`), name);
+        }
+    });
+
+    it("wait for no other node during creation", async () => {
+        const { program } = await usual();
+        for (const name of ["w2", "cp2"]) assert.deepEqual(program.get(`${name}-runtime`).dependsOn, []);
+    });
+
+    it("include the node-local load balancers", async () => {
+        const settled = { joining: [], recorded: RECORDED };
+        const { program } = await record((input) => (input.endpoint.localBalancer = true), settled);
+        assert.ok(program.get("w2-local-balancer").dependsOn.includes("w1-local-balancer"));
+    });
+});
