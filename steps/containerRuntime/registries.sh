@@ -1,10 +1,10 @@
-# Writes the registries' files from standard input. Needs steps.sh and removeRegistries.sh.
+# Writes the registries' files from standard input; runtime.sh restarts containerd for the first entry. Needs steps.sh and removeRegistries.sh.
 config=/etc/containerd/conf.d/20-registries.toml
 
 # containerd refuses to load its CRI plugin with both `mirrors` and `config_path`.
-conflict=$(grep -sHE '^[^#]*(registry\.mirrors|config_path *=)' /etc/containerd/conf.d/*.toml | grep -v "${hosts_directory}[\"']") || :
+conflict=$(grep -sHE '^[^#]*(registry\.mirrors|\bconfig_path *=)' /etc/containerd/conf.d/*.toml | grep -v "${hosts_directory}[\"']") || :
 if [ -n "$conflict" ]; then
-    [ "$may_restart" = false ] || refuse "${conflict%%:*} configures registries, too; move its settings to \`registries\`, and delete it"
+    [ "$is_configured" = false ] || refuse "${conflict%%:*} configures registries, too; move its settings to \`registries\`, and delete it"
 else
     put_file 0644 "$config" <<CONF
 version = 3
@@ -16,13 +16,14 @@ fi
 
 kept=()
 while read -r file content; do
-    base64 -d <<<"$content" | put_file 0600 "$hosts_directory/$file"
     kept+=("$file")
+    if [ "$file" != kubelet ]; then
+        base64 -d <<<"$content" | put_file 0600 "$hosts_directory/$file"
+    # kubelet reads only the first of these that exists.
+    elif [ ! -e /.docker/config.json ] && { [ ! -e "$kubelet_logins" ] || grep -qF "$marker" "$kubelet_logins"; }; then
+        base64 -d <<<"$content" | put_file 0600 "$kubelet_logins"
+    else
+        echo "$(hostname): warning: kubelet has a config.json of yours, which is kept; add the credentials of \`registries\` to it if a registry rejects pulls with 403" >&4
+    fi
 done
 remove_registries "${kept[*]}"
-
-# Only the directory's path needs a restart, once. containerd creates its socket when it starts, and leaves containers running.
-if [ "$may_restart" = true ] && [ "$config" -nt /run/containerd/containerd.sock ] && limited 60 systemctl is-active --quiet containerd.service; then
-    changed "containerd.service restart"
-    limited 180 systemctl restart containerd.service
-fi

@@ -20,7 +20,7 @@ const MARKER = "# Written by quorate from `registries`.";
 
 /** The function `remove_registries`, with the settings that it needs. */
 export const REMOVE_REGISTRIES = {
-    settings: { hosts_directory: HOSTS_DIRECTORY, marker: MARKER },
+    settings: { hosts_directory: HOSTS_DIRECTORY, marker: MARKER, kubelet_logins: "/var/lib/kubelet/config.json" },
     body: loadScript(__dirname, "removeRegistries.sh"),
 };
 
@@ -53,52 +53,93 @@ function withEntryFor(host: string, registries: readonly RegistryConfig[]): read
 export function renderRegistries({ registries = [] }: Settings): HostScript {
     return {
         step: "registries",
-        // A mirror's images are pinned, so containerd need not know it before its next start.
-        settings: { ...REMOVE_REGISTRIES.settings, may_restart: registries.length > 0 },
+        settings: { ...REMOVE_REGISTRIES.settings, is_configured: registries.length > 0 },
         body: `${REMOVE_REGISTRIES.body}\n${loadScript(__dirname, "registries.sh")}`,
     };
 }
 
-/** A line for each file: its path below {@link HOSTS_DIRECTORY} and its content in Base64. Contains the passwords. */
+/** A line for each file: its path below {@link HOSTS_DIRECTORY}, or `kubelet`, and its content in Base64. Contains the passwords. */
 export function registryFiles(config: Settings, passwords: RegistryPasswords): string {
     const registries = effectiveRegistries(config);
+    const logins = challengeLogins(registries, passwords);
+    const auths = Object.fromEntries(logins.map(([host, login]) => [host, { auth: base64(login) }]));
     const files = [
-        // First, so that no `hosts.toml` names a file that is missing.
+        ...(logins.length > 0 ? [["kubelet", JSON.stringify({ comment: MARKER, auths })] as const] : []),
+        // ctr reads one line from a terminal.
+        ...logins.flatMap(([host, login]) =>
+            /^[ -~]{1,4000}$/.test(login) ? [[`${host}/quorate-login`, `${login}\n`] as const] : [],
+        ),
+        // Before them, so that no `hosts.toml` names a file that is missing.
         ...registries.flatMap(({ host, ca }) => (ca ? [[caFile(host), certificatesIn(ca).join("")] as const] : [])),
         ...registries.map((entry) => [`${entry.host}/hosts.toml`, hostsFile(entry, registries, passwords)] as const),
     ];
-    return files.map(([path, content]) => `${path} ${Buffer.from(content).toString("base64")}\n`).join("");
+    return files.map(([path, content]) => `${path} ${base64(content)}\n`).join("");
+}
+
+function base64(text: string): string {
+    return Buffer.from(text).toString("base64");
+}
+
+/**
+ * `USER:PASSWORD` by registry, with which kubelet and ctr answer a challenge. Both would answer any mirror of the registry, too, so a
+ * registry with a mirror on another host is left out.
+ */
+function challengeLogins(
+    registries: readonly RegistryConfig[],
+    passwords: RegistryPasswords,
+): (readonly [string, string])[] {
+    return registries.flatMap(({ host }) => {
+        const entries = entriesFor(host, registries);
+        const login = entries.find(({ username }) => username !== undefined);
+        const isOwn = (url: string) => url.startsWith("https:") && isSameRegistry(parseMirror(url).host, host);
+        if (login === undefined || !entries.every(({ mirrors }) => mirrors.every(isOwn))) return [];
+        return [[host, `${login.username}:${passwords[login.host]}`] as const];
+    });
+}
+
+/** The entry with exactly this host comes first. Other spellings count only over HTTPS. */
+function entriesFor(host: string, registries: readonly RegistryConfig[], isTls = true): readonly RegistryConfig[] {
+    return [
+        ...registries.filter((entry) => entry.host === host),
+        ...registries.filter((entry) => isTls && isSameRegistry(entry.host, host)),
+    ];
 }
 
 function caFile(host: string): string {
     return `${host}/quorate-ca.pem`;
 }
 
-/** Each endpoint has its own header, so that a password reaches only the host that it is for. */
+/**
+ * A registry with credentials is first tried without them, because some reject a header that they have not asked for. The header
+ * remains for pulls that cannot answer its challenge: see {@link challengeLogins}; kubelet also caches its file for 5 minutes. Each
+ * endpoint has its own header, so that a password reaches only the host that it is for.
+ */
 function hostsFile(
     { host, mirrors }: RegistryConfig,
     registries: readonly RegistryConfig[],
     passwords: RegistryPasswords,
 ): string {
-    const access = (name: string, isTls = true): string[] => {
-        const entries = [
-            ...registries.filter((entry) => entry.host === name),
-            ...registries.filter((entry) => isTls && isSameRegistry(entry.host, name)),
-        ];
-        const trusted = entries.find(({ ca }) => ca !== undefined);
-        const login = entries.find(({ username }) => username !== undefined);
-        const basic = login && Buffer.from(`${login.username}:${passwords[login.host]}`).toString("base64");
-        return [
-            ...(trusted === undefined ? [] : [`ca = "${HOSTS_DIRECTORY}/${caFile(trusted.host)}"`]),
-            ...(basic === undefined ? [] : [`header = { Authorization = "Basic ${basic}" }`]),
-        ];
+    const trust = (name: string, isTls = true): string[] => {
+        const entry = entriesFor(name, registries, isTls).find(({ ca }) => ca !== undefined);
+        return entry === undefined ? [] : [`ca = "${HOSTS_DIRECTORY}/${caFile(entry.host)}"`];
     };
+    const header = (name: string, isTls = true): string[] => {
+        const login = entriesFor(name, registries, isTls).find(({ username }) => username !== undefined);
+        if (login === undefined) return [];
+        return [`header = { Authorization = "Basic ${base64(`${login.username}:${passwords[login.host]}`)}" }`];
+    };
+    const server = `https://${host === DOCKER_HUB ? "registry-1.docker.io" : host}`;
     // A table that is defined twice would make containerd ignore the whole file.
-    const endpoints = new Map(mirrors.map(parseMirror).map(({ api, host: name }) => [api, name]));
-    const tables = [...endpoints].flatMap(([api, name]) => [
+    const endpoints = new Map(
+        mirrors.map(parseMirror).map(({ api, host: name }) => {
+            const isTls = api.startsWith("https:");
+            return [api, [...trust(name, isTls), ...header(name, isTls)]];
+        }),
+    );
+    if (header(host).length > 0) endpoints.set(`${server}/v2`, trust(host));
+    const tables = [...endpoints].flatMap(([api, access]) => [
         ...["", `[host."${api}"]`, 'capabilities = ["pull", "resolve"]', "override_path = true"],
-        ...access(name, api.startsWith("https:")),
+        ...access,
     ]);
-    const server = `server = "https://${host === DOCKER_HUB ? "registry-1.docker.io" : host}"`;
-    return [MARKER, server, ...access(host), ...tables, ""].join("\n");
+    return [MARKER, `server = "${server}"`, ...trust(host), ...header(host), ...tables, ""].join("\n");
 }

@@ -1,9 +1,14 @@
-# remove_registries "KEPT...": deletes quorate's files below $hosts_directory, except those with these relative paths. Needs steps.sh.
+# remove_registries "KEPT...": deletes quorate's files below $hosts_directory, except those with these relative paths, and
+# $kubelet_logins, unless `kubelet` is among them. Needs steps.sh.
 remove_registries() {
     local file
-    for file in "$hosts_directory"/*/hosts.toml "$hosts_directory"/*/quorate-ca.pem; do
+    if [[ " $1 " != *" kubelet "* ]] && grep -qsF "$marker" "$kubelet_logins"; then
+        changed "removed $kubelet_logins"
+        rm -f "$kubelet_logins"
+    fi
+    for file in "$hosts_directory"/*/hosts.toml "$hosts_directory"/*/quorate-{ca.pem,login}; do
         [[ -e $file && " $1 " != *" ${file#"$hosts_directory"/} "* ]] || continue
-        [[ $file == *.pem ]] || grep -qxF "$marker" "$file" || continue
+        [[ $file != *.toml ]] || grep -qxF "$marker" "$file" || continue
         changed "removed $file"
         rm -f "$file"
         # Even an empty directory would hide the operator's _default.

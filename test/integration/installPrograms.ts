@@ -11,7 +11,9 @@ async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await snapshotTools();
     await sshdRoot();
-    for (const artifact of clusterArtifacts.filter(({ name }) => ["kubernetes", "skipper"].includes(name))) {
+    for (const artifact of clusterArtifacts.filter(({ name }) =>
+        ["containerd", "kubernetes", "skipper"].includes(name),
+    )) {
         await ensureArtifact(artifact, new Progress());
     }
     await ensureS3Server();

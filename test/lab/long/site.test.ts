@@ -101,6 +101,8 @@ describe("a site with a mirror and a private registry", function () {
 
     it("starts a private image on a node that has never seen it", async () => {
         await mirror.push(`docker://${REGISTRY}/k8s/pause:3.10.2`, "team/private:1");
+        // Without the header, only kubelet's answer to the registry's challenge can succeed.
+        await onAll(`sed -i '/^header/d' /etc/containerd/certs.d/${REGISTRY}/hosts.toml`);
         await runs("private", `${REGISTRY}/team/private:1`);
         await succeeds(lab.kubectl("delete", "pod", "private", "--wait=false"));
     });

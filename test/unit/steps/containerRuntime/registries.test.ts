@@ -6,6 +6,7 @@ import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
 const HOSTS = "/etc/containerd/certs.d";
+const KUBELET = "/var/lib/kubelet/config.json";
 const CACHE = { host: "harbor.example:8443", username: "robot$pull" };
 const HUB = {
     host: "docker.io",
@@ -16,11 +17,7 @@ const withRegistries = (...registries) => configWith((input) => (input.registrie
 
 describe("the registries of a node", () => {
     const host = bashHost();
-    const apply = (config) => {
-        host().fake("systemctl", `[ "$1" != restart ] || touch ${host().at("/run/containerd/containerd.sock")}`);
-        return host().changes(renderRegistries(config), registryFiles(config, PASSWORDS));
-    };
-    beforeEach(() => host().write("/run/containerd/other", ""));
+    const apply = (config) => host().changes(renderRegistries(config), registryFiles(config, PASSWORDS));
 
     it("send a password only to its own host, and keep it out of the script", () => {
         const config = withRegistries(CACHE, HUB);
@@ -38,9 +35,28 @@ describe("the registries of a node", () => {
         assert.ok(!renderHostScript(renderRegistries(config)).includes(basic));
     });
 
-    it("restart containerd once, and are removed without the operator's own", () => {
+    it("give kubelet and ctr the passwords that no mirror on another host could ask them for", () => {
+        const auth = Buffer.from("robot$pull:s3cret").toString("base64");
+        apply(withRegistries(CACHE));
+        assert.deepEqual(JSON.parse(host().read(KUBELET)).auths, { [CACHE.host]: { auth } });
+        const files = [KUBELET, `${HOSTS}/${CACHE.host}/quorate-login`];
+        for (const file of files) assert.equal(host().mode(file), "0600");
+        apply(withRegistries({ ...CACHE, mirrors: ["https://cache.example"] }));
+        for (const file of files) assert.ok(!host().exists(file), file);
+    });
+
+    it("keep the operator's own credentials of kubelet", () => {
+        host().write(KUBELET, "{}");
+        const config = withRegistries(CACHE);
+        const { stderr } = host().step(renderRegistries(config), registryFiles(config, PASSWORDS));
+        assert.match(stderr, /config\.json of yours, which is kept/);
+        apply(withRegistries(HUB));
+        assert.equal(host().read(KUBELET), "{}");
+    });
+
+    it("are removed without the operator's own", () => {
         host().write(`${HOSTS}/own.example/hosts.toml`, 'server = "https://own.example"\n');
-        assert.ok(apply(withRegistries(CACHE, HUB)).includes("containerd.service restart"));
+        apply(withRegistries(CACHE, HUB));
         assert.deepEqual(apply(withRegistries(CACHE)), [`removed ${HOSTS}/docker.io/hosts.toml`]);
         assert.deepEqual(
             [host().exists(`${HOSTS}/docker.io`), host().exists(`${HOSTS}/own.example/hosts.toml`)],
@@ -57,13 +73,13 @@ describe("the registries of a node", () => {
         assert.equal(host().exists("/etc/containerd/conf.d/20-registries.toml"), false);
     });
 
-    it("include the mirror of quorate's own images, which restarts nothing", () => {
+    it("include the mirror of quorate's own images", () => {
         const artifacts = {
             source: "mirror",
             url: "https://files.example",
             imageRegistry: "mirror.example/k8s",
         } as const;
-        assert.ok(!apply(configWith((input) => (input.artifacts = artifacts))).includes("containerd.service restart"));
+        apply(configWith((input) => (input.artifacts = artifacts)));
         for (const upstream of ["registry.k8s.io", "ghcr.io"])
             assert.match(
                 host().read(`${HOSTS}/${upstream}/hosts.toml`),

@@ -11,7 +11,7 @@ const configOf = (registries, imageRegistry?) =>
         if (imageRegistry) input.artifacts = { source: "mirror", url: "https://files.example", imageRegistry };
     });
 
-/** The sections of a registry's `hosts.toml`: the registry itself, then its mirrors. */
+/** The sections of a registry's `hosts.toml`: the registry itself, its mirrors, and the registry without its password. */
 function sections(host, registries, imageRegistry?): string[] {
     const passwords = Object.fromEntries(registries.filter((it) => it.username).map((it) => [it.host, "s3cret"]));
     const lines = registryFiles(configOf(registries, imageRegistry), passwords).split("\n");
@@ -23,8 +23,8 @@ const authenticated = (parts: string[]) => parts.map((part) => part.includes(BAS
 describe("other spellings of a registry", () => {
     it("index.docker.io configures docker.io, the name that containerd pulls by", () => {
         const index = { ...user("index.docker.io"), mirrors: ["https://cache.example"] };
-        assert.deepEqual(authenticated(sections("docker.io", [index])), [true, false]);
-        assert.deepEqual(authenticated(sections("docker.io", [{ host: "docker.io" }, index])), [true]);
+        assert.deepEqual(authenticated(sections("docker.io", [index])), [true, false, false]);
+        assert.deepEqual(authenticated(sections("docker.io", [{ host: "docker.io" }, index])), [true, false]);
     });
 
     for (const [mirror, host, getsPassword] of [
@@ -43,7 +43,10 @@ describe("other spellings of a registry", () => {
     }
 
     it("imageRegistry with the default port gets the password, and no other name gets a file", () => {
-        assert.deepEqual(authenticated(sections("r.example:443", [user("r.example")], "r.example:443/k8s")), [true]);
+        assert.deepEqual(authenticated(sections("r.example:443", [user("r.example")], "r.example:443/k8s")), [
+            true,
+            false,
+        ]);
         assert.deepEqual(sections("r.example", [user("r.example:443")]), []);
     });
 
