@@ -8,6 +8,7 @@ import {
     schedulerSchema,
 } from "./cluster/controlPlane";
 import { containerdSchema } from "./cluster/containerd";
+import { dnsSchema } from "./cluster/dns";
 import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
 import { healthChecksSchema } from "./cluster/healthChecks";
@@ -48,6 +49,7 @@ const fields = z.strictObject({
         description: "The address that clients connect to, and the load balancers that forward their connections.",
     }),
     network: networkSchema.meta({ description: "Networks in CIDR notation. They must not overlap." }),
+    dns: dnsSchema.optional().meta({ description: "CoreDNS, the cluster DNS.", later: "yes" }),
     artifacts: artifactsSchema.meta({ description: "Source of binaries and images." }),
     registries: registriesSchema.optional().meta({
         description: "Mirrors, CAs and credentials of image registries, for containerd on every node.",

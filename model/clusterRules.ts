@@ -19,6 +19,7 @@ import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import { hookOfOwnBalancer, oddVoters, placementOfPound, rolesInUse, twoLoadBalancers } from "./topologyRules";
+import { dnsProblems } from "./cluster/dns";
 import { extraFilesExist } from "./cluster/extraSettings";
 import { registryProblems } from "./cluster/registries";
 import { metricsFromVerifiedKubelets } from "./cluster/security";
@@ -57,6 +58,7 @@ const RULES: readonly Rule[] = [
     nodesOnOneLink,
     roomForNodes,
     roomForServices,
+    dnsProblems,
     uniquePools,
     uniqueTaints,
     knownPools,

@@ -1,3 +1,4 @@
+import { dnsWarnings } from "./cluster/dns";
 import { flagWarnings } from "./cluster/extraSettings";
 import { kubeletFieldWarnings } from "./cluster/kubeletFields";
 import { claimWarnings } from "./cluster/oidcClaims";
@@ -7,7 +8,14 @@ import type { ConfigProblem } from "./configError";
 import { NODE_PREFIX } from "./networkRules";
 import { type Rule, problem } from "./rule";
 
-const WARNINGS: readonly Rule[] = [kubeletSettings, poolsInUse, flagWarnings, registryWarnings, claimWarnings];
+const WARNINGS: readonly Rule[] = [
+    kubeletSettings,
+    poolsInUse,
+    flagWarnings,
+    registryWarnings,
+    claimWarnings,
+    dnsWarnings,
+];
 
 /** What is accepted in a configuration, but probably does not do what it is meant to. */
 export function clusterWarnings(config: ClusterConfig): ConfigProblem[] {

@@ -33,6 +33,8 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
             out_of_service: outOfService,
             // Their rollouts stall unless this step runs again.
             ...(outOfService.length > 0 && { daemon_sets: daemonSetsDigest(config) }),
+            // Reruns the step, which waits for them.
+            ...(config.dns?.replicas !== undefined && { dns_replicas: config.dns.replicas }),
             inventory_record: INVENTORY_RECORD.name,
             ...dnsSettings(config),
             addons: optionalAddons(config).flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),

@@ -43,14 +43,15 @@ export function binding(account: AddonMetadata, name: string, kind: "Role" | "Cl
 }
 
 /**
- * Two replicas on different nodes, and a budget that always leaves one (TRAPS 41). Where workers are few, control planes take
- * replicas, too: every worker can be drained, even the only one.
+ * Replicas spread over nodes, and a PDB that lets one be evicted at a time (TRAPS 41). Where workers are few, control planes take
+ * replicas, too: every worker can be drained, even the only one. The pod template does not depend on the number of replicas.
  */
 export function replicatedObjects(
     config: ClusterConfig,
     metadata: AddonMetadata,
     labels: Labels,
     pod: object,
+    replicas = REPLICAS,
 ): readonly object[] {
     const selector = { matchLabels: labels };
     return [
@@ -65,7 +66,7 @@ export function replicatedObjects(
             kind: "Deployment",
             metadata,
             spec: {
-                replicas: REPLICAS,
+                replicas,
                 selector,
                 strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
                 template: { metadata: { labels }, spec: { ...pod, ...placement(config, labels) } },

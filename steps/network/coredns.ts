@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { accessObjects, replicatedObjects } from "./addonObjects";
+import { corefile } from "./corefile";
 
 const labels = { "k8s-app": "kube-dns" };
 
@@ -16,7 +17,7 @@ export function corednsObjects(config: ClusterConfig): readonly object[] {
             { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: ["list", "watch"] },
             { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"] },
         ]),
-        { apiVersion: "v1", kind: "ConfigMap", metadata, data: { Corefile: corefile(config.network.domain) } },
+        { apiVersion: "v1", kind: "ConfigMap", metadata, data: { Corefile: corefile(config) } },
         {
             apiVersion: "v1",
             kind: "Service",
@@ -35,32 +36,8 @@ export function corednsObjects(config: ClusterConfig): readonly object[] {
                 ],
             },
         },
-        ...replicatedObjects(config, metadata, labels, podSpec(config)),
+        ...replicatedObjects(config, metadata, labels, podSpec(config), config.dns?.replicas),
     ];
-}
-
-function corefile(domain: string): string {
-    return `.:53 {
-    errors
-    health {
-        lameduck 5s
-    }
-    ready
-    kubernetes ${domain} in-addr.arpa ip6.arpa {
-        pods insecure
-        fallthrough in-addr.arpa ip6.arpa
-        ttl 30
-    }
-    prometheus :9153
-    forward . /etc/resolv.conf {
-        max_concurrent 1000
-    }
-    cache 30
-    loop
-    reload
-    loadbalance
-}
-`;
 }
 
 function podSpec(config: ClusterConfig) {
