@@ -87,6 +87,10 @@ export interface ReleaseChanges {
     /** Writes kubeadm's configuration and RBAC rules. */
     configureCluster(controlPlane: string, report: Report): Promise<void>;
     setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
+    /** Runs an image in a DaemonSet's pod on this control plane only. Returns what is lacking; empty once it works. Idempotent. */
+    addonCanary(controlPlane: string, addon: Addon, image: string): Promise<string>;
+    /** Restores the pods that {@link addonCanary} has changed. */
+    endAddonCanary(controlPlane: string): Promise<void>;
     /** The progress of an add-on's rollout; empty when it is complete. Replaces outdated pods if a node that is down stalls it. */
     rollout(controlPlane: string, addon: Addon): Promise<string>;
 }

@@ -40,7 +40,7 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
             addons: optionalAddons(config).flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),
             addon_label: ADDON_LABEL,
         },
-        body: ["dnsAnswers.sh", "../release/rollout.sh", "verify.sh"]
+        body: ["dnsAnswers.sh", "../release/inSystem.sh", "../release/rollout.sh", "verify.sh"]
             .map((name) => loadScript(__dirname, name))
             .join("\n"),
         output: "own",

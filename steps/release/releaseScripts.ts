@@ -182,13 +182,25 @@ export function setImageCommand(addon: Addon, image: string): string {
     return `${KUBECTL} set image ${ADDONS[addon]}/${addon} ${shellQuote(`*=${image}`)}`;
 }
 
+const ADDON_CANARY = ["inSystem.sh", "rolloutCanary.sh"].map(load);
+
+/** On that node's host: gives a DaemonSet's pod there the image, and prints what is lacking; nothing once it works. Idempotent. */
+export function addonCanaryScript(addon: Addon, image: string, node: string): string {
+    const call = 'advance_canary "$addon" "$new_image" "$own_node"';
+    const settings = { addon, new_image: image, own_node: node };
+    return maintenanceScript("addon-canary", settings, ...ADDON_CANARY, call);
+}
+
+/** Has the pods that {@link addonCanaryScript} has changed recreated from their DaemonSets. */
+export const END_ADDON_CANARY = maintenanceScript("end-addon-canary", {}, ...ADDON_CANARY, "end_canary");
+
 /**
  * Prints what an add-on's rollout lacks; nothing when it is complete. It skips workers that are NotReady or out of service, and
  * advances a DaemonSet's rollout that they stall by one pod.
  */
 export function rolloutScript(addon: Addon, outOfService: readonly string[] = []): string {
     const settings = { kind: ADDONS[addon], name: addon, out_of_service: outOfService };
-    return maintenanceScript("rollout", settings, load("rollout.sh"), load("rolloutStatus.sh"));
+    return maintenanceScript("rollout", settings, load("inSystem.sh"), load("rollout.sh"), load("rolloutStatus.sh"));
 }
 
 /** Prints the samples of a control plane's own API server that name deprecated APIs in use. */

@@ -1,9 +1,8 @@
-# Rollouts of DaemonSets in kube-system while nodes are down.
+# Rollouts of DaemonSets in kube-system while nodes are down. Needs inSystem.sh.
 #
 # The controller counts such a node against maxUnavailable for as long as it is down: its pod stays Terminating, or never starts. So
 # the rollout stalls on all other nodes (rollingUpdate in pkg/controller/daemon/update.go). Replacing their pods from here needs no
 # change to the DaemonSet that an interruption could leave behind.
-in_system() { timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system "$@"; }
 
 # unready_nodes SELECTOR: prints the selected nodes that are not Ready.
 unready_nodes() {

@@ -1,10 +1,12 @@
 import { inventoryHosts, type InventoryHost } from "../../../model/inventory";
-import { type Addon, addonImage } from "../../../steps/release/releaseScripts";
+import { type Addon, addonImage, ADDONS } from "../../../steps/release/releaseScripts";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
-import { until } from "../../base/until";
-import type { Scope as AnyScope } from "../../phases/hostScope";
+import { RollbackError } from "../../base/rollbackError";
+import { DeadlineError, until } from "../../base/until";
+import { awaitProof } from "../../phases/awaitProof";
+import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { proveNetwork } from "../../phases/node/proveNetwork";
 import type { UpgradeContext } from "./settings";
 
@@ -35,7 +37,12 @@ export const configureCluster: Phase<Scope> = {
         scope.ports.releases.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line)),
 };
 
-/** Rolls an add-on out, and checks pod network and DNS afterwards. */
+/** In the notes: an add-on's image before the run, written before anything changes. */
+const previousImage = (addon: Addon): string => `previous-image-${addon}`;
+/** In the notes. A resumed run does not verify this add-on again: a later one may have broken the network. */
+const verified = (addon: Addon): string => `verified-${addon}`;
+
+/** Rolls an add-on out, a DaemonSet on one node first. If a check times out, this add-on gets its previous image back. */
 export function rollOut(addon: Addon): Phase<Scope> {
     return {
         name: `roll-out-${addon}`,
@@ -43,31 +50,69 @@ export function rollOut(addon: Addon): Phase<Scope> {
         title: () => `roll out ${addon}`,
         shouldRun: ({ inventory }) => addon !== "flannel" || inventory.network.mode !== "none",
         async run(scope) {
-            const { ports, settings, progress } = scope;
-            const host = controlPlane(scope);
+            const { ports, settings, progress, notes } = scope;
+            if (notes.read(verified(addon))) return;
+            const own = { ...scope, host: controlPlane(scope) };
+            const current = (await ports.releases.cluster(own.host.name)).images[addon];
             // Some pod networks replace kube-proxy.
-            if ((await ports.releases.cluster(host.name)).images[addon] === undefined)
-                return progress.report(`the cluster has no ${addon}`);
-            await ports.releases.setImage(host.name, addon, addonImage(settings.upgrade.to, addon));
-            // A DaemonSet's rollout takes as long as the cluster is large, so the deadline is for each new state.
-            const seen = new Set<string>();
-            while (!seen.has("")) {
-                const status = await until({
-                    what: `the rollout of ${addon} to make progress`,
-                    deadline: settings.deadlines.ready,
-                    clock: ports.clock,
-                    observe: () =>
-                        ports.releases.rollout(host.name, addon).catch((error: unknown) => {
-                            if (error instanceof LockLostError) throw error;
-                            return new Error(errorLine(error));
-                        }),
-                    satisfied: (found) => typeof found === "string" && !seen.has(found),
-                    describe: String,
-                    report: (line) => progress.report(line),
-                });
-                seen.add(String(status));
+            if (current === undefined) return progress.report(`the cluster has no ${addon}`);
+            const image = addonImage(settings.upgrade.to, addon);
+            try {
+                if (current !== image) {
+                    await notes.write(previousImage(addon), current);
+                    if (ADDONS[addon] === "daemonset") await awaitCanary(own, addon, image);
+                }
+                await setImage(own, addon, image);
+            } catch (error) {
+                if (!(error instanceof DeadlineError && notes.read(previousImage(addon)))) throw error;
+                const next = "fix this or declare another version, then run `quorate upgrade` again";
+                throw new RollbackError(`${addon} was rolled back: ${error.message}; ${next}`);
             }
-            await proveNetwork.run({ ...scope, host });
+            await notes.write(verified(addon), image);
+        },
+        async undo(scope) {
+            const previous = scope.notes.read(previousImage(addon));
+            if (previous === undefined || scope.notes.read(verified(addon))) return;
+            const own = { ...scope, host: controlPlane(scope) };
+            await scope.ports.releases.endAddonCanary(own.host.name);
+            // The image may not have been the cause, and there is nothing else to restore.
+            await setImage(own, addon, previous).catch((error: unknown) => {
+                if (!(error instanceof DeadlineError)) throw error;
+                scope.progress.warn(`${addon} has its previous image, but the check still fails: ${error.message}`);
+            });
         },
     };
+}
+
+function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
+    const { host, ports } = scope;
+    return awaitProof(scope, `${image} to work on ${host.name}, before any other node gets it`, async () => {
+        const lacking = await ports.releases.addonCanary(host.name, addon, image);
+        return lacking === "" ? ports.hosts.podNetworkProof(host.name) : { passed: false, seen: lacking };
+    });
+}
+
+/** Waits for the rollout, and checks the pod network and DNS. @throws DeadlineError */
+async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
+    const { host, ports, settings, progress } = scope;
+    await ports.releases.setImage(host.name, addon, image);
+    // A DaemonSet's rollout takes as long as the cluster is large, so the deadline is for each new state.
+    const seen = new Set<string>();
+    while (!seen.has("")) {
+        const status = await until({
+            what: `the rollout of ${addon} to make progress`,
+            deadline: settings.deadlines.ready,
+            clock: ports.clock,
+            observe: () =>
+                ports.releases.rollout(host.name, addon).catch((error: unknown) => {
+                    if (error instanceof LockLostError) throw error;
+                    return new Error(errorLine(error));
+                }),
+            satisfied: (found) => typeof found === "string" && !seen.has(found),
+            describe: String,
+            report: (line) => progress.report(line),
+        });
+        seen.add(String(status));
+    }
+    await proveNetwork.run(scope);
 }

@@ -146,6 +146,9 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
             detached(host, "configure-cluster", "updating kubeadm's objects", scripts.CONFIGURE_CLUSTER, report),
         setImage: async (host, addon, image) =>
             void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
+        addonCanary: async (host, addon, image) =>
+            (await run(host, scripts.addonCanaryScript(addon, image, host), `verifying the new ${addon}`)).trim(),
+        endAddonCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
     };
 }
 

@@ -213,6 +213,45 @@ describe("an upgrade that goes wrong", function () {
         await nothingLeft(lab);
     });
 
+    it("stops a kube-proxy that runs but programs nothing at the first node, and restores that node", async () => {
+        const system = (words) => lab.on("cp1", `${KUBECTL} -n kube-system ${words}`);
+        const OLDER = "registry.k8s.io/kube-proxy:v1.35.4";
+        const pods = async () =>
+            (
+                await system(
+                    "get pods -l k8s-app=kube-proxy --no-headers -o custom-columns=:.metadata.uid,:.spec.nodeName",
+                )
+            )
+                .split("\n")
+                .filter((line) => !line.includes("cp1"));
+        await system(`set image daemonset/kube-proxy kube-proxy=${OLDER}`);
+        await system("rollout status daemonset/kube-proxy --timeout=2m");
+        const others = await pods();
+        const find = "pgrep -f '^/usr/local/bin/kube-proxy '";
+        const previous = (await lab.on("cp1", find)).trim();
+        const run = lab.quorate("upgrade", ...QUIET, "--ready-timeout", "25s");
+        // The rules of the previous process stay, so the connectivity check alone would pass.
+        const successor = await until({
+            what: "the new kube-proxy on cp1",
+            deadlineMs: 120_000,
+            intervalMs: 200,
+            observe: async () => (await lab.on("cp1", `${find} || true`)).trim(),
+            satisfied: (pid) => /^\d+$/.test(pid) && pid !== previous,
+            describe: (pid) => pid,
+        });
+        await lab.on("cp1", `kill -STOP ${successor}`);
+        const { status, stderr } = await run;
+        assert.equal(status, 1, stderr);
+        assert.match(stderr, /kube-proxy was rolled back: .*does not forward a new Service/);
+        assert.deepEqual(await pods(), others);
+        assert.doesNotMatch(await system("get daemonset,pods -l k8s-app=kube-proxy -o yaml"), /kube-proxy:v1\.36/);
+        await system("rollout status daemonset/kube-proxy --timeout=1m");
+        const again = await lab.quorate("upgrade", ...QUIET);
+        assert.equal(again.status, 0, again.stderr);
+        assert.doesNotMatch(await system("get services"), /quorate-canary/);
+        await nothingLeft(lab);
+    });
+
     it("lets the refused host join afterwards", async () => {
         await applied(lab);
         assert.equal(await releaseOf(lab, "w4"), "current");

@@ -3,6 +3,7 @@ import { readUpgradeSettings } from "../../../../../maintenance/actions/upgrade/
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { writeSettings } from "../../../../../maintenance/engine/settings";
 import type { Release } from "../../../../../model/release";
+import { addonImage } from "../../../../../steps/release/releaseScripts";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { stage } from "../../engine/simulation/simReleases";
@@ -80,6 +81,55 @@ describe("an upgrade", () => {
             await assert.rejects((await upgradeOf(world)).run({ onEntry }), /not rolled back, because etcd may have/);
             assert.deepEqual(hostsWith(world, to), ["cp1", "cp2", "cp3"]);
         });
+
+    const ADDON_CHANGES = { kubernetes: "1.35.5", flannel: "0.99.0", coredns: "1.99.0" };
+    function withBroken(addon, isStale = false) {
+        const all = staged(ADDON_CHANGES);
+        all.world.releases!.brokenImage = { image: addonImage(all.staged, addon), isStale };
+        return all;
+    }
+
+    for (const [addon, isStale] of [
+        ["kube-proxy", true],
+        ["flannel", false],
+        ["coredns", false],
+    ] as const)
+        it(`restores a ${addon} that does not work, keeps the add-ons before it, and can be repeated`, async () => {
+            const { world, images, staged: to } = withBroken(addon, isStale);
+            const outcome = await (await upgradeOf(world)).run();
+            assert.match(outcome.kind === "failed" ? outcome.why : "", new RegExp(`${addon} was rolled back`));
+            assertConsistent(world);
+            assert.equal(images[addon], addonImage(OLD_RELEASE, addon));
+            assert.equal(images["kube-proxy"], addonImage(addon === "kube-proxy" ? OLD_RELEASE : to, "kube-proxy"));
+            assert.deepEqual(hostsWith(world, to), ["cp1", "cp2", "cp3"]);
+            delete world.releases!.brokenImage;
+            assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
+            assert.equal(images[addon], addonImage(to, addon));
+        });
+
+    for (const addon of ["flannel", "coredns"] as const)
+        for (const next of ["run", "abort"] as const)
+            it(`restores a broken ${addon} after a kill in its rollout or rollback, and ${next === "run" ? "resume" : next} @simulation`, async () => {
+                const isRollback = (entry: JournalEntry) => entry.kind === "host" && entry.state === "away";
+                const entries = [
+                    isPhase(`roll-out-${addon}`, "failed"),
+                    isRollback,
+                    isPhase(`roll-out-${addon}`, "undone"),
+                ];
+                const fates = [
+                    ...[1, 2, 3, 4].map((killedAfterChange) => ({ killedAfterChange })),
+                    ...entries.map((killedAfter) => ({ killedAfter })),
+                ];
+                for (const fate of fates) {
+                    const { world, images } = withBroken(addon);
+                    const upgrade = await upgradeOf(world);
+                    await assert.rejects(upgrade.run({ killedAfter: isPhase(`roll-out-${addon}`, "started") }));
+                    await assert.rejects(upgrade.run(fate));
+                    await upgrade[next]();
+                    assertConsistent(world);
+                    assert.equal(images[addon], addonImage(OLD_RELEASE, addon));
+                }
+            }).timeout(0);
 
     it("leaves out an add-on that the operator has removed", async () => {
         const { world, images } = staged({ kubernetes: "1.35.5" });

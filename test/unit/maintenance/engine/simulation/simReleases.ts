@@ -42,6 +42,10 @@ export interface SimReleases {
     recorded: { kubernetes: string; etcd?: string };
     readonly images: Partial<Record<Addon, string>>;
     snapshots: number;
+    /** The image that one pod of a DaemonSet runs instead of its template's. */
+    readonly canaries: Partial<Record<Addon, string>>;
+    /** An image that starts and does not work. A `stale` one leaves the previous one's rules, which still work. */
+    brokenImage?: { readonly image: string; readonly isStale: boolean };
 }
 
 /** What each service reads only at startup. */
@@ -84,7 +88,7 @@ export function stage(world: World, active: Release, staged: Release): SimReleas
         ...{ isPrepared: false, updates: [], hasKernelUpdate: false, needsReboot: false, cordons: 0, startedAt: 0 },
     });
     const hosts = Object.fromEntries([...world.hosts].map(([name, host]) => [name, installation(host)]));
-    return (world.releases = { staged, hosts, snapshots: 0, ...clusterObjects(world, active) });
+    return (world.releases = { staged, hosts, snapshots: 0, canaries: {}, ...clusterObjects(world, active) });
 }
 
 function hasFault({ releases }: World, name: string, ...faults: SimInstallation["fault"][]): boolean {
@@ -205,7 +209,11 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             podNetworkProof: async (name: string) => {
                 const { fault, files } = releases.hosts[name]!;
                 const proof = await ports.hosts.podNetworkProof(name);
-                return fault === "pod network" && files === releases.staged
+                const { brokenImage, images, canaries } = releases;
+                const isBroken =
+                    brokenImage?.isStale === false &&
+                    [images, canaries].flatMap(Object.values).includes(brokenImage.image);
+                return isBroken || (fault === "pod network" && files === releases.staged)
                     ? { passed: false, seen: "no route" }
                     : proof;
             },
@@ -310,7 +318,17 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
             setImage: script((_own, name, addon: Addon, image: string) => {
                 if (releases.images[addon] === undefined) throw failed(name, `setting the image of ${addon}`);
+                if (ADDONS[addon] === "daemonset" && image === releases.brokenImage?.image)
+                    broken(`${image} reached every node`);
+                if (releases.images[addon] !== image) delete releases.canaries[addon];
                 releases.images[addon] = image;
+            }),
+            addonCanary: script((_own, _name, addon: Addon, image: string) => {
+                releases.canaries[addon] = image;
+                return releases.brokenImage?.image === image && releases.brokenImage.isStale ? "no new rules" : "";
+            }),
+            endAddonCanary: script(() => {
+                for (const addon of Object.keys(ADDONS)) delete releases.canaries[addon as Addon];
             }),
         },
     };

@@ -62,6 +62,7 @@ export async function upgradeOf(world: World, options: Partial<UpgradeOptions> =
 export function assertConsistent(world: World): void {
     assertNothingBroken(world);
     assertNothingLeft(world);
+    assert.deepEqual(world.releases!.canaries, {}, "canary pods");
     for (const [name, { isBypassing }] of Object.entries(world.releases!.hosts))
         assert.ok(!isBypassing, `kubelet of ${name} bypasses its load balancer`);
     for (const [name, { kubelet }] of Object.entries(world.releases!.hosts))
