@@ -1,6 +1,7 @@
-# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs applyObjects.sh.
+# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs addonChanges.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
-apply_objects "$manifest"
+apply_objects "$manifest" before_change
+after_change "$manifest"
 
 # find_foreign FILE: notes the objects of this manifest that exist, but are not quorate's.
 foreign=/run/quorate-foreign
@@ -11,11 +12,11 @@ find_foreign() {
 }
 
 for item in "${enabled[@]}"; do
-    read -r name key image <<<"$item"
-    file=${manifest%.yaml}-$name.yaml
-    wait_for 120 "the API to list the objects of $name" find_foreign "$file"
+    read -r addon key image <<<"$item"
+    file=${manifest%.yaml}-$addon.yaml
+    wait_for 120 "the API to list the objects of $addon" find_foreign "$file"
     if [ -s $foreign ]; then
-        why="the cluster already has $(head -n 1 $foreign). Uninstall your own $name"
+        why="the cluster already has $(head -n 1 $foreign). Uninstall your own $addon"
     elif [ -z "$(limited 60 ctr -n k8s.io images ls -q "name==$image")" ]; then
         why="the bundle or mirror has no $image. Add it"
     else
@@ -24,14 +25,14 @@ for item in "${enabled[@]}"; do
     fi
     # A restore applies the files that are here.
     rm -f "$file"{,.applied}
-    [[ " ${required[*]} " != *" $name "* ]] || refuse "$name cannot be installed: $why, or set $key: false"
-    echo "$(hostname): warning: $name was not installed: $why and set $key: true, or set $key: false" >&4
+    [[ " ${required[*]} " != *" $addon "* ]] || refuse "$addon cannot be installed: $why, or set $key: false"
+    echo "$(hostname): warning: $addon was not installed: $why and set $key: true, or set $key: false" >&4
 done
 rm -f $foreign
 
 # The APIService goes first: without a backend, it would break API discovery.
-for name in "${disabled[@]}"; do
-    rm -f "${manifest%.yaml}-$name.yaml"{,.applied}
-    wait_for 120 "$name to be deleted" kubectl delete --request-timeout=30s --namespace kube-system --wait=false -l "$addon_label=$name" \
+for addon in "${disabled[@]}"; do
+    rm -f "${manifest%.yaml}-$addon.yaml"{,.applied}
+    wait_for 120 "$addon to be deleted" kubectl delete --request-timeout=30s --namespace kube-system --wait=false -l "$addon_label=$addon" \
         apiservices,deployments,daemonsets,poddisruptionbudgets,services,rolebindings,clusterrolebindings,clusterroles,serviceaccounts
 done

@@ -1,12 +1,16 @@
+import { createHash } from "node:crypto";
 import { type OptionalAddon, optionalAddons } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { addonImages } from "../artifacts/catalogue";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
+import { RETRY } from "../maintenanceScript";
+import { ASK_NETWORK_FUNCTION, networkSettings } from "../proofs/networkScript";
 import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { yamlDocuments } from "../yaml";
 import { ADDON_LABEL } from "./addonObjects";
-import { corednsObjects } from "./coredns";
+import { corednsObjects, dnsAddress } from "./coredns";
+import { corefile, loadedHash } from "./corefile";
 import { flannelObjects } from "./flannel";
 import { metricsServerObjects } from "./metricsServer";
 import { networkPolicyObjects } from "./networkPolicies";
@@ -15,6 +19,14 @@ const OBJECTS: Readonly<Record<OptionalAddon["name"], (config: ClusterConfig, im
     "metrics-server": metricsServerObjects,
     "kube-network-policies": (_, image) => networkPolicyObjects(image),
 };
+
+const SCRIPTS = [
+    "../release/inSystem.sh",
+    "../release/rolloutCanary.sh",
+    "applyObjects.sh",
+    "addonChanges.sh",
+    "addons.sh",
+];
 
 /** The step that applies flannel, CoreDNS and the enabled optional add-ons through the API, and deletes the disabled ones. */
 export function renderAddons(config: ClusterConfig): HostScript {
@@ -34,6 +46,10 @@ export function renderAddons(config: ClusterConfig): HostScript {
             enabled: enabled.map(({ name, key }) => `${name} ${key} ${imageOf(name)}`),
             disabled: addons.flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name])),
             addon_label: ADDON_LABEL,
+            pod_network: config.network.mode !== "none",
+            ...networkSettings(dnsAddress(config), config.network.domain),
+            corefile_sha256: createHash("sha256").update(corefile(config)).digest("hex"),
+            corefile_loaded: loadedHash(corefile(config)),
             // Reruns the step when the operator has followed its warning.
             required: enabled.flatMap(({ name, isExplicit }) => (isExplicit ? [name] : [])),
         },
@@ -46,6 +62,6 @@ export function renderAddons(config: ClusterConfig): HostScript {
                 content: yamlDocuments(OBJECTS[name](config, imageOf(name))),
             })),
         ],
-        body: loadScript(__dirname, "applyObjects.sh") + loadScript(__dirname, "addons.sh"),
+        body: [RETRY, ASK_NETWORK_FUNCTION, ...SCRIPTS.map((name) => loadScript(__dirname, name))].join(""),
     };
 }

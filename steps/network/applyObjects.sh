@@ -30,7 +30,19 @@ read_object() {
     kubectl get --request-timeout=30s -o yaml -f $scratch/object.yaml >$scratch/live.yaml
 }
 
-# apply_objects MANIFEST: MANIFEST.applied is what was applied before. Without that, an object that differs is saved and replaced.
+# name_keys KIND/NAME: of the configuration, for an edit that was replaced.
+name_keys() {
+    local keys
+    case $1 in
+        ConfigMap/coredns) keys="dns.forwardZones for a stub domain, and dns.hosts for static records" ;;
+        Deployment/coredns) keys="dns.replicas for the number of replicas" ;;
+        *) return 0 ;;
+    esac
+    echo "$(hostname): warning: to keep an edit of $1, set $keys" >&4
+}
+
+# apply_objects MANIFEST [CHECK]: MANIFEST.applied is what was applied before. Without that, an object that differs is saved and replaced.
+# CHECK is called first, with a manifest of the objects that are not kept.
 apply_objects() {
     local applied=$1.applied object edited=() kept=()
     [ -s "$applied" ] || applied=$1
@@ -45,9 +57,11 @@ apply_objects() {
         else
             wait_for 120 "$object to be read" read_object "$applied" "$object"
             save_edit "$object" $scratch/live.yaml "/$object.yaml"
+            name_keys "$object"
         fi
     done
     select_objects "$1" except "${kept[@]}" >"$scratch/${1##*/}"
+    "${2:-:}" "$scratch/${1##*/}"
     # After an interruption from here on, an object that differs may be this step's own work.
     cmp -s "$1" "$1.applied" || : >"$1.applied"
     # Nodes join meanwhile: a load balancer may take this API server for dead for a moment, and close the connection.

@@ -1,4 +1,4 @@
-import { loadScript } from "../hostScript";
+import { loadScript, type ShellSettings } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { dnsQuery } from "./dnsQuery";
 
@@ -6,6 +6,8 @@ import { dnsQuery } from "./dnsQuery";
 export const ROUNDS = 5;
 /** Before that, they are asked as often as this with little patience. */
 const QUICK_ROUNDS = 40;
+
+const ASK_NETWORK = loadScript(__dirname, "askNetwork.sh");
 
 /** A pod's port on another node. */
 export interface NetworkTarget {
@@ -20,16 +22,17 @@ export interface NetworkTarget {
  * @param domain of the cluster
  */
 export function networkScript(targets: readonly NetworkTarget[], dns: string | undefined, domain: string): string {
+    const pods = targets.map(({ pod, address, port }) => `${pod} ${address} ${port}`);
+    return maintenanceScript("ask-network", { pods, ...networkSettings(dns, domain) }, ASK_NETWORK);
+}
+
+/** The same as the shell function `ask_network 'POD ADDRESS PORT'...`, for a step that has {@link networkSettings}. */
+export const ASK_NETWORK_FUNCTION = `ask_network() (\nset +euo pipefail\npods=("$@")\n${ASK_NETWORK})\n`;
+
+/** What the probes need besides the pods. */
+export function networkSettings(dns: string | undefined, domain: string): ShellSettings {
     const name = `kubernetes.default.svc.${domain}`;
-    const settings = {
-        pods: targets.map(({ pod, address, port }) => `${pod} ${address} ${port}`),
-        dns: dns ?? "",
-        name,
-        question: octal(dnsQuery(name)),
-        quick_rounds: QUICK_ROUNDS,
-        rounds: ROUNDS,
-    };
-    return maintenanceScript("ask-network", settings, loadScript(__dirname, "askNetwork.sh"));
+    return { dns: dns ?? "", name, question: octal(dnsQuery(name)), quick_rounds: QUICK_ROUNDS, rounds: ROUNDS };
 }
 
 /** For printf. */

@@ -63,10 +63,13 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         ...sample,
         hosts: [{ ...worker!, zone: "rack-a", pool: "gpu", sshUser: "ubuntu" }, ...others],
         network: { ...sample.network, additionalHosts: ["192.168.7.0/24"] },
-        dns: {
-            forwardZones: [{ zone: "corp.example", nameservers: ["192.168.7.2:5353"] }],
-            hosts: [{ ip: "192.168.7.9", hostnames: ["nas.corp.example"] }],
-        },
+        // Not where the cluster's domain is tried, which these names must differ from.
+        ...(index === 1 && {
+            dns: {
+                forwardZones: [{ zone: "corp.example", nameservers: ["192.168.7.2:5353"] }],
+                hosts: [{ ip: "192.168.7.9", hostnames: ["nas.corp.example"] }],
+            },
+        }),
         registries: [
             { host: "docker.io", mirrors: ["https://cache.example.org"], ca: testAuthority().pem, username: "puller" },
         ],

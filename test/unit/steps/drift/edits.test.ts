@@ -202,6 +202,14 @@ describe("an add-on that was edited by hand", () => {
         assert.equal(replicas(), 5);
     });
 
+    it("is replaced with a message that names the key which would keep it", () => {
+        const { warnings } = up(
+            host(),
+            addons((input) => (input.dns = { replicas: 3, hosts: [{ ip: "10.0.0.9", hostnames: ["nas"] }] })),
+        );
+        assert.match(warnings, /ConfigMap\/coredns.*dns\.forwardZones[^]*Deployment\/coredns.*dns\.replicas/);
+    });
+
     it("is not confused with an interrupted change that was then reverted", () => {
         reconcile(host(), "addons");
         const changed = addons((input) => (input.network = { ...input.network, domain: "other.local" }));
