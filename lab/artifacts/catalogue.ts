@@ -15,6 +15,8 @@ export interface Artifact {
 
 /** How to build programs from Go modules. */
 export interface GoBuild {
+    /** More source files, by their path in the module. A change among the module's own rebuilds all its programs. */
+    readonly sources?: Readonly<Record<string, string>>;
     /** Directory below `modules/` whose go.mod and go.sum pin everything. Default: `lab`, whose programs share a build cache. */
     readonly module?: string;
     /** Import path of each program, in the order of `programs`. */
@@ -134,7 +136,10 @@ const coredns = (version: string): Artifact => ({
     name: "coredns",
     version,
     programs: ["coredns"],
-    build: { packages: ["lab/coredns"] },
+    build: {
+        packages: ["lab/coredns"],
+        sources: { "coredns/hosts.go": 'package main\n\nimport _ "github.com/coredns/coredns/plugin/hosts"\n' },
+    },
     release: archiveRelease("coredns/coredns", `v${version}`, {
         file: `coredns_${version}_linux_${architecture}.tgz`,
         checksumSuffix: ".sha256",

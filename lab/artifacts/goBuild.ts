@@ -1,4 +1,4 @@
-import { cp, readFile, readdir, rename, rm } from "node:fs/promises";
+import { cp, readFile, readdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { finish, run } from "../process";
 import { LabError } from "../errors";
@@ -34,7 +34,13 @@ export async function goRecipe(build: GoBuild): Promise<unknown[]> {
     const module = moduleDirectory(build);
     const files = (await readdir(module, { recursive: true })).filter((file) => /\.(go|mod|sum)$/.test(file)).sort();
     const sources = await Promise.all(files.map((file) => readFile(path.join(module, file), "utf8")));
-    return [goArguments(build, ""), architecture, build.staticC ?? false, ...sources];
+    return [
+        goArguments(build, ""),
+        architecture,
+        build.staticC ?? false,
+        ...sources,
+        ...Object.entries(build.sources ?? {}),
+    ];
 }
 
 /** Builds an artifact's programs into a folder. @throws LabError when Go is missing or too old, or the build fails */
@@ -50,6 +56,7 @@ export async function buildWithGo(
     // the module files are copied: `go` must never find a reason to write into the checkout
     const module = path.join(directory, ".module");
     await cp(moduleDirectory(build), module, { recursive: true });
+    for (const [file, text] of Object.entries(build.sources ?? {})) await writeFile(path.join(module, file), text);
     await run("go", goArguments(build, directory), { cwd: module, env: environment, onLine });
     await rm(module, { recursive: true });
     for (const [index, program] of programs.entries()) {
