@@ -23,8 +23,10 @@ export function assertArrive(texts: readonly string[]): void {
         body: `printf '%s\\0' "\${texts[@]}"`,
     });
     const [file, ...settings] = bash(`put_file() { cat; printf '\\0'; }\n${script}`);
-    assert.deepEqual(settings, texts);
-    assert.equal(file, content);
+    // A diff of all texts would take minutes.
+    texts.forEach((text, index) => assert.equal(settings[index], text));
+    assert.equal(settings.length, texts.length);
+    assert.ok(file === content, "the file does not have the texts exactly as they are");
 }
 
 /** How many words bash makes of each line, where each is one call of a function or program. */

@@ -13,11 +13,11 @@ type Texts = readonly (readonly [key: Accepted, text: string])[];
 
 const keys = stringKeys(clusterSchema);
 /**
- * CAs, CEL expressions and extra settings are validated as a whole and written to files, which the structure shows. What reaches a step's settings
- * is checked for every key.
+ * These keys also accept a NUL or a lone surrogate, which bash cannot carry. Such a text passes through bash only as the renderers
+ * write it.
  */
-const ONLY_IN_FILES =
-    /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
+const SERIALIZED = /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
+const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
 
@@ -25,8 +25,8 @@ const written = (right: unknown, texts: Texts) =>
 class Previews {
     private readonly right: ReadonlyMap<string, HostScript>;
     private readonly readers = new Map<Accepted, readonly string[]>();
-    /** What has come into steps' settings. */
-    readonly settings = new Set<string>();
+    /** The steps' settings, and the lines of their files. */
+    readonly rendered = new Set<string>();
     /** Lines of bodies, with what stood there before. */
     readonly lines = new Map<string, string>();
 
@@ -77,7 +77,10 @@ class Previews {
         if (structureOf(script).join("\n") !== structureOf(right).join("\n")) {
             assert.deepEqual(structureOf(script), structureOf(right), message());
         }
-        for (const value of Object.values(script.settings ?? {}).flat()) this.settings.add(String(value));
+        for (const value of Object.values(script.settings ?? {}).flat()) this.rendered.add(String(value));
+        // UTF-8 has no lone surrogate, so a file gets U+FFFD for it.
+        for (const { content } of script.files ?? [])
+            for (const line of Buffer.from(content).toString().split("\n")) this.rendered.add(line);
         const [lines, before] = [script, right].map(({ body }) => body.split("\n"));
         assert.equal(lines!.length, before!.length, message());
         lines!.forEach((line, index) => {
@@ -108,8 +111,8 @@ describe("hostile text in a cluster's configuration", function () {
         const previews = rightClusters.map((right, index) => {
             const here = keys.filter((key) => homeOf(key) === index);
             const accepted = here.map((key) => acceptedTexts(key, rightText(rightClusters, key)!));
-            const verbatim = accepted.filter(({ path }) => !ONLY_IN_FILES.test(path));
-            for (const text of verbatim.flatMap(({ all }) => all)) texts.add(text);
+            for (const { path, all } of accepted)
+                for (const text of SERIALIZED.test(path) ? all.filter(fitsBash) : all) texts.add(text);
             const preview = new Previews(right);
             const rounds = Math.max(...accepted.map(({ texts }) => texts.length));
             for (let round = 0; round < rounds; round++) {
@@ -118,7 +121,7 @@ describe("hostile text in a cluster's configuration", function () {
             }
             return preview;
         });
-        for (const text of previews.flatMap(({ settings }) => [...settings])) texts.add(text);
+        for (const text of previews.flatMap(({ rendered }) => [...rendered])) texts.add(text);
         assertArrive([...texts]);
         const lines = previews.flatMap((preview) => [...preview.lines]);
         assert.deepEqual(wordsOf(lines.map(([line]) => line)), wordsOf(lines.map(([, before]) => before)));
