@@ -313,6 +313,10 @@ wait_for() {
     done
 }
 
+# The operator's word that a refused restart is the repair. It covers all restarts on this host, so it expires instead of being used up.
+restart_anyway=/run/quorate-restart-anyway
+is_overridden() { [ -n "$(find "$restart_anyway" -mmin -60 2>/dev/null)" ]; }
+
 # ensure_service UNIT [RESTART]: enabled and running; restarted (or reloaded, as said) when its files changed.
 ensure_service() {
     local unit=$1 action=${2:-}

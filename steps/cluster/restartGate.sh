@@ -1,6 +1,5 @@
 # Restarts a service of a running node without leaving the cluster worse than before. The Pulumi graph runs such steps on one host at
 # a time, so a step that fails stops the rollout. Needs steps.sh.
-restart_anyway=/run/quorate-restart-anyway
 # Both outlive an interrupted run, whose restart may have broken the node.
 node_was_ready=/run/quorate-$step.was-ready
 rollback=/var/lib/quorate/rollback-$step
@@ -13,9 +12,6 @@ holds_within() {
         sleep 0.5
     done
 }
-
-# One override covers all restarts of a `pulumi up` on this host, so it expires instead of being used up.
-is_overridden() { [ -n "$(find "$restart_anyway" -mmin -60 2>/dev/null)" ]; }
 
 # read_own KIND JSONPATH: kubelet's credentials can read only its own Node and Lease.
 read_own() {

@@ -26,13 +26,10 @@ is_dispensable() {
     ! local_api_ready
 }
 
-# The operator's word that these settings repair the other API servers.
-restart_anyway=/run/quorate-restart-anyway
-
 # A control plane that has only just joined serves nobody yet, and those that follow it have not joined.
 refuse_last_server() {
-    [[ -e $kubernetes/quorate/formed && ${#other_servers[@]} -gt 0 && ! -e $restart_anyway ]] || return 0
-    ! is_pending "control plane joined" || return 0
+    [[ -e $kubernetes/quorate/formed && ${#other_servers[@]} -gt 0 ]] || return 0
+    if is_overridden || is_pending "control plane joined"; then return; fi
     retry "$settling" 1 is_dispensable ||
         refuse "this is the only API server that is ready, so its settings were not applied; bring back one of ${other_servers[*]} first. If this change is the repair, accept an API outage: run \`touch $restart_anyway\` on $name, then pulumi up again"
 }
@@ -63,7 +60,6 @@ apply_settings() {
     render_declared
     ! is_replaced kube-apiserver "$rendered/kube-apiserver.yaml" || refuse_last_server
     apply_manifests
-    rm -f $restart_anyway
     if [ -n "$failed" ]; then
         revert_manifests
         refuse "$failed did not become healthy with the new settings, so this control plane was rolled back; correct the configuration and run pulumi up again${failure_log:+. Its log ends with:

@@ -1,5 +1,5 @@
 # Restarts a node's kubelet with changed settings, and rolls them back if it does not come up. Its containers keep running.
-# Needs steps.sh, fields.sh, health.sh and settings.sh.
+# Needs steps.sh, restartGate.sh, fields.sh, health.sh and settings.sh.
 pki=/var/lib/kubelet/pki
 
 roll_back() {
@@ -10,11 +10,13 @@ roll_back() {
     sed -i '/^kubelet.service repair$/d' "$pending"
     limited 180 systemctl restart kubelet.service
     wait_for 60 "kubelet to be healthy after the rollback" is_healthy
+    await_rollback
     settle
     refuse "kubelet did not become healthy with the new settings, so they were rolled back; correct the configuration and run pulumi up again${said:+. Its last error: $said}"
 }
 
 restart_kubelet() {
+    is_pending "kubelet.service repair" || gate_restart kubelet.service
     changed "kubelet.service restart"
     if is_pending "kubelet.service repair"; then
         limited 180 systemctl stop kubelet.service
@@ -23,7 +25,7 @@ restart_kubelet() {
     # Resets the restart count.
     limited 60 systemctl reset-failed kubelet.service
     limited 180 systemctl restart kubelet.service
-    if ! (wait_for 60 "kubelet to be healthy" is_decided) || has_crashed; then roll_back; fi
+    if ! (wait_for 60 "kubelet to be healthy" is_decided) || has_crashed || ! await_node; then roll_back; fi
     # The API servers verify it next.
     [ "$requests_certificate" = false ] ||
         (wait_for 120 "kubelet's serving certificate; see kubectl get csr, and quorate-approver.service on the control planes" \

@@ -1,6 +1,7 @@
 import { nodeTimes, type NodeTimes } from "../../model/cluster/failureDetection";
 import { securityOf } from "../../model/cluster/security";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { RESTART_GATE } from "../cluster/restartGate";
 import { KUBELET_CONFIG } from "../containerRuntime/containerdConfig";
 import { type HostScript, loadScript } from "../hostScript";
 import { poolOf } from "../workers/pools";
@@ -38,6 +39,7 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
                 : []),
         ],
         body: [
+            RESTART_GATE,
             KUBELET_FIELDS,
             ...["health.sh", "settings.sh", "kubelet.sh"].map((name) => loadScript(__dirname, name)),
         ].join(""),

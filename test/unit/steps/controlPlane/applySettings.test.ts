@@ -121,10 +121,11 @@ describe("changed settings of a member", () => {
             const { code, stderr } = attempt();
             assert.deepEqual([code, host().read(`${MANIFESTS}/kube-apiserver.yaml`)], [1, "old\n"]);
             const [, advice] = /only API server that is ready.*`(touch \S+)`/.exec(stderr) ?? assert.fail(stderr);
+            host().run(`${advice} -d '2 hours ago'`);
+            assert.equal(attempt().code, 1);
             host().run(advice);
             assert.equal(attempt().code, 0);
             assert.equal(running(host(), "kube-apiserver"), "new\n");
-            assert.equal(host().exists(advice.split(" ")[1]), false);
         });
 
         it("are applied if this one is down, too", () => {
