@@ -184,8 +184,8 @@ is_same() {
 # `quorate reconcile` sets QUORATE_REVERT to the directory for its copies.
 keeps_edits() { [ -z "${QUORATE_REVERT-}" ]; }
 
-# is_input PATH: other files are rendered from those in quorate's own directories, so a kept edit would be rolled out.
-is_input() { [[ $1 == */quorate/* && $1 != */quorate/kubelet/* ]]; }
+# is_input PATH: other files are rendered from those in quorate's own directories and from kubeadm's patches, so a kept edit would be rolled out.
+is_input() { [[ ($1 == */quorate/* && $1 != */quorate/kubelet/*) || $1 == /etc/kubernetes/patches/* ]]; }
 
 # warn MESSAGE
 warn() { echo "$(hostname): warning: $1" | tee -a "$log" >&4; }

@@ -59,7 +59,8 @@ is_stable() {
     done <<<"$nodes"
 }
 
-are_others_healthy() { has_other_api_server "$1" && is_stable "$1" "$2"; }
+# `quorate reconcile` checks the other nodes itself, unless it is repairing the API, without which they are all failing.
+are_others_healthy() { has_other_api_server "$1" && { ! keeps_edits || is_stable "$1" "$2"; }; }
 
 # refuse_restart UNIT REASON: restores the files of keep_previous, which the next start of the unit would load unchecked.
 refuse_restart() {
@@ -112,13 +113,14 @@ keep_previous() {
     local path file
     was_running "$1" || return 0
     for path in "${@:2}"; do
-        ! grep -qsxF -e "$path" "$rollback/paths" || continue
+        # The copy of a failed run is current only while that run's change is pending.
+        ! { grep -qsxF -e "$path" "$rollback/paths" && is_pending "$path"; } || continue
         for file in "$path" "$baseline/files$path"; do
             (umask 077; mkdir -p "$rollback${file%/*}")
             rm -f "$rollback$file"
             [ ! -e "$file" ] || { cp -p "$file" "$rollback$file"; sync -d "$rollback$file"; }
         done
-        printf '%s\n' "$path" >>"$rollback/paths"
+        grep -qsxF -e "$path" "$rollback/paths" || printf '%s\n' "$path" >>"$rollback/paths"
     done
     sync -d "$rollback/paths"
 }

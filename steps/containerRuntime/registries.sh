@@ -20,8 +20,10 @@ while read -r file content; do
     if [ "$file" != kubelet ]; then
         base64 -d <<<"$content" | put_file 0600 "$hosts_directory/$file"
     # kubelet reads only the first of these that exists.
-    elif [ ! -e /.docker/config.json ] && { [ ! -e "$kubelet_logins" ] || grep -qF "$marker" "$kubelet_logins"; }; then
+    elif [[ ! -e /.docker/config.json && ! -e /.dockercfg && ! -e /var/lib/kubelet/.dockercfg ]] && { [ ! -e "$kubelet_logins" ] || grep -qF "$marker" "$kubelet_logins"; }; then
         base64 -d <<<"$content" | put_file 0600 "$kubelet_logins"
+        # This step has no baseline, but put_file detects edits against a copy that exists.
+        [ -e "$baseline/files$kubelet_logins" ] || (umask 077; install -D -m 0600 "$kubelet_logins" "$baseline/files$kubelet_logins")
     else
         echo "$(hostname): warning: kubelet has a config.json of yours, which is kept; add the credentials of \`registries\` to it if a registry rejects pulls with 403" >&4
     fi

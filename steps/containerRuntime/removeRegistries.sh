@@ -3,8 +3,9 @@
 remove_registries() {
     local file
     if [[ " $1 " != *" kubelet "* ]] && grep -qsF "$marker" "$kubelet_logins"; then
+        cmp -s "$kubelet_logins" "$baseline/files$kubelet_logins" || save_edit "$kubelet_logins" "$kubelet_logins" "$kubelet_logins"
         changed "removed $kubelet_logins"
-        rm -f "$kubelet_logins"
+        rm -f "$kubelet_logins" "$baseline/files$kubelet_logins"
     fi
     for file in "$hosts_directory"/*/hosts.toml "$hosts_directory"/*/quorate-{ca.pem,login}; do
         [[ -e $file && " $1 " != *" ${file#"$hosts_directory"/} "* ]] || continue

@@ -63,8 +63,8 @@ if needs_restart && was_running containerd.service; then
     # This includes drop-ins of other software, which no rollback would repair.
     said=$(timeout 60 containerd --config /etc/containerd/config.toml config dump 2>&1 >/dev/null) ||
         refuse_restart containerd.service "it rejects the configuration: $(tail -n 2 <<<"$said" | cut -c1-600)"
-    # Its containers keep running. kubelet reports a runtime that does not work within 15 s.
-    restart_safely containerd.service serves_cri 15
+    # Its containers keep running. kubelet checks the runtime every 5 s, and reports it with its next status.
+    restart_safely containerd.service serves_cri $((status_seconds + 8))
 fi
 drop_previous
 if ! limited 60 systemctl is-active --quiet containerd.service; then
@@ -78,4 +78,4 @@ declares unit kubelet.service
 mkdir -p /etc/kubernetes/manifests
 for unit in "${units[@]}"; do ensure_service "$unit"; done
 if is_changed /usr/local/lib/quorate/cni && [ -e /run/flannel/subnet.env ]; then limited 60 systemctl restart quorate-cni.service; fi
-wait_for 120 "containerd to respond" ctr version
+wait_for 120 "containerd to respond" serves_cri

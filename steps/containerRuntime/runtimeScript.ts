@@ -1,3 +1,4 @@
+import { nodeTimes } from "../../model/cluster/failureDetection";
 import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
@@ -12,6 +13,9 @@ import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig 
 import { dropIns } from "./dropIns";
 import { effectiveRegistries, REMOVE_REGISTRIES } from "./registries";
 import { shutdownDelay } from "./shutdownDelay";
+
+/** kubelet's default nodeStatusUpdateFrequency. */
+const KUBELET_STATUS_SECONDS = 10;
 
 /**
  * The step that configures and starts containerd. It may restart containerd, so running nodes get it one at a time.
@@ -33,6 +37,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             has_registries: effectiveRegistries(config).length > 0,
             // A mirror's images are pinned, so containerd need not know it before its next start.
             loads_registries: registries.length > 0,
+            status_seconds: nodeTimes(config)?.nodeStatusInterval.wholeSeconds ?? KUBELET_STATUS_SECONDS,
             proxy,
             proxy_file: proxyDropInPath("containerd.service"),
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.

@@ -12,6 +12,10 @@ if has_accepted_settings || grep -qxF "manifests $(cat /etc/kubernetes/quorate/a
     serving=
     for component in "${control_plane[@]}"; do ! is_serving "$component" || serving+=" $component "; done
     render_manifests "$rendered" accepted "$active_release" kubeadm
+    # The next pulumi up must still learn that one was interrupted, but that one's backup lacks the edit.
+    was_interrupted=false
+    [ ! -e "$applying" ] || was_interrupted=true
+    rm -f "$previous/release"
     apply_manifests
     outcome=
     # A component that was down has nothing to go back to.
@@ -20,6 +24,7 @@ if has_accepted_settings || grep -qxF "manifests $(cat /etc/kubernetes/quorate/a
         outcome=", so the edit was restored; move what it needs into the stack's configuration"
     fi
     end_applying
+    ! $was_interrupted || : >"$applying"
     [ -z "$failed" ] || refuse "$failed did not become healthy with its rendered manifest$outcome${failure_log:+. Its log ends with:
 $failure_log}"
 fi

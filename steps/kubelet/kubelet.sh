@@ -11,6 +11,7 @@ roll_back() {
     limited 180 systemctl restart kubelet.service
     wait_for 60 "kubelet to be healthy after the rollback" is_healthy
     await_rollback
+    drop_previous
     settle
     refuse "kubelet did not become healthy with the new settings, so they were rolled back; correct the configuration and run pulumi up again${said:+. Its last error: $said}"
 }
@@ -48,4 +49,5 @@ if is_changed "$folder/" || is_changed "$drop_in_folder/"; then
     if [ "$requests_certificate" = true ]; then rm -f $pki/kubelet.{crt,key}; else rm -f $pki/kubelet-server-*.pem; fi
     [ ! -e "$current" ] || copy_settings "$current" "$working"
 fi
+drop_previous
 stage_settings

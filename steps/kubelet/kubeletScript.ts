@@ -28,8 +28,12 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
             has_settings: hasSettings,
             requests_certificate: securityOf(config).verifyKubelets,
         },
-        // kubelet does not start if the drop-in names a directory that is missing.
-        ...(hasSettings && { prelude: `mkdir -p ${KUBELET_FOLDER}` }),
+        prelude: [
+            RESTART_GATE.trimEnd(),
+            `keep_previous kubelet.service ${KUBELET_FOLDER}/{times,settings}.conf ${DROP_IN_FOLDER}/20-quorate.conf`,
+            // kubelet does not start if the drop-in names a directory that is missing.
+            ...(hasSettings ? [`mkdir -p ${KUBELET_FOLDER}`] : []),
+        ].join("\n"),
         files: [
             ...(times
                 ? [{ path: `${KUBELET_FOLDER}/times.conf`, mode: "0644", content: document(timeFields(times)) }]
@@ -39,7 +43,6 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
                 : []),
         ],
         body: [
-            RESTART_GATE,
             KUBELET_FIELDS,
             ...["health.sh", "settings.sh", "kubelet.sh"].map((name) => loadScript(__dirname, name)),
         ].join(""),

@@ -81,7 +81,7 @@ apply_manifests() {
 revert_manifests() {
     local component
     note_manifests
-    render_previous "$rendered" "$active_release"
+    render_previous "$rendered" "$active_release" $previous
     roll_back_manifests $previous "$rendered"
     for component in "${control_plane[@]}"; do
         ! was_written "$component" || wait_for 180 "$component to be healthy after the rollback" is_back "$component"

@@ -41,9 +41,10 @@ render_manifests() (
         sed -i "s|^\( *- --initial-cluster\)=.*|\1=${members-}\n\1-state=existing|" "$directory/etcd.yaml"
 )
 
-# render_previous DIRECTORY RELEASE: for roll_back_manifests, which falls back on its backup if this renders nothing.
+# render_previous DIRECTORY RELEASE BACKUP: for roll_back_manifests. It renders only if another command has changed its input since the
+# backup: a patch of the user's, which is read where it is, may be what has failed.
 render_previous() {
-    has_accepted_settings && render_manifests "$1" accepted "$2" kubeadm && return
+    has_accepted_settings && ! inputs_sum | cmp -s - "$3/.inputs" && render_manifests "$1" accepted "$2" kubeadm && return
     rm -rf "$1"
     mkdir -m 0700 "$1"
 }

@@ -114,6 +114,8 @@ install_manifests() {
     done
 }
 
+inputs_sum() { { cat $manifest_state/settings.tar || :; etcd_override; } 2>/dev/null | sha256sum; }
+
 # back_up_manifests DIRECTORY COMPONENT...
 back_up_manifests() {
     local component live
@@ -121,13 +123,13 @@ back_up_manifests() {
         live=$(manifest_of "$component")
         rm -f "$1/$component.yaml" "$1/.$component.rendered"
         [ -e "$live" ] || continue
-        write_output "$1/$component.yaml" cat "$live" || return
+        write_output "$1/$component.yaml" cat "$live" && write_output "$1/.inputs" inputs_sum || return
         [ ! -e "$manifest_state/$component.yaml" ] || write_output "$1/.$component.rendered" cat "$manifest_state/$component.yaml" || return
     done
 }
 
-# roll_back_manifests BACKUP DIRECTORY: installs the renderings of the restored inputs. Where those are what they were at the backup, that
-# is restored with its edits; so it is where there is no rendering: for etcd, and on a host that has no accepted settings yet.
+# roll_back_manifests BACKUP DIRECTORY: installs the renderings of render_previous. It restores the backup, with its edits, for a
+# component that has none, or the same one as then.
 roll_back_manifests() {
     local component rendering
     for component in etcd "${control_plane[@]}"; do

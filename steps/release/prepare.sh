@@ -30,9 +30,11 @@ fi
 rm -rf "$rendered"
 # post-upgrade removes the flags that the next kubelet no longer has.
 for phase in "${kubelet_phases[@]}"; do timeout 120 "$(next_binary kubeadm)" upgrade node phase "$phase" >/dev/null; done
-# Nothing records what kubeadm wrote there last, but another version only adds lines.
+# Nothing records what kubeadm wrote there last, but another version only adds lines, and other settings change only their own.
 config=/var/lib/kubelet/config.yaml
-if [ -e "$backup/files$config" ] && grep -qvxFf $config "$backup/files$config"; then
+own_lines='^(failCgroupV1|shutdownGracePeriod\w*|  (cpu|memory|ephemeral-storage|pid)):'
+! grep -qxF "$(grep ^kubeletSettings= "$backup/release")" "$staged_directory/release" || own_lines='^$'
+if [ -e "$backup/files$config" ] && grep -qvE "$own_lines" <(grep -vxFf $config "$backup/files$config"); then
     save_edit $config "$backup/files$config" $config "may have been"
 fi
 [ ${#kubelet_phases[@]} = 0 ] || timeout 300 sync -f /var/lib/kubelet

@@ -12,7 +12,7 @@ fi
 # Manifests last: after a power loss, kubelet must not be newer than its API server.
 replace_all "$backup/files" ! -path '*/manifests/*'
 if [ -e "$backup/manifests" ]; then
-    render_previous "$rendered" "$backup/release"
+    render_previous "$rendered" "$backup/release" "$backup/files$manifests"
     roll_back_manifests "$backup/files$manifests" "$rendered"
     rm -rf "$rendered"
 fi

@@ -15,7 +15,7 @@ import { applied, startHosts } from "../preparedCluster";
 import { countedInRun, countedText, RATE, underLoad, ROUTE } from "../probing";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
-const CLUSTER_YAML = "/etc/kubernetes/quorate/cluster.yaml";
+const OWN_PATCH = "/etc/kubernetes/patches/kube-apiserver9+json.json";
 const QUIET = ["--no-snapshot", "--no-probe"];
 
 const version = (name, isStored) => ({
@@ -116,10 +116,8 @@ describe("an upgrade that goes wrong", function () {
 
     it("rolls back an API server that crash-loops within 2 minutes, and fails no request", async () => {
         // Only the manifest that the upgrade renders gets the flag.
-        await lab.on(
-            "cp1",
-            `cp ${CLUSTER_YAML} /root && sed -i 's/name: audit-log-maxage/name: no-such-flag/' ${CLUSTER_YAML}`,
-        );
+        const patch = [{ op: "add", path: "/spec/containers/0/command/-", value: "--no-such-flag" }];
+        await lab.on("cp1", `echo '${JSON.stringify(patch)}' >${OWN_PATCH}`);
         const { status, stderr } = await lab.quorate(
             "upgrade",
             "cp1",
@@ -127,7 +125,7 @@ describe("an upgrade that goes wrong", function () {
             ...ROUTE,
             ...underLoad(RATE.full),
         );
-        await lab.on("cp1", `cp /root/cluster.yaml ${CLUSTER_YAML}`);
+        await lab.on("cp1", `rm ${OWN_PATCH}`);
         assert.equal(status, 1, stderr);
         assert.match(stderr, /cp1 was rolled back: kube-apiserver is crash-looping/);
         const timeOf = (state) =>

@@ -54,6 +54,17 @@ describe("the registries of a node", () => {
         assert.equal(host().read(KUBELET), "{}");
     });
 
+    it("keep an entry that the operator has added to kubelet's file, and save it when that is removed", () => {
+        apply(withRegistries(CACHE));
+        const edited = host().read(KUBELET).replace('"auths":{', '"auths":{"own.example":{},');
+        host().write(KUBELET, edited, 0o600);
+        apply(withRegistries(CACHE));
+        assert.equal(host().read(KUBELET), edited);
+        const config = withRegistries(HUB);
+        const { stderr } = host().step(renderRegistries(config), registryFiles(config, PASSWORDS));
+        assert.match(stderr, /config\.json was edited by hand .* saved as/);
+    });
+
     it("are removed without the operator's own", () => {
         host().write(`${HOSTS}/own.example/hosts.toml`, 'server = "https://own.example"\n');
         apply(withRegistries(CACHE, HUB));

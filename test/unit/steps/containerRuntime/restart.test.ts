@@ -16,7 +16,7 @@ function step(containerd?, more = {}) {
     const config = configWith((input) => Object.assign(input, { containerd }, more));
     const script = withoutPacketFilter(renderRuntime("worker", config, config.pools[0]));
     const prelude = script.prelude?.replace(/holds_within \d+/g, "holds_within 0");
-    return { ...script, prelude, body: script.body.replace("serves_cri 15", "serves_cri") };
+    return { ...script, prelude, body: script.body.replace("serves_cri $((status_seconds + 8))", "serves_cri") };
 }
 const dropIn = (own: string) => step({ dropIns: { own } });
 
@@ -80,6 +80,15 @@ describe("a change of containerd on a running node", () => {
         const gvisor = { runtimes: { gvisor: { runtime_type: "io.containerd.absent.v1" } }, defaultRuntime: "gvisor" };
         assert.match(refusal(step(gvisor)), /needs containerd-shim-absent-v1/);
         assert.deepEqual([host().changes(step()), host().exists(OWN), restarts()], [[], false, 0]);
+    });
+
+    it("is rolled back to an edit that was made after an earlier run had failed", () => {
+        const script = step();
+        assert.equal(host().step({ ...script, body: "false" }).code, 1);
+        const edited = `${host().read("/etc/containerd/config.toml")}# by hand\n`;
+        host().write("/etc/containerd/config.toml", edited);
+        refusal(dropIn("# rejected"));
+        assert.equal(host().read("/etc/containerd/config.toml"), edited);
     });
 
     it("is applied while the API is down", () => {

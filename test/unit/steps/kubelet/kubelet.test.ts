@@ -44,6 +44,16 @@ describe("the step that tells a kubelet its times", () => {
 
     beforeEach(() => fakeKubelet(host()));
 
+    it("leaves the previous files on the host of the only API server that is ready", () => {
+        joined();
+        host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", "x.advertise-address.endpoint: 10.0.0.1:6443\n");
+        host().fake("kubectl", "echo 10.0.0.1 10.0.0.2");
+        host().fake("curl", "[[ $* != *10.0.0.2* ]]");
+        const { stderr } = host().step({ ...step, prelude: step.prelude.replace("holds_within 30", "holds_within 0") });
+        assert.match(stderr, /kubelet.service was not restarted: this is the only API server/);
+        assert.deepEqual([restarts(), host().exists(configuration.path)], [0, false]);
+    });
+
     it("restarts one that runs, waits until it is well, and nothing happens the second time", () => {
         joined();
         assert.ok(host().changes(step).includes("kubelet.service restart"));

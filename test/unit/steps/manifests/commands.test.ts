@@ -61,6 +61,7 @@ for pod in kube-apiserver kube-controller-manager kube-scheduler; do
             print "    image: " pod ":" version
         }' "\${!#}" >$pod.yaml
 done
+cat "$(sed -n 's/^  directory: //p' "\${!#}")"/own.patch >>kube-apiserver.yaml 2>/dev/null || :
 `;
 
 describe("the manifests of a control plane with external etcd @simulation", function () {
@@ -172,6 +173,14 @@ describe("the manifests of a control plane with external etcd @simulation", func
             assert.equal(host.read(SERVER), manifest() + EDIT);
         });
     }
+
+    it("get the user's own patch, and lose it in a rollback", () => {
+        host.write("/etc/kubernetes/patches/own.patch", EDIT);
+        run(PREPARE, ACTIVATE);
+        assert.equal(host.read(SERVER), manifest({ version: "v1.36.3" }) + EDIT);
+        run(ABORT);
+        assert.equal(host.read(SERVER), manifest());
+    });
 
     it("are changed without a warning if nobody has edited them", () => {
         assert.doesNotMatch(run(...up(AFTER), PREPARE, ACTIVATE, ABORT, RECOVER, RECONCILE), /warning/);
