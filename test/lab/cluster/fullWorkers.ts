@@ -3,8 +3,10 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import type { ClusterLab } from "../clusterLab";
 import { applyObjects, kubectlOk } from "./pods";
 
-/** What each filler pod requests, in millicores. A full worker has less than this free. */
+/** What each filler pod requests, in millicores. */
 const SIZE = 200;
+/** Stays free on each worker, for another CoreDNS pod, which would otherwise preempt one. So a full worker has less than 300 free. */
+const RESERVE = 100;
 const LABELS = { app: "filler" };
 
 /** The items of a `kubectl get`. */
@@ -32,8 +34,21 @@ export async function fillerReady(lab: ClusterLab): Promise<void> {
     await kubectlOk(lab, "rollout", "status", "deployment/filler", "--timeout=180s");
 }
 
+function placeholder(nodeName: string) {
+    const resources = { requests: { cpu: `${RESERVE}m` } };
+    const containers = [{ name: "idle", image: imageReference("agnhost"), args: ["pause"], resources }];
+    const metadata = { name: `placeholder-${nodeName}`, labels: { app: "placeholder" } };
+    return {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata,
+        spec: { nodeName, terminationGracePeriodSeconds: 1, containers },
+    };
+}
+
 /** Starts the Deployment `filler`, with a PodDisruptionBudget, until no worker has room for another of its pods. */
 export async function fillWorkers(lab: ClusterLab, workers: readonly string[]): Promise<void> {
+    await applyObjects(lab, workers.map(placeholder));
     const replicas = (await freeCpu(lab, workers)).reduce((sum, free) => sum + Math.floor(free / SIZE), 0);
     const [metadata, selector] = [{ name: "filler" }, { matchLabels: LABELS }];
     const resources = { requests: { cpu: `${SIZE}m` } };
@@ -45,6 +60,7 @@ export async function fillWorkers(lab: ClusterLab, workers: readonly string[]): 
     ]);
     await fillerReady(lab);
     for (const free of await freeCpu(lab, workers)) assert.ok(free < SIZE, `${free}m are free`);
+    await kubectlOk(lab, "delete", "pods", "--selector=app=placeholder");
 }
 
 /** Makes room for drains: only this worker stays full. */
