@@ -78,6 +78,7 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
     return {
         step: "found",
         hasBaseline: true,
+        usesRelease: true,
         settings: {
             name: host.name,
             proxy: proxyEnvironment(config),

@@ -101,7 +101,7 @@ for list in "$baseline"/*.list; do
     done 3<"$list"
 done
 if [ -e /etc/cni/net.d/10-quorate.conflist ]; then
-    step=pod-network
+    step="pod-network"
     has_pod_subnet
     case $? in 1) report node "$node" "$why" ;; 2) report unknown "the pod network" "$why" ;; esac
 fi

@@ -5,7 +5,8 @@ while read -r -u 5 kind path; do
     # Only some files name a version; the user's own stay as they are.
     put=put_file
     [[ ! $path =~ /quorate/(cluster|etcd)\.yaml$ ]] || put=put_versioned
-    "$put" "$(stat -c %a "$baseline/files$path")" "$path" <"$baseline/files$path"
+    mode=$(stat -c %a "$baseline/files$path")
+    "$put" "$mode" "$path" <"$baseline/files$path"
 done 5<"$baseline/found.list"
 
 if has_accepted_settings || grep -qxF "manifests $(cat /etc/kubernetes/quorate/applied 2>/dev/null)" "$baseline/found.list"; then

@@ -23,15 +23,15 @@ archive_settings() (
 # host that has none yet. RELEASE is a file. A phase is `control-plane all`, the default, or `etcd local`, which needs $members.
 render_manifests() (
     umask 077
-    directory=$1 settings=$1/settings phases=("${@:5}")
+    directory=$1 settings=$1/settings kubeadm_phases=("${@:5}")
     rm -rf "$directory" && copy_settings "$settings" || exit
     if [ "$2" = accepted ] && has_accepted_settings; then timeout 30 tar --extract --touch -f "$manifest_state/settings.tar" -C "$settings" || exit; fi
     with_release "$3" <"$settings/cluster.yaml" | sed "/^patches:/{n;s|directory: .*|directory: $settings/patches|}" >"$settings/config" || exit
     # kubeadm copies these variables into the manifests.
     mapfile -t variables <"$settings/proxy"
     for variable in "${variables[@]}"; do [ -z "$variable" ] || export "${variable?}"; done
-    [ ${#phases[@]} -gt 0 ] || phases=("control-plane all")
-    for phase in "${phases[@]}"; do
+    [ ${#kubeadm_phases[@]} -gt 0 ] || kubeadm_phases=("control-plane all")
+    for phase in "${kubeadm_phases[@]}"; do
         read -ra words <<<"$phase"
         KUBEADM_INIT_DRYRUN_DIR=$directory timeout 120 "$4" init phase "${words[@]}" --dry-run --config "$settings/config" >/dev/null || exit
     done

@@ -33,8 +33,8 @@ etcd_servers_in() { sed -n 's/^ *- --etcd-servers=//p' "$1"; }
 # etcd_override: the endpoints to which a recovery has limited this API server, if any. An earlier quorate recorded none: it edited the
 # manifest, and deleted `applied`.
 etcd_override() {
-    if [ -e $manifest_state/etcd-servers ]; then
-        cat $manifest_state/etcd-servers
+    if [ -e "$manifest_state/etcd-servers" ]; then
+        cat "$manifest_state/etcd-servers"
     elif [[ ! -e $manifest_state/settings.tar && ! -e /etc/kubernetes/quorate/applied && -e /etc/kubernetes/quorate/formed ]]; then
         etcd_servers_in "$(manifest_of kube-apiserver)" 2>/dev/null || :
     fi
@@ -52,7 +52,7 @@ override_etcd_servers() {
     local live file
     live=$(manifest_of kube-apiserver)
     [ -n "$(etcd_servers_in "$live")" ] || { echo "$live has no --etcd-servers; run quorate reconcile" >&2; return 1; }
-    write_output $manifest_state/etcd-servers echo "$1" || return
+    write_output "$manifest_state/etcd-servers" echo "$1" || return
     for file in "$live" "$manifest_state"/kube-apiserver.yaml{.next,}; do
         [ ! -s "$file" ] || write_output "$file" with_overrides "$file" || return
     done
@@ -114,7 +114,7 @@ install_manifests() {
     done
 }
 
-inputs_sum() { { cat $manifest_state/settings.tar || :; etcd_override; } 2>/dev/null | sha256sum; }
+inputs_sum() { { cat "$manifest_state/settings.tar" || :; etcd_override; } 2>/dev/null | sha256sum; }
 
 # back_up_manifests DIRECTORY COMPONENT...
 back_up_manifests() {
