@@ -1,3 +1,4 @@
+import { containerdWarnings } from "./cluster/containerd";
 import { dnsWarnings } from "./cluster/dns";
 import { flagWarnings } from "./cluster/extraSettings";
 import { kubeletFieldWarnings } from "./cluster/kubeletFields";
@@ -15,6 +16,7 @@ const WARNINGS: readonly Rule[] = [
     registryWarnings,
     claimWarnings,
     dnsWarnings,
+    containerdWarnings,
 ];
 
 /** What is accepted in a configuration, but probably does not do what it is meant to. */

@@ -1,5 +1,8 @@
 import { z } from "zod";
+import type { ClusterConfig } from "../clusterConfig";
+import type { ConfigProblem } from "../configError";
 import { nameSchema } from "../fields";
+import { problem } from "../rule";
 
 const NO_TEXT = /[\0\p{Cs}]/u;
 
@@ -10,9 +13,22 @@ function isToml(value: unknown): boolean {
     return typeof value === "boolean" || Number.isFinite(value);
 }
 
-const runtimeSchema = z.record(z.string(), z.unknown()).refine(isToml, {
-    error: "has a field without a value, or with a NUL character or invalid Unicode; remove it",
-});
+const runtimeSchema = z
+    .record(z.string(), z.unknown())
+    .refine(isToml, {
+        error: "has a field without a value, or with a NUL character or invalid Unicode; remove it",
+    })
+    .superRefine((fields, context) => {
+        // containerd would ignore it, and run a pod that asks for a sandbox with runc.
+        for (const key of Object.keys(fields).filter((each) => each === "type" || /[A-Z-]/.test(each))) {
+            const meant = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
+            context.addIssue({
+                code: "custom",
+                path: [key],
+                message: `is not a field of a runtime; did you mean ${meant}?`,
+            });
+        }
+    });
 
 /** The keys before the first table. */
 const topLevel = (text: string): string => text.split(/^\s*\[/m)[0] ?? "";
@@ -51,3 +67,21 @@ export const containerdSchema = z.strictObject({
 
 /** The section `containerd`. */
 export type ContainerdConfig = z.output<typeof containerdSchema>;
+
+/** A default runtime that no key declares, and a drop-in in the format of containerd 1. */
+export function containerdWarnings({ containerd: cluster = {}, pools }: ClusterConfig): ConfigProblem[] {
+    const sections = [
+        ["containerd", cluster] as const,
+        ...pools.map(({ containerd = {} }, index) => [`pools[${index}].containerd`, containerd] as const),
+    ];
+    const undeclared = "is not among the runtimes, so containerd rejects it unless a drop-in defines it";
+    const outdated = "uses the plugin name of containerd 1; write io.containerd.cri.v1.runtime or .images";
+    return sections.flatMap(([path, { runtimes, defaultRuntime = "runc", dropIns = {} }]) => [
+        ...(Object.hasOwn({ runc: {}, ...cluster.runtimes, ...runtimes }, defaultRuntime)
+            ? []
+            : [problem(`${path}.defaultRuntime`, `${defaultRuntime} ${undeclared}`)]),
+        ...Object.entries(dropIns)
+            .filter(([, text]) => /io\.containerd\.grpc\.v1\.cri["']\.(containerd|cni|registry)/.test(text))
+            .map(([name]) => problem(`${path}.dropIns.${name}`, outdated)),
+    ]);
+}

@@ -14,7 +14,7 @@ const dnsNameSchema = z.string().refine((text) => isDomain(text) && isIP(text) =
         input === "."
             ? "the root zone is forwarded to the nameservers in each node's /etc/resolv.conf; change them there"
             : `${JSON.stringify(input)} is not a DNS name; write lowercase letters, digits, "-" and dots between ` +
-              "them, for example corp.example",
+              "them, without a wildcard or a trailing dot, for example corp.example",
 });
 
 function isNameserver(text: string): boolean {

@@ -15,6 +15,8 @@ export function clusterKeyAdvice(section: string, key: string): string | undefin
     const [, secret] = SECRETS.find(([pattern]) => pattern.test(section)) ?? [];
     if (secret !== undefined && /password|token|secret|private_?key|webhook/i.test(key))
         return `credentials belong in the secret ${secret}`;
+    if (section === "" && /^core-?dns$/i.test(key)) return "did you mean dns, or versions.coredns?";
+    if (section === "dns" && /^stub|zones?$/i.test(key)) return "did you mean dns.forwardZones?";
     const field = similarKubeletField(key);
     if (field !== undefined && section === "kubelet") return `did you mean kubelet.extraConfig.${field}?`;
     if (field !== undefined && /^pools\[\d+\]$/.test(section)) return `did you mean ${section}.kubelet.${field}?`;

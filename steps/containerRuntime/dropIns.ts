@@ -20,7 +20,7 @@ export function dropIns(
     );
     const byDefault = pool.defaultRuntime ?? cluster.defaultRuntime;
     const files = Object.entries({ ...cluster.dropIns, ...pool.dropIns }).map(([name, text]) =>
-        file(`50-quorate-${name}`, text),
+        file(`50-quorate-${name}`, text.replace(/^\uFEFF/, "")),
     );
     if (runtimes.length > 0 || byDefault !== undefined)
         files.unshift(file("40-quorate-runtimes", runtimesToml(runtimes, byDefault)));

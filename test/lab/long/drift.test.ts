@@ -70,6 +70,10 @@ describe("configuration drift (F59, G1, G2)", function () {
 
     it(`shows each of ${CHANGES.length} changes made by hand, and nothing else`, async () => {
         for (const [host, command] of CHANGES) await lab.on(host, command);
+        // The approver restarts with its API server.
+        const ready = "curl -sk https://127.0.0.1:6443/readyz && systemctl is-active quorate-approver";
+        const edited = () => lab.login("root", "cp3", `pgrep -f '^kube-apiserver --v=1' && ${ready}`);
+        await untilPrinted("the edited API server to be ready", 120_000, edited, /^okactive$/m);
         const { status, stdout, stderr } = await lab.quorate("diff", "-o", "json");
         assert.equal(status, 3, stderr);
         const lines = JSON.parse(stdout).drift.map((d) => [d.host, d.kind, d.name, d.summary, ...d.changes].join(" "));
@@ -92,9 +96,6 @@ describe("configuration drift (F59, G1, G2)", function () {
     });
 
     it("is repaired by quorate reconcile without a failed request", async () => {
-        const edited = () =>
-            lab.login("root", "cp3", "pgrep -f '^kube-apiserver --v=1' && curl -sk https://127.0.0.1:6443/readyz");
-        await untilPrinted("the edited API server to be ready", 120_000, edited, /ok$/);
         const { status, stdout, stderr } = await lab.quorate("reconcile", ...underLoad(RATE.light));
         assert.equal(status, 0, stderr + stdout);
         assert.deepEqual(

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { clusterWarnings } from "../../../../model/clusterWarnings";
 import { renderRuntime } from "../../../../steps/containerRuntime/runtimeScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
@@ -148,6 +149,25 @@ describe("a change of containerd on a running node", () => {
 });
 
 describe("the section containerd", () => {
+    it("refuses a misspelt field, with which a sandbox would be plain runc", () => {
+        for (const key of ["type", "runtimeType"])
+            assert.throws(() => step({ runtimes: { kata: { [key]: "io.containerd.kata.v2" } } }), /runtime_type\?/);
+        assert.throws(() => step({ runtimes: { nvidia: { BinaryName: "/a" } } }), /options\.BinaryName/);
+    });
+
+    it("warns of an undeclared default runtime, and of a drop-in for containerd 1", () => {
+        const dropIns = { old: '[plugins."io.containerd.grpc.v1.cri".containerd]' };
+        const config = configWith((input) => (input.containerd = { defaultRuntime: "nvida", dropIns }));
+        assert.deepEqual(
+            clusterWarnings(config).map(({ path }) => path),
+            ["containerd.defaultRuntime", "containerd.dropIns.old"],
+        );
+    });
+
+    it("drops the byte order mark of a drop-in", () => {
+        assert.deepEqual(dropIn("\uFEFF[debug]").files, dropIn("[debug]").files);
+    });
+
     it("refuses what would lose containers, conflict with registries, or is not TOML", () => {
         assert.throws(() => dropIn('root = "/data"'), /sets root or state/);
         assert.throws(() => dropIn("[a.registry.mirrors.b]"), /use `registries`/);
