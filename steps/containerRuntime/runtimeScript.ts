@@ -3,7 +3,7 @@ import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
 import { type PinnedImage, pinnedImages } from "../artifacts/digests";
-import { RESTART_GATE } from "../cluster/restartGate";
+import { RESTART_GATE } from "../restartGate";
 import { type HostScript, loadScript } from "../hostScript";
 import { POD_NETWORK_UNITS, podNetworkFiles } from "../network/podNetworkFiles";
 import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";

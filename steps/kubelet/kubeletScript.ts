@@ -1,12 +1,12 @@
 import { nodeTimes, type NodeTimes } from "../../model/cluster/failureDetection";
 import { securityOf } from "../../model/cluster/security";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
-import { RESTART_GATE } from "../cluster/restartGate";
+import { RESTART_GATE } from "../restartGate";
 import { KUBELET_CONFIG } from "../containerRuntime/containerdConfig";
 import { type HostScript, loadScript } from "../hostScript";
 import { poolOf } from "../workers/pools";
 import { yamlDocuments } from "../yaml";
-import { KUBELET_FIELDS, KUBELET_FOLDER } from "./kubeletFiles";
+import { KUBELET_FIELDS, KUBELET_FOLDER } from "../kubeletFields/kubeletFiles";
 
 const DROP_IN_FOLDER = "/etc/systemd/system/kubelet.service.d";
 

@@ -1,7 +1,7 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript, STEP_FUNCTIONS } from "../maintenanceScript";
 import { UPGRADE_LOCK } from "../release/releaseScripts";
-import { KUBELET_FIELDS } from "./kubeletFiles";
+import { KUBELET_FIELDS } from "../kubeletFields/kubeletFiles";
 
 /** The change of one drained node's kubelet settings. */
 export interface KubeletChange {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
-import { RESTART_GATE } from "../cluster/restartGate";
+import { RESTART_GATE } from "../restartGate";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { type HostScript, loadScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";

@@ -7,7 +7,7 @@ import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
 import { images } from "../artifacts/catalogue";
 import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
-import { SHOW_STAGED_FIELDS } from "../kubelet/kubeletFiles";
+import { SHOW_STAGED_FIELDS } from "../kubeletFields/kubeletFiles";
 import { LOOPBACK } from "../localBalancer/localBalancerConfig";
 import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
 import { IS_SERVING, MANIFESTS } from "../manifests/manifestScripts";

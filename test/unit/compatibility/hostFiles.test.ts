@@ -85,6 +85,9 @@ describe("the files that the released version left on a host", () => {
         it("are activated, and rolled back", () => {
             const inUse = () => filesOf(host(), /^\/(?!etc\/|var\/lib\/quorate\/release)/);
             const before = inUse();
+            // The stand-in for kubeadm renders what the released version has rendered.
+            const kubeadm = `#!/bin/bash\ncp ${host().at(PREVIOUS)}/manifests/*.yaml "\${KUBEADM_INIT_DRYRUN_DIR:?}"\n`;
+            host().write("/usr/local/bin/kubeadm", kubeadm, 0o755);
             run(`mkdir -p ${STAGED}/files`);
             run(activateScript(inventory, own, change));
             assert.match(host().read(API_SERVER), /kube-apiserver:v1\.36\.3$/m);

@@ -38,6 +38,7 @@ export function worldAt({ inventory, worlds }, entry: number): World {
     return {
         ...world,
         ...stored,
+        ...(stored.releases && { releases: { canaries: {}, ...stored.releases } }),
         hosts: world.hosts,
         pods: new Map(Object.entries(stored.pods)),
         singles: new Set(stored.singles),

@@ -207,6 +207,7 @@ export const SENT: readonly string[] = [
     rollBackKubeletScript({ runId: "1", hasNewReleaseSettings: false }),
     release.SHOW_CLUSTER,
     release.rolloutScript("flannel", ["w3"]),
+    release.END_ADDON_CANARY,
     release.addonCanaryScript("flannel", "flannel:v1", "cp1"),
     release.CONFIGURE_CLUSTER,
     packageScript("install", "security", sampleInventory(), controlPlane),

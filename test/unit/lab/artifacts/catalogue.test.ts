@@ -7,6 +7,8 @@ import { moduleDirectory } from "../../../../lab/artifacts/goBuild";
 import { imageRecipes } from "../../../../lab/artifacts/imageCatalogue";
 import { statefulArtifacts, statefulImages } from "../../../../lab/stateful/software";
 import { veleroArtifacts, veleroImages } from "../../../lab/veleroImages";
+import { corefile } from "../../../../steps/network/corefile";
+import { configWith } from "../../model/sampleConfig";
 
 const all = [...clusterArtifacts, pulumiArtifact, ...veleroArtifacts, ...statefulArtifacts];
 const known = new Set([
@@ -57,9 +59,10 @@ describe("lab artifacts: catalogue", () => {
 
     it("builds CoreDNS with exactly the plugins of the cluster's Corefile", () => {
         const { build } = all.find(({ name }) => name === "coredns")!;
-        const built = moduleFile(build, "coredns/main.go").match(/(?<=coredns\/plugin\/)\w+/g);
-        const source = readFileSync(require.resolve("../../../../steps/network/coredns"), "utf8");
-        const used = /\.:53 \{\n([^`]*)/.exec(source)![1]!.match(/(?<=^ {4})\w+/gm)!;
+        const sources = [moduleFile(build, "coredns/main.go"), ...Object.values(build.sources)].join("");
+        const built = sources.match(/(?<=coredns\/plugin\/)\w+/g).sort();
+        const dns = { hosts: [{ ip: "10.0.0.9", hostnames: ["nas.example"] }] };
+        const used = corefile(configWith((input) => (input.dns = dns))).match(/(?<=^ {4})\w+/gm)!;
         assert.deepEqual(built, used.map((name) => (name === "prometheus" ? "metrics" : name)).sort());
     });
 

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { parseReleases } from "../../../../maintenance/adapters/host/releaseOutput";
 import { similarKubeletField } from "../../../../model/cluster/kubeletFields";
 import { COMPARE } from "../../../../steps/drift/driftScripts";
-import { HARMLESS_FIELDS } from "../../../../steps/kubelet/harmlessFields";
+import { HARMLESS_FIELDS } from "../../../../steps/kubeletFields/harmlessFields";
 import { activateKubeletScript, rollBackKubeletScript } from "../../../../steps/kubelet/stagedSettings";
 import { SHOW_ACTIVE } from "../../../../steps/release/releaseScripts";
 import { bashHost } from "../bashHost";
@@ -23,7 +23,12 @@ describe("kubelet settings that can affect running pods", function () {
     const succeeds = (result) => (assert.equal(result.code, 0, result.stderr), result);
     const up = (fields) => succeeds(host().step(withPool(fields)));
     const reconcile = (fields) =>
-        succeeds(host().step({ ...withPool(fields), prelude: "QUORATE_REVERT=/var/lib/quorate/edits/1" }));
+        succeeds(
+            host().step({
+                ...withPool(fields),
+                prelude: `QUORATE_REVERT=/var/lib/quorate/edits/1\n${withPool(fields).prelude}`,
+            }),
+        );
     const restart = () => succeeds(host().run("systemctl restart kubelet.service"));
     const activate = (change = CHANGE) => succeeds(host().run(activateKubeletScript(change)));
     const rollBack = (change = CHANGE) => succeeds(host().run(rollBackKubeletScript(change)));

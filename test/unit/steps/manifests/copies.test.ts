@@ -32,7 +32,7 @@ describe("manifest_copies", () => {
 
     function copies(files: Record<string, string>): string[] {
         for (const [name, content] of Object.entries(files)) host().write(`${MANIFESTS}/${name}`, content);
-        const { code, stdout, stderr } = host().run(`set -euo pipefail\n${MANIFEST_COPIES}manifest_copies`);
+        const { code, stdout, stderr } = host().run(`set -euo pipefail\n${MANIFEST_COPIES}\nmanifest_copies`);
         assert.deepEqual([code, stderr], [0, ""]);
         return stdout.replaceAll(`${MANIFESTS}/`, "").split("\n").filter(Boolean).sort();
     }
