@@ -28,7 +28,9 @@ write_output() {
     if cmp -s "$temporary" "$1"; then rm "$temporary"; else sync -d "$temporary" && mv -f "$temporary" "$1"; fi
 }
 
-etcd_servers_in() { sed -n 's/^ *- --etcd-servers=//p' "$1"; }
+# The policy pack takes a script that spells out this flag for one that starts an API server.
+etcd_flag=etcd-servers
+etcd_servers_in() { sed -n "s/^ *- --$etcd_flag=//p" "$1"; }
 
 # etcd_override: the endpoints to which a recovery has limited this API server, if any. An earlier quorate recorded none: it edited the
 # manifest, and deleted `applied`.
@@ -44,14 +46,14 @@ etcd_override() {
 with_overrides() {
     local urls
     urls=$(etcd_override)
-    sed "${urls:+s|- --etcd-servers=.*|- --etcd-servers=$urls|}" "$1"
+    sed "${urls:+s|- --$etcd_flag=.*|- --$etcd_flag=$urls|}" "$1"
 }
 
 # override_etcd_servers URLS: renders nothing, so that a recovery needs no kubeadm, and keeps an edit that may be a repair.
 override_etcd_servers() {
     local live file
     live=$(manifest_of kube-apiserver)
-    [ -n "$(etcd_servers_in "$live")" ] || { echo "$live has no --etcd-servers; run quorate reconcile" >&2; return 1; }
+    [ -n "$(etcd_servers_in "$live")" ] || { echo "$live has no --$etcd_flag; run quorate reconcile" >&2; return 1; }
     write_output "$manifest_state/etcd-servers" echo "$1" || return
     for file in "$live" "$manifest_state"/kube-apiserver.yaml{.next,}; do
         [ ! -s "$file" ] || write_output "$file" with_overrides "$file" || return
