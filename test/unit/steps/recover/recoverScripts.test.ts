@@ -118,13 +118,16 @@ describe("an API server whose members of etcd have hosts of their own", function
     const server = "/etc/kubernetes/manifests/kube-apiserver.yaml";
     const manifest = (urls: string) => `    - kube-apiserver\n    - --etcd-servers=${urls}\n    - --secure-port=6443\n`;
 
-    it("asks none that is given up, until a `pulumi up` that changes it, wherever that was interrupted @simulation", () => {
+    it("loses the lost members as endpoints, and records that, wherever that was interrupted @simulation", () => {
         host().write(server, manifest("https://e1:2379,https://e2:2379,https://e3:2379"));
         host().write("/etc/kubernetes/quorate/applied", "0f1e");
         assertSameEndWhenKilled(host(), askMembersScript(["https://e1:2379", "https://e3:2379"]), {
             check: () => {
                 assert.equal(host().read(server), manifest("https://e1:2379,https://e3:2379"));
-                assert.ok(!host().exists("/etc/kubernetes/quorate/applied"));
+                assert.equal(
+                    host().read("/var/lib/quorate/manifests/etcd-servers"),
+                    "https://e1:2379,https://e3:2379\n",
+                );
             },
         });
     });

@@ -228,15 +228,18 @@ describe("a staged release", () => {
 
     it("is rolled back to every byte when preparing, activating or rolling back is killed at any line @simulation", () => {
         const before = inUse();
-        assertSameEndWhenKilled(host, PREPARE, { between: reboot });
+        // These manifests have no baseline, so they are saved, under the time of day.
+        const ignore = /^\/var\/lib\/quorate\/edits/;
+        host.fake("date", `[ "$1" != -u ] || exec echo TIME; exec /bin/date "$@"`);
+        assertSameEndWhenKilled(host, PREPARE, { between: reboot, ignore });
         const between = () => {
             reboot(host);
             run(ROLL_BACK);
             assert.deepEqual(inUse(), before);
             run(PREPARE);
         };
-        assertSameEndWhenKilled(host, ACTIVATE, { between });
-        assertSameEndWhenKilled(host, ROLL_BACK, { between: reboot });
+        assertSameEndWhenKilled(host, ACTIVATE, { between, ignore });
+        assertSameEndWhenKilled(host, ROLL_BACK, { between: reboot, ignore });
         assert.deepEqual(inUse(), before);
     }).timeout(KILL_TIMEOUT_MS);
 });
