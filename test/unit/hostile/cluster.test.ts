@@ -16,7 +16,8 @@ const keys = stringKeys(clusterSchema);
  * These keys also accept a NUL or a lone surrogate, which bash cannot carry. Such a text passes through bash only as the renderers
  * write it.
  */
-const SERIALIZED = /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
+const SERIALIZED =
+    /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
 const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
