@@ -25,6 +25,8 @@ const written = (right: unknown, texts: Texts) =>
 /** Hostile texts that a preview takes: in a step's settings and files they are texts, and nothing else changes. */
 class Previews {
     private readonly right: ReadonlyMap<string, HostScript>;
+    private readonly structures: Record<string, readonly string[]> = {};
+    private readonly seenFiles = new Set<string>();
     private readonly readers = new Map<Accepted, readonly string[]>();
     /** The steps' settings, and the lines of their files. */
     readonly rendered = new Set<string>();
@@ -75,13 +77,16 @@ class Previews {
         const right = this.right.get(name)!;
         const message = () =>
             `${name} with ${texts.map(([{ path }, text]) => `${path}: ${JSON.stringify(text)}`).join("\n")}`;
-        if (structureOf(script).join("\n") !== structureOf(right).join("\n")) {
-            assert.deepEqual(structureOf(script), structureOf(right), message());
-        }
+        const [found, wanted] = [structureOf(script), (this.structures[name] ??= structureOf(right))];
+        if (found.join("\n") !== wanted.join("\n")) assert.deepEqual(found, wanted, message());
         for (const value of Object.values(script.settings ?? {}).flat()) this.rendered.add(String(value));
         // UTF-8 has no lone surrogate, so a file gets U+FFFD for it.
-        for (const { content } of script.files ?? [])
+        for (const { content } of script.files ?? []) {
+            if (this.seenFiles.has(content)) continue;
+            this.seenFiles.add(content);
             for (const line of Buffer.from(content).toString().split("\n")) this.rendered.add(line);
+        }
+        if (script.body === right.body) return;
         const [lines, before] = [script, right].map(({ body }) => body.split("\n"));
         assert.equal(lines!.length, before!.length, message());
         lines!.forEach((line, index) => {
