@@ -22,6 +22,17 @@ export const hostSchema = z.strictObject({
         description: "The host's SSH public key: `ssh-ed25519 AAAA...`, or the output of `ssh-keyscan HOST`.",
         later: "yes",
     }),
+    instanceId: z
+        .string()
+        .min(1)
+        .max(253)
+        .optional()
+        .meta({
+            description:
+                "Any text that changes when the machine is replaced, such as a VM's UUID. Needed only if the new " +
+                "machine has the same address and host key.",
+            later: "yes",
+        }),
     sshUser: userSchema.optional().meta({ description: "Overrides `ssh.user` for this host.", later: "yes" }),
     sshPort: portSchema.optional().meta({ description: "Overrides `ssh.port` for this host.", later: "yes" }),
     zone: nameSchema.optional().meta({
