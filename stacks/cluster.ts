@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HaCluster } from "../components/cluster/haCluster";
-import { clusterArgs } from "./clusterArgs";
+import { clusterArgs } from "../components/cluster/settings/clusterArgs";
 import { s3Access } from "./s3Access";
 
 /**

@@ -10,4 +10,4 @@ export { VeleroBackups, type VeleroBackupsArgs } from "../components/workload/ve
 export type { ClusterConfigInput } from "../model/clusterConfig";
 export { ConfigError, type ConfigProblem } from "../model/configError";
 export type { ClusterInventory } from "../model/inventory";
-export { clusterArgs } from "./clusterArgs";
+export { clusterArgs } from "../components/cluster/settings/clusterArgs";

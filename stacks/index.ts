@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { clusterStack } from "./cluster";
-import { programError } from "./programError";
+import { programError } from "../components/programError";
 
 /** Programs by the value of `quorate:layer`. */
 const LAYERS: Readonly<Record<string, () => Promise<Record<string, pulumi.Output<unknown>>>>> = {

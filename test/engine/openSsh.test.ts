@@ -4,7 +4,7 @@ import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { dial } from "../../maintenance/adapters/ssh/sshDial";
 import { Duration } from "../../model/duration";
-import { requireCliLogin } from "../../stacks/cliLogin";
+import { requireCliLogin } from "../../components/cluster/settings/cliLogin";
 import { freePort } from "../contract/steps/freePort";
 import { HOST_KEY_TYPES, OpenSshServer } from "../contract/steps/openSshServer";
 import { SshAgent } from "../contract/steps/sshAgent";

@@ -4,7 +4,7 @@ import { releaseProblems } from "../../../steps/artifacts/catalogue";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
-import { refuseUnsafeChanges } from "../../../stacks/recorded";
+import { refuseUnsafeChanges } from "../../../components/cluster/settings/recorded";
 import { configWith } from "../model/sampleConfig";
 import { fenced } from "./manualText";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PRESETS } from "../../../model/cluster/failureDetection";
-import { refuseUnsafeChanges } from "../../../stacks/recorded";
+import { refuseUnsafeChanges } from "../../../components/cluster/settings/recorded";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith } from "../model/sampleConfig";
 import { fenced, read } from "./manualText";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { refuseUnsafeChanges } from "../../../stacks/recorded";
+import { refuseUnsafeChanges } from "../../../components/cluster/settings/recorded";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith, hostInput } from "../model/sampleConfig";
 import { fenced } from "./manualText";

@@ -6,7 +6,7 @@ import { REFERENCE, pages, pagesWithTables } from "../../../docs/generate/pages"
 import { CONFIGURATION } from "../../../docs/generate/stackSchema";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError } from "../../../model/configError";
-import { refuseUnsafeChanges } from "../../../stacks/recorded";
+import { refuseUnsafeChanges } from "../../../components/cluster/settings/recorded";
 import { configWith } from "../model/sampleConfig";
 import { read, root } from "./manualText";
 

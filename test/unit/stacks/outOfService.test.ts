@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
-import { joiningHosts, refuseUnsafeChanges, serviceNotices } from "../../../stacks/recorded";
+import { joiningHosts, refuseUnsafeChanges, serviceNotices } from "../../../components/cluster/settings/recorded";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { renderVerify, verifiedConfig } from "../../../steps/cluster/verifyScript";
 import { corednsObjects } from "../../../steps/network/coredns";

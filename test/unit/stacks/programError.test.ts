@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as sdkErrors from "@pulumi/pulumi/cmd/run/error";
 import { ConfigError } from "../../../model/configError";
-import { programError } from "../../../stacks/programError";
+import { programError } from "../../../components/programError";
 
 /** What the SDK makes of every error that ends a program, also of those it shows without their stack. Not in its types. */
 const { defaultErrorMessage } = sdkErrors as unknown as { defaultErrorMessage(error: unknown): string };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { type ClusterConfigInput, parseClusterConfig } from "../../../model/clusterConfig";
-import { withRecordedVersions } from "../../../stacks/config";
-import { identityHolder, joiningHosts, refuseUnsafeChanges, stagingNotice } from "../../../stacks/recorded";
+import { withRecordedVersions } from "../../../components/cluster/settings/config";
+import { identityHolder, joiningHosts, refuseUnsafeChanges, stagingNotice } from "../../../components/cluster/settings/recorded";
 import {
     OTHER_HOST_KEY,
     configWith,

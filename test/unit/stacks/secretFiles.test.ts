@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { readClusterSettings } from "../../../stacks/config";
+import { readClusterSettings } from "../../../components/cluster/settings/config";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith, inputWith } from "../model/sampleConfig";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError } from "../model/configError";
-import { privateKeyProblem } from "../model/privateKey";
+import { ConfigError } from "../../../model/configError";
+import { privateKeyProblem } from "../../../model/privateKey";
 
 const KEY = "quorate:sshPrivateKey";
 

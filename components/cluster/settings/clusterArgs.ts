@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { HaClusterArgs } from "../components/cluster/haCluster";
-import type { ClusterConfigInput } from "../model/clusterConfig";
-import { clusterWarnings } from "../model/clusterWarnings";
-import { isInService } from "../model/hosts";
-import { securityWarnings } from "../steps/artifacts/securityFixes";
-import { formedCluster } from "../steps/machines";
+import type { HaClusterArgs } from "../haCluster";
+import type { ClusterConfigInput } from "../../../model/clusterConfig";
+import { clusterWarnings } from "../../../model/clusterWarnings";
+import { isInService } from "../../../model/hosts";
+import { securityWarnings } from "../../../steps/artifacts/securityFixes";
+import { formedCluster } from "../../../steps/machines";
 import { requireCliLogin } from "./cliLogin";
 import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";

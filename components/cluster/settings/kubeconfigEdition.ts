@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
-import { Duration } from "../model/duration";
+import { Duration } from "../../../model/duration";
 
 /** The administrator's kubeconfig is taken anew so long before its certificate ends. */
 const BEFORE_END = Duration.days(60);

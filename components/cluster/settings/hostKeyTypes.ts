@@ -1,6 +1,6 @@
-import type { ClusterConfig } from "../model/clusterConfig";
-import type { ConfigProblem } from "../model/configError";
-import type { ClusterInventory } from "../model/inventory";
+import type { ClusterConfig } from "../../../model/clusterConfig";
+import type { ConfigProblem } from "../../../model/configError";
+import type { ClusterInventory } from "../../../model/inventory";
 
 const MESSAGE =
     "is an RSA key, which Pulumi's command plugin can verify only with SHA-1 (ssh-rsa), disabled since OpenSSH 8.8; " +

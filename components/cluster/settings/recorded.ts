@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { formedCluster, isRecordedMachine } from "../steps/machines";
-import { declaredRelease } from "../steps/release/declaredRelease";
-import { PRESETS, nodeTimes } from "../model/cluster/failureDetection";
-import { type ClusterConfig, type HostConfig, hostsWithRole, ingressHosts } from "../model/clusterConfig";
-import { ConfigError, type ConfigProblem } from "../model/configError";
-import { Duration } from "../model/duration";
-import { tooLongFor } from "../model/failureRules";
-import { isInService, outOfServiceNames } from "../model/hosts";
-import { type ClusterInventory, inventoryBalancers, inventoryHosts, parseInventory } from "../model/inventory";
-import { changedKeys, STAGED_KEYS } from "../model/release";
-import { Version } from "../model/version";
+import { formedCluster, isRecordedMachine } from "../../../steps/machines";
+import { declaredRelease } from "../../../steps/release/declaredRelease";
+import { PRESETS, nodeTimes } from "../../../model/cluster/failureDetection";
+import { type ClusterConfig, type HostConfig, hostsWithRole, ingressHosts } from "../../../model/clusterConfig";
+import { ConfigError, type ConfigProblem } from "../../../model/configError";
+import { Duration } from "../../../model/duration";
+import { tooLongFor } from "../../../model/failureRules";
+import { isInService, outOfServiceNames } from "../../../model/hosts";
+import { type ClusterInventory, inventoryBalancers, inventoryHosts, parseInventory } from "../../../model/inventory";
+import { changedKeys, STAGED_KEYS } from "../../../model/release";
+import { Version } from "../../../model/version";
 
 /** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
 export interface RecordedOutputs {

@@ -1,10 +1,10 @@
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
 import { Client, type ServerHostKeyAlgorithm, utils } from "ssh2";
-import type { ClusterConfig, HostConfig } from "../model/clusterConfig";
-import { ConfigError } from "../model/configError";
-import { fieldsOf, hostKeyAlgorithms } from "../model/hostKey";
-import { sshLogin } from "../model/hosts";
+import type { ClusterConfig, HostConfig } from "../../../model/clusterConfig";
+import { ConfigError } from "../../../model/configError";
+import { fieldsOf, hostKeyAlgorithms } from "../../../model/hostKey";
+import { sshLogin } from "../../../model/hosts";
 
 /** How to reach the hosts of a cluster. */
 export interface SshTargets {
