@@ -19,7 +19,7 @@ import { registriesSchema } from "./cluster/registries";
 import { securitySchema } from "./cluster/security";
 import { snapshotsSchema } from "./cluster/snapshots";
 import { crossFieldProblems } from "./clusterRules";
-import { keyPath } from "./configError";
+import { ConfigError, keyPath, pathsDownTo } from "./configError";
 import { nameSchema } from "./fields";
 import { parseConfig } from "./parseConfig";
 import { poolSchema } from "./pool";
@@ -134,6 +134,34 @@ export type Ingress = ClusterConfig["endpoint"]["ingress"][number];
  */
 export function parseClusterConfig(input: unknown, subject = "quorate:cluster"): ClusterConfig {
     return parseConfig(clusterSchema, input, subject, clusterKeyAdvice);
+}
+
+/**
+ * The same for a configuration that has NaN at some paths, for values that are not known yet. It reports what is wrong whatever
+ * they are. In the result, they and the sections around them may be left unparsed.
+ */
+export function parseKnownConfig(input: unknown, unknown: readonly string[]): ClusterConfig {
+    if (unknown.length === 0) return parseClusterConfig(input);
+    let partial: ClusterConfig | undefined;
+    const keep = z.check<ClusterConfig>(({ value }) => void (partial = value));
+    keep._zod.def.when = () => true;
+    try {
+        return parseConfig(clusterSchema.check(keep), input, "quorate:cluster", clusterKeyAdvice);
+    } catch (error) {
+        if (!(error instanceof ConfigError) || partial === undefined) throw error;
+        const [exact, above] = [new Set(unknown), new Set(unknown.flatMap(pathsDownTo))];
+        const problems = error.problems.filter(({ path, message }) => {
+            const isAboutUnknown = exact.has(path) || (above.has(path) && !hasOwnProblem(path, message));
+            return !isAboutUnknown && !message.includes("NaN");
+        });
+        if (problems.length > 0) throw new ConfigError(error.subject, problems);
+        return partial;
+    }
+}
+
+/** The number of hosts of each role is always known, and so are the keys. */
+function hasOwnProblem(path: string, message: string): boolean {
+    return path === "hosts" || message.startsWith('unknown "');
 }
 
 /** The rules between fields; they also look at what is right beside a field that is wrong. */

@@ -49,7 +49,8 @@ export async function workloadsStack() {
 
 /** @throws ConfigError when that stack has made no cluster yet */
 async function inventoryOf(cluster: pulumi.StackReference, name: string): Promise<ClusterInventory> {
-    const { value } = await cluster.getOutputDetails("inventory");
+    const details = await cluster.getOutputDetails("inventory");
+    const value: unknown = details.value ?? details.secretValue;
     if (value !== undefined && value !== null) return parseInventory(value);
     const message = `the stack "${name}" has no inventory; run \`pulumi up --stack ${name}\` first, or write another stack`;
     throw new ConfigError("quorate:workloads", [{ path: "cluster", message }]);

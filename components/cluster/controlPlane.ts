@@ -13,7 +13,9 @@ import { caHashOf, identityOf, onlyFields } from "../../steps/controlPlane/hande
 import { operatorKubeconfig } from "../../steps/controlPlane/operatorKubeconfig";
 import { renderEtcdWatchdog } from "../../steps/etcd/watchdogScript";
 import { renderMakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
+import type { HostScript } from "../../steps/hostScript";
 import { type ClusterAccess, answer, hostCommand } from "../command/hostCommand";
+import { rendered } from "../command/rendered";
 
 export interface ControlPlaneArgs {
     readonly access: ClusterAccess;
@@ -66,7 +68,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         const hosts = hostsWithRole(config, "control-plane");
         const pki = hostCommand(
             `${name}-pki`,
-            { host: first, access, script: renderPki(config, first), secretOutput: true },
+            { host: first, access, script: () => renderPki(config, first), secretOutput: true },
             { parent: this, dependsOn: runtimeOf(first, args), protect: config.protect },
         );
         const checked = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));
@@ -90,7 +92,7 @@ export class ControlPlane extends pulumi.ComponentResource {
             {
                 host: first,
                 access,
-                script: renderInitialise(config, first, args.kubeconfigEdition),
+                script: () => renderInitialise(config, first, args.kubeconfigEdition),
                 secretOutput: true,
             },
             {
@@ -102,14 +104,18 @@ export class ControlPlane extends pulumi.ComponentResource {
         // Whoever is given a new name may dial any API server by it: all of them have their certificates then.
         const named = config.endpoint.name === undefined ? [] : [...turns.values()].map(({ urn }) => urn);
         this.kubeconfig = pulumi.secret(
-            pulumi
-                .all([answer(this.formed), ...named])
-                .apply(([text = ""]) => operatorKubeconfig(Buffer.from(text, "base64").toString(), config.endpoint)),
+            rendered(access, () =>
+                pulumi
+                    .all([answer(this.formed), ...named])
+                    .apply(([text = ""]) =>
+                        operatorKubeconfig(Buffer.from(text, "base64").toString(), config.endpoint),
+                    ),
+            ),
         );
         this.members = hosts.map((host) =>
             hostCommand(
                 `${host.name}-finalize`,
-                { host, access, script: renderFinalize(config, host.name === first.name) },
+                { host, access, script: () => renderFinalize(config, host.name === first.name) },
                 { parent: this, dependsOn: [this.formed, ...of(turns, host)] },
             ),
         );
@@ -118,7 +124,7 @@ export class ControlPlane extends pulumi.ComponentResource {
     }
 
     private watchEtcd(hosts: readonly HostConfig[], { config, access }: ControlPlaneArgs): void {
-        const script = renderEtcdWatchdog(config);
+        const script = (): HostScript => renderEtcdWatchdog(config);
         const options = { parent: this, dependsOn: [...this.members] };
         for (const host of hosts) hostCommand(`${host.name}-etcd-watchdog`, { host, access, script }, options);
     }
@@ -132,7 +138,12 @@ export class ControlPlane extends pulumi.ComponentResource {
         if (config.endpoint.kind !== "pound") return undefined;
         const made = hostCommand(
             `${name}-balancer-certificates`,
-            { host: first, access, script: renderMakeCertificates(config, kubeconfigEdition), secretOutput: true },
+            {
+                host: first,
+                access,
+                script: () => renderMakeCertificates(config, kubeconfigEdition),
+                secretOutput: true,
+            },
             { parent: this, dependsOn: pki },
         );
         return pulumi.secret(answer(made));
@@ -153,7 +164,7 @@ export class ControlPlane extends pulumi.ComponentResource {
                     {
                         host,
                         access,
-                        script: renderIdentity(),
+                        script: () => renderIdentity(),
                         secretInput: identity,
                         hasRun: !joining.has(host.name),
                     },
@@ -161,7 +172,7 @@ export class ControlPlane extends pulumi.ComponentResource {
                 );
                 const founded = hostCommand(
                     `${host.name}-found`,
-                    { host, access, script: renderFound(config, host) },
+                    { host, access, script: () => renderFound(config, host) },
                     { parent: this, dependsOn: [given] },
                 );
                 return [host.name, founded];
@@ -180,7 +191,7 @@ export class ControlPlane extends pulumi.ComponentResource {
             const previous = turns.size === 0 ? before : [...turns.values()].slice(-1);
             const turn = hostCommand(
                 `${host.name}-member`,
-                { host, access, script: renderMember(config, host) },
+                { host, access, script: () => renderMember(config, host) },
                 { parent: this, dependsOn: [...of(founded, host), ...previous] },
             );
             return new Map([...turns, [host.name, turn]]);

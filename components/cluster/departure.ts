@@ -19,13 +19,13 @@ export interface DepartureArgs {
  */
 export function departure(name: string, args: DepartureArgs, options: pulumi.CustomResourceOptions): local.Command {
     const { host, controlPlanes, cluster, access } = args;
-    const request = {
+    const request = (): object => ({
         purpose: "leave",
         host: reachable(host, access),
         controlPlanes: controlPlanes.map((other) => reachable(other, access)),
         ...(!isInService(host) && { outOfService: true }),
-    };
-    return quorateCommand(name, { on: "delete", request, cluster, access }, options);
+    });
+    return quorateCommand(name, { on: "delete", request, hosts: [host], cluster, access }, options);
 }
 
 /**
@@ -40,10 +40,10 @@ export function clusterDeparture(
     options: pulumi.CustomResourceOptions,
 ): local.Command {
     const outOfService = outOfServiceNames({ hosts: [...hosts] });
-    const request = {
+    const request = (): object => ({
         purpose: "destroy",
         hosts: hosts.filter(isInService).map((host) => reachable(host, access)),
         ...(outOfService.length > 0 && { outOfService }),
-    };
-    return quorateCommand(name, { on: "delete", request, cluster, access }, options);
+    });
+    return quorateCommand(name, { on: "delete", request, hosts, cluster, access }, options);
 }

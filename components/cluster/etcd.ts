@@ -1,8 +1,8 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type HostConfig, etcdHosts } from "../../model/clusterConfig";
-import { renderEtcdInstall } from "../../steps/release/installScript";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../steps/etcd/etcdHostScripts";
+import type { HostScript } from "../../steps/hostScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
 export interface EtcdArgs {
@@ -31,7 +31,7 @@ export class Etcd extends pulumi.ComponentResource {
         const founded = hosts.map((host) => this.found(host, args));
         // One change of membership at a time (TRAPS 1).
         this.members = hosts.reduce<readonly remote.Command[]>((turns, host) => {
-            const script = renderEtcdTurn(config, host);
+            const script = (): HostScript => renderEtcdTurn(config, host);
             const dependsOn = [...founded, ...turns.slice(-1)];
             return [
                 ...turns,
@@ -43,25 +43,20 @@ export class Etcd extends pulumi.ComponentResource {
 
     private found(host: HostConfig, { config, access, identity, joining, prepared }: EtcdArgs): remote.Command {
         const ready = [prepared.get(host.name)].filter((step) => step !== undefined);
-        const installed = hostCommand(
-            `${host.name}-artifacts`,
-            { host, access, script: renderEtcdInstall(config, host) },
-            { parent: this, dependsOn: ready },
-        );
         const given = hostCommand(
             `${host.name}-identity`,
             {
                 host,
                 access,
-                script: renderEtcdIdentity(),
+                script: () => renderEtcdIdentity(),
                 secretInput: identity,
                 hasRun: !joining.has(host.name),
             },
-            { parent: this, dependsOn: installed },
+            { parent: this, dependsOn: ready },
         );
         return hostCommand(
             `${host.name}-found`,
-            { host, access, script: renderEtcdFound(config, host) },
+            { host, access, script: () => renderEtcdFound(config, host) },
             { parent: this, dependsOn: given },
         );
     }

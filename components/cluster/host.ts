@@ -1,14 +1,23 @@
-import type { remote } from "@pulumi/command";
+import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { type AcceptRequest, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import type { ClusterInventory } from "../../model/inventory";
 import { recordedHost, renderAccept } from "../../steps/host/acceptScript";
-import { isRecordedMachine } from "../../steps/machines";
 import { renderPrepare } from "../../steps/host/prepareScript";
+import { type HostScript, renderSettings } from "../../steps/hostScript";
+import { isRecordedMachine } from "../../steps/machines";
+import { renderEtcdInstall, renderInstall } from "../../steps/release/installScript";
+import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { reachable } from "../command/quorateCommand";
+import { rendered, secretFor, secretIfAnyIs } from "../command/rendered";
 
 /** About four minutes of a host that is still booting (TRAPS 61). */
 const FIRST_DIAL_ATTEMPTS = 60;
+
+/** Found like `quorate leave`, and the same on every machine and in every version. */
+const ACCEPT = `node -e "require('quorate/accept')"`;
 
 export interface HostArgs {
     readonly host: HostConfig;
@@ -24,43 +33,69 @@ export interface HostArgs {
 
 /** A machine with SSH, accepted as the cluster's and prepared for its role: the ground for every other step on it. */
 export class Host extends pulumi.ComponentResource {
-    /** The host carries the cluster's mark; whatever is done on it, or undone, waits for this. */
-    readonly accepted: remote.Command;
-    readonly prepared: remote.Command;
+    /** The host has the ownership marker and the shared scripts; whatever is done on it, or undone, waits for this. */
+    readonly accepted: pulumi.Resource;
+    /** It has its packages and binaries. */
+    readonly prepared: pulumi.Resource;
 
     constructor(name: string, args: HostArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Host", name, {}, options);
-        this.accepted = this.accept(name, args);
+        const { host, access, config, after = [] } = args;
+        this.accepted = accept(`${name}-accept`, args, { parent: this });
         this.prepared = hostCommand(
             `${name}-prepare`,
-            {
-                host: args.host,
-                access: args.access,
-                script: renderPrepare(args.host, args.config),
-            },
-            { parent: this, dependsOn: [this.accepted, ...(args.after ?? [])] },
+            { host, access, script: () => [renderPrepare(host, config), ...installation(host, config)] },
+            { parent: this, dependsOn: [this.accepted, ...after] },
         );
         this.registerOutputs({});
     }
+}
 
-    /**
-     * Names of other hosts stand in this script, so it changes with every host that comes or goes. A machine that an `up` has
-     * recorded is not asked again for that, also when it is off meanwhile; when only its connection changes, the old text
-     * finds the mark and ends. A machine with another host key under the same name is asked everything, with today's text.
-     */
-    private accept(name: string, { host, access, config, founding, recorded }: HostArgs): remote.Command {
+function installation(host: HostConfig, config: ClusterConfig): readonly HostScript[] {
+    if (host.role === "load-balancer") return [];
+    return [host.role === "etcd" ? renderEtcdInstall(config, host) : renderInstall(host.role, config)];
+}
+
+/**
+ * Runs on the operator's machine, where the shared scripts are, so that they stay out of the state.
+ *
+ * The settings of the preflight checks name other hosts, so they change with every host that comes or goes. They are frozen once
+ * an `up` has recorded the machine, which may be off meanwhile. When its connection or the shared scripts change, the checks find
+ * the ownership marker and stop there.
+ */
+function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOptions): pulumi.Resource {
+    const { host, access, config, founding, recorded } = args;
+    const hasRun = isRecordedMachine(recorded, host);
+    const preflight = (): pulumi.Output<HostScript> =>
+        founding.apply((id) => renderAccept(host, config, { founding: id, recorded: recordedHost(recorded, host) }));
+    if (access.inlineScripts)
         return hostCommand(
-            `${name}-accept`,
-            {
-                host,
-                access,
-                script: founding.apply((id) =>
-                    renderAccept(host, config, { founding: id, recorded: recordedHost(recorded, host) }),
-                ),
-                dialAttempts: FIRST_DIAL_ATTEMPTS,
-                hasRun: isRecordedMachine(recorded, host),
-            },
-            { parent: this },
+            name,
+            { host, access, script: preflight, dialAttempts: FIRST_DIAL_ATTEMPTS, hasRun },
+            options,
         );
-    }
+    const settings = rendered(access, () => preflight().apply((step) => renderSettings(step.settings).join("\n")));
+    const stdin = rendered(access, () =>
+        pulumi.output(access.privateKey).apply((privateKey) => {
+            const request: AcceptRequest = {
+                host: reachable(host, access),
+                scripts: sharedScriptsDigest(),
+                ...(access.ssh.proxy && { proxy: access.ssh.proxy }),
+                ...(privateKey !== undefined && { privateKey }),
+            };
+            // Another instance ID reruns it.
+            return JSON.stringify({ ...request, instanceId: host.instanceId });
+        }),
+    );
+    return new local.Command(
+        name,
+        {
+            create: ACCEPT,
+            stdin: secretFor(access, [host], stdin),
+            environment: { [PREFLIGHT_VARIABLE]: secretIfAnyIs(access, settings) },
+            addPreviousOutputInEnv: false,
+            logging: "stderr",
+        },
+        { ...options, ...(hasRun && { ignoreChanges: ["environment"] }) },
+    );
 }

@@ -39,7 +39,7 @@ function onlyWhenNeeded(
 ): remote.Command {
     const secretOutput = script.output === "own";
     const frozen = needed ? {} : { ignoreChanges: ["connection", "create", "stdin"] };
-    return hostCommand(name, { host, access, script, secretOutput }, { ...options, ...frozen });
+    return hostCommand(name, { host, access, script: () => script, secretOutput }, { ...options, ...frozen });
 }
 
 /** Another one for each run of the program; none when nobody joins, so that the text is the same then. */

@@ -24,12 +24,12 @@ export class LoadBalancer extends pulumi.ComponentResource {
             certificates &&
             hostCommand(
                 `${name}-certificates`,
-                { host, access, script: renderTakeCertificates(config), secretInput: certificates },
+                { host, access, script: () => renderTakeCertificates(config), secretInput: certificates },
                 { parent: this },
             );
         this.ready = hostCommand(
             name,
-            { host, access, script: renderLoadBalancer(host, config) },
+            { host, access, script: () => renderLoadBalancer(host, config) },
             { parent: this, ...(given && { dependsOn: given }) },
         );
         this.registerOutputs({});

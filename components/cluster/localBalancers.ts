@@ -76,21 +76,21 @@ export class LocalBalancers {
      * Tells kube-proxy and kubelets to dial them; kubelets that run already restart one after the other. Returns what all of that is
      * done by.
      * @param serving every control plane, finished, and what `ofOthers` returns
-     * @param joined every node
+     * @param joined comes after every node has joined; a single resource, because each kubelet's step lists it in the state
      */
-    dialled(serving: readonly pulumi.Resource[], joined: readonly pulumi.Resource[]): readonly pulumi.Resource[] {
+    dialled(serving: readonly pulumi.Resource[], joined: pulumi.Resource): readonly pulumi.Resource[] {
         const { config, access, first, joining } = this.args;
         if (this.nodes.length === 0) return [];
         const proxies = hostCommand(
             `${this.name}-proxy-server`,
-            { host: first, access, script: renderProxyServer(config) },
+            { host: first, access, script: () => renderProxyServer(config) },
             { ...this.options, dependsOn: [...serving] },
         );
         const tell = (host: HostConfig, before: readonly pulumi.Resource[]) =>
             hostCommand(
                 `${host.name}-kubelet-server`,
-                { host, access, script: renderKubeletServer(config) },
-                { ...this.options, dependsOn: [...joined, ...serving, ...before] },
+                { host, access, script: () => renderKubeletServer(config) },
+                { ...this.options, dependsOn: [joined, proxies, ...before] },
             );
         const newcomers = this.nodes.filter((host) => joining.has(host.name)).map((host) => tell(host, []));
         const inTurn = this.running().reduce<pulumi.Resource[]>(
@@ -112,14 +112,14 @@ export class LocalBalancers {
             const deletedWith = departures.hosts.get(host.name) ?? departures.whole;
             const end = hostCommand(
                 `${host.name}-local-balancer-end`,
-                { host, access, script: renderEndLocalBalancer(config), on: "delete" },
+                { host, access, script: () => renderEndLocalBalancer(config), on: "delete" },
                 { ...this.options, dependsOn: later.slice(-1), deletedWith },
             );
             return [...later, end];
         }, []);
         return hostCommand(
             `${this.name}-proxy-server-end`,
-            { host: first, access, script: renderFormerProxyServer(config), on: "delete" },
+            { host: first, access, script: () => renderFormerProxyServer(config), on: "delete" },
             { ...this.options, dependsOn: ends, deletedWith: departures.whole },
         );
     }
@@ -132,7 +132,7 @@ export class LocalBalancers {
         const { config, access } = this.args;
         return hostCommand(
             `${host.name}-local-balancer`,
-            { host, access, script: renderLocalBalancer(host, config) },
+            { host, access, script: () => renderLocalBalancer(host, config) },
             { ...this.options, dependsOn: [...this.ends, ...before] },
         );
     }

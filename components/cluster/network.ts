@@ -18,7 +18,7 @@ export class Network extends pulumi.ComponentResource {
         super("quorate:index:Network", name, {}, options);
         this.applied = hostCommand(
             `${name}-addons`,
-            { host: args.host, access: args.access, script: renderAddons(args.config) },
+            { host: args.host, access: args.access, script: () => renderAddons(args.config) },
             { parent: this },
         );
         this.registerOutputs({});

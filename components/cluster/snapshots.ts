@@ -9,6 +9,7 @@ import {
     snapshotHosts,
 } from "../../steps/snapshot/snapshotScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { rendered } from "../command/rendered";
 
 export interface SnapshotsArgs {
     readonly config: ClusterConfig;
@@ -33,8 +34,8 @@ export class Snapshots extends pulumi.ComponentResource {
                       {
                           host,
                           access,
-                          script: renderSnapshotCredentials(),
-                          secretInput: pulumi.secret(credentialsInput(config.snapshots, secrets)),
+                          script: () => renderSnapshotCredentials(),
+                          secretInput: rendered(access, () => credentialsInput(config.snapshots, secrets)),
                       },
                       { parent: this, dependsOn: verified },
                   )
@@ -44,9 +45,8 @@ export class Snapshots extends pulumi.ComponentResource {
                 {
                     host,
                     access,
-                    script: inventory.apply((known) =>
-                        renderSnapshots(config, host, { inventory: known, hasCredentials }),
-                    ),
+                    script: () =>
+                        inventory.apply((known) => renderSnapshots(config, host, { inventory: known, hasCredentials })),
                 },
                 { parent: this, ...(credentials && { dependsOn: credentials }) },
             );

@@ -23,7 +23,7 @@ export function turnOfUp(
     { config, cluster, access, turn }: TurnArgs,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
-    const request = {
+    const request = (): object => ({
         purpose: "change",
         controlPlanes: hostsWithRole(config, "control-plane").map((host) => reachable(host, access)),
         ...(config.etcd.topology === "external" && {
@@ -32,8 +32,8 @@ export function turnOfUp(
         loadBalancers: balancerHosts(config).map((host) => host.name),
         // Nobody reads it: another one makes it run again.
         turn,
-    };
-    return quorateCommand(name, { on: "create", request, cluster, access }, options);
+    });
+    return quorateCommand(name, { on: "create", request, hosts: [], cluster, access }, options);
 }
 
 /**

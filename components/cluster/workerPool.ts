@@ -30,7 +30,7 @@ export class WorkerPool extends pulumi.ComponentResource {
                 {
                     host,
                     access: args.access,
-                    script: renderWorkerJoin(args.config, host, args.pool),
+                    script: () => renderWorkerJoin(args.config, host, args.pool),
                     secretInput: args.joinSecret,
                     hasRun: !args.joining.has(host.name),
                 },

@@ -9,7 +9,7 @@ export type Connection = types.input.remote.ConnectionArgs;
  * How quorate reaches one host. The only place that makes a connection: the plugin refuses stray properties and prints
  * the whole object when it does, private key included, so nothing is ever spread into it.
  *
- * The host key is always pinned (TRAPS 60). Without a private key the operator's SSH agent signs.
+ * The caller makes it a secret. The host key is always pinned (TRAPS 60). Without a private key the operator's SSH agent signs.
  *
  * @param attempts dials before giving up; each further one waits up to 5 s (TRAPS 61)
  */
@@ -20,18 +20,16 @@ export function connectionTo(
     attempts: number,
 ): pulumi.Output<Connection> {
     const { user, port } = sshLogin({ ssh }, host);
-    return pulumi.secret(
-        pulumi.output(privateKey).apply((key) => ({
-            host: host.address,
-            port,
-            user,
-            hostKey: host.hostKey,
-            dialErrorLimit: attempts,
-            perDialTimeout: 15,
-            ...(key === undefined ? {} : { privateKey: key }),
-            ...(ssh.proxy === undefined ? {} : { proxy: proxyConnection(ssh.proxy, key) }),
-        })),
-    );
+    return pulumi.output(privateKey).apply((key) => ({
+        host: host.address,
+        port,
+        user,
+        hostKey: host.hostKey,
+        dialErrorLimit: attempts,
+        perDialTimeout: 15,
+        ...(key === undefined ? {} : { privateKey: key }),
+        ...(ssh.proxy === undefined ? {} : { proxy: proxyConnection(ssh.proxy, key) }),
+    }));
 }
 
 function proxyConnection(proxy: NonNullable<ClusterConfig["ssh"]["proxy"]>, key: string | undefined) {

@@ -5,21 +5,26 @@ import { sshLogin } from "../../model/hosts";
 import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
+import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
 import { connectionTo } from "./connection";
+import { rendered, secretFor, secretIfAnyIs, type WithInputs } from "./rendered";
 
 /** What every step on any host of a cluster needs to know. */
-export interface ClusterAccess {
+export interface ClusterAccess extends WithInputs {
     /** Name of the cluster; a step does nothing on a host that is marked as another's, or as nobody's. */
     readonly cluster: string;
     readonly ssh: ClusterConfig["ssh"];
     /** Private key in OpenSSH form; the operator's agent is asked without it. */
     readonly privateKey?: pulumi.Output<string>;
+    /** Only the command plugin can log in, so the shared scripts cannot be copied to the hosts. */
+    readonly inlineScripts?: true;
 }
 
 export interface HostCommandArgs {
     readonly host: HostConfig;
     readonly access: ClusterAccess;
-    readonly script: pulumi.Input<HostScript>;
+    /** Not called while the settings are unknown. Several steps run in order, and take no secret input. */
+    readonly script: () => HostScript | readonly HostScript[] | pulumi.Output<HostScript>;
     /** `delete`: it runs when nobody wants it any more, with the connection of the last `up`, and not before. */
     readonly on?: "create" | "delete";
     /** Reaches the script on standard input, the only way for secrets. The script is no longer shown in previews then. */
@@ -45,7 +50,7 @@ const DIAL_ATTEMPTS = 10;
  *
  * The script is idempotent, so it serves for creating and for updating. What runs upon a deletion is left out when its host
  * leaves, because it would fail on one that is gone: leaving hosts are cleaned by cluster/departure.ts. The command is the same for
- * all steps; the script is standard input, which previews show where no secret is in it.
+ * all steps; the step's settings and files are standard input, which previews show where no secret is in it.
  */
 export function hostCommand(
     name: string,
@@ -53,22 +58,20 @@ export function hostCommand(
     options: pulumi.CustomResourceOptions,
 ): remote.Command {
     const { host, access, secretInput, on = "create" } = args;
-    const owner = { cluster: access.cluster, host: host.name };
-    const script = pulumi.output(args.script).apply((step): pulumi.Output<string> => {
-        const text = renderHostScript(step, owner);
-        return hasExtraFiles(text) ? pulumi.secret(text) : pulumi.output(text);
-    });
+    const stdin = rendered(access, () =>
+        pulumi.all([pulumi.output(args.script()), secretInput]).apply(([steps, secret]) => {
+            const { text, isSecret } = scriptOf([steps as HostScript | HostScript[]].flat(), args);
+            return isSecret ? pulumi.secret(remoteInput(text, secret)) : pulumi.output(remoteInput(text, secret));
+        }),
+    );
+    const attempts = args.dialAttempts ?? DIAL_ATTEMPTS;
+    const connection = rendered(access, () => connectionTo(host, access.ssh, access.privateKey, attempts));
     return new remote.Command(
         name,
         {
-            connection: connectionTo(host, access.ssh, access.privateKey, args.dialAttempts ?? DIAL_ATTEMPTS),
-            [on]: remoteCommand(sshLogin(access, host).user),
-            stdin:
-                secretInput === undefined
-                    ? script.apply((text) => remoteInput(text))
-                    : pulumi.secret(
-                          pulumi.all([script, secretInput]).apply(([text, secret]) => remoteInput(text, secret)),
-                      ),
+            connection: secretFor(access, [host], connection),
+            [on]: rendered(access, () => remoteCommand(sshLogin(access, host).user)),
+            stdin: secretInput === undefined ? secretIfAnyIs(access, stdin) : pulumi.secret(stdin),
             addPreviousOutputInEnv: false,
             logging: args.secretOutput ? Logging.None : Logging.Stderr,
         },
@@ -78,6 +81,18 @@ export function hostCommand(
             ...(args.secretOutput ? { additionalSecretOutputs: ["stdout"] } : {}),
         },
     );
+}
+
+function scriptOf(
+    steps: readonly HostScript[],
+    { host, access, on }: HostCommandArgs,
+): { readonly text: string; readonly isSecret: boolean } {
+    const texts = steps.map((step) => renderHostScript(step, { cluster: access.cluster, host: host.name }));
+    // A deletion may come long after the last `up`, so it relies on nothing that was copied.
+    const text = access.inlineScripts || on === "delete" ? inlineSteps(texts) : compactSteps(texts);
+    // Another instance ID reruns the step.
+    const instance = host.instanceId === undefined ? "" : `# instance ${encodeURIComponent(host.instanceId)}\n`;
+    return { text: instance + text, isSecret: texts.some(hasExtraFiles) };
 }
 
 /**

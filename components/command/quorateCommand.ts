@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostConfig } from "../../model/clusterConfig";
 import { sshLogin } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
+import { rendered, secretFor } from "./rendered";
 
 /**
  * `quorate leave`, found by the package's name from the folder of the Pulumi program, where the plugin runs local commands.
@@ -20,7 +21,9 @@ export interface QuorateCommandArgs {
     /** When it runs: when it is new or another one, or when it is deleted. */
     readonly on: "create" | "delete";
     /** What it is to do (model/leaveRequest.ts), but for the way to the hosts. */
-    readonly request: object;
+    readonly request: () => object;
+    /** Hosts whose machines must outlive it. */
+    readonly hosts: readonly HostConfig[];
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
 }
@@ -28,21 +31,23 @@ export interface QuorateCommandArgs {
 /** Runs our own program on the operator's machine. The request comes on standard input, as it may hold the private key. */
 export function quorateCommand(
     name: string,
-    { on, request, cluster, access }: QuorateCommandArgs,
+    { on, request, hosts, cluster, access }: QuorateCommandArgs,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
     const { proxy } = access.ssh;
-    const stdin = pulumi.all([cluster.foundingId, access.privateKey]).apply(([foundingId, privateKey]) =>
-        JSON.stringify({
-            ...request,
-            cluster: { name: cluster.name, foundingId },
-            ...(proxy && { proxy }),
-            ...(privateKey !== undefined && { privateKey }),
-        }),
+    const stdin = rendered(access, () =>
+        pulumi.all([cluster.foundingId, access.privateKey]).apply(([foundingId, privateKey]) =>
+            JSON.stringify({
+                ...request(),
+                cluster: { name: cluster.name, foundingId },
+                ...(proxy && { proxy }),
+                ...(privateKey !== undefined && { privateKey }),
+            }),
+        ),
     );
     return new local.Command(
         name,
-        { [on]: LEAVE, stdin: pulumi.secret(stdin), addPreviousOutputInEnv: false, logging: "stderr" },
+        { [on]: LEAVE, stdin: secretFor(access, hosts, stdin), addPreviousOutputInEnv: false, logging: "stderr" },
         options,
     );
 }

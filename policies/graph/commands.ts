@@ -1,5 +1,6 @@
 import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { readInput } from "../../steps/remoteCommand";
+import { expandSteps } from "../../steps/shared/sharedScripts";
 import type { GraphResource, Typed } from "./resource";
 import { UNKNOWN, type Value, at, isAbsent, isRecord, text } from "./value";
 
@@ -9,6 +10,7 @@ const LOCAL_COMMAND = "command:local:Command";
 const REMOTE_TYPES = [REMOTE_COMMAND, "command:remote:CopyToRemote", "command:remote:CopyFile"];
 
 const SCRIPT = "script in stdin";
+const SECRET_SCRIPT = "secret script in stdin";
 
 /** A text that a resource brings to a host. */
 export interface HostText {
@@ -39,7 +41,7 @@ export function bringsText(resource: Typed): boolean {
  * rule whether it is a secret. A script with a component's `files` is always one.
  */
 export function publicTexts(resource: GraphResource): readonly HostText[] {
-    return commandsAndScripts(resource).filter((found) => found.place !== SCRIPT || !hasExtraFiles(found.text));
+    return commandsAndScripts(resource).filter((found) => found.place !== SECRET_SCRIPT);
 }
 
 function commandsAndScripts(resource: GraphResource): readonly HostText[] {
@@ -52,7 +54,10 @@ function commandsAndScripts(resource: GraphResource): readonly HostText[] {
         return found === undefined ? [] : [{ resource, place: place[0] ?? "", text: found }];
     });
     const script = stdinOf(resource)?.script;
-    return script === undefined ? texts : [...texts, { resource, place: SCRIPT, text: script }];
+    const steps = script === undefined ? [] : expandSteps(script);
+    // One step's files make the whole input a secret.
+    const place = steps.some(hasExtraFiles) ? SECRET_SCRIPT : SCRIPT;
+    return [...texts, ...steps.map((step) => ({ resource, place, text: step }))];
 }
 
 /** All texts, those on standard input included; they may be secret and are for reading settings out of them only. */

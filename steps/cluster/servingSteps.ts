@@ -7,7 +7,7 @@ import {
     hostsWithRole,
 } from "../../model/clusterConfig";
 import { renderEtcdInstall, renderInstall } from "../release/installScript";
-import { effectiveRegistries, renderRegistries } from "../containerRuntime/registries";
+import { hasRegistries, renderRegistries } from "../containerRuntime/registries";
 import { renderImages, renderRuntime } from "../containerRuntime/runtimeScript";
 import {
     renderFinalize,
@@ -41,7 +41,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
             renderMember(config, host),
         ]),
         renderInstall("control-plane", config),
-        ...(effectiveRegistries(config).length > 0 ? [renderRegistries(config)] : []),
+        ...(hasRegistries(config) ? [renderRegistries(config)] : []),
         renderRuntime("control-plane", config),
         renderImages("control-plane", config),
         renderPki(config, first),

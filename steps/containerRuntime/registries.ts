@@ -24,6 +24,11 @@ export const REMOVE_REGISTRIES = {
     body: loadScript(__dirname, "removeRegistries.sh"),
 };
 
+/** Whether `effectiveRegistries` has any. */
+export function hasRegistries({ artifacts, registries = [] }: Settings): boolean {
+    return artifacts.source === "mirror" || registries.length > 0;
+}
+
 /** `registries`, with `artifacts.imageRegistry` as the first mirror of the registries that quorate's own images come from. */
 export function effectiveRegistries({
     artifacts,

@@ -11,7 +11,7 @@ import { proxyDropIn, proxyDropInPath, proxyEnvironment } from "../proxy";
 import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig } from "./containerdConfig";
 import { dropIns } from "./dropIns";
-import { effectiveRegistries, REMOVE_REGISTRIES } from "./registries";
+import { hasRegistries, REMOVE_REGISTRIES } from "./registries";
 import { shutdownDelay } from "./shutdownDelay";
 
 /** kubelet's default nodeStatusUpdateFrequency. */
@@ -34,7 +34,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
         settings: {
             ...extra.settings,
             ...REMOVE_REGISTRIES.settings,
-            has_registries: effectiveRegistries(config).length > 0,
+            has_registries: hasRegistries(config),
             // A mirror's images are pinned, so containerd need not know it before its next start.
             loads_registries: registries.length > 0,
             status_seconds: nodeTimes(config)?.nodeStatusInterval.wholeSeconds ?? KUBELET_STATUS_SECONDS,

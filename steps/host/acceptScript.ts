@@ -8,10 +8,11 @@ import {
 } from "../../model/clusterConfig";
 import { hostNetworks, isNode, sshLogin } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
-import { type HostScript, loadScript } from "../hostScript";
+import type { HostScript } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
-import { MISSING_PACKAGES, packageSettings } from "./hostPackages";
+import { packageSettings } from "./hostPackages";
 import { listeningPorts, peers, servedPorts } from "./hostPorts";
+import { preflightBody } from "./preflightScript";
 
 /** What the cluster's identity is to its hosts, and what is known of one from before. */
 export interface Acceptance {
@@ -67,8 +68,6 @@ const FOREIGN_PROGRAMS = [
     ...["k3s", "rke2", "k0s", "kubelite"],
 ];
 
-const PARTS = ["acceptOthers.sh", "acceptGround.sh", "acceptPeers.sh", "acceptPackages.sh", "accept.sh"];
-
 /**
  * The step by which a host becomes the cluster's. It asks everything that speaks against the host and tells all of it at
  * once; only when nothing does, it writes the mark of ownership, and nothing else (TRAPS 71).
@@ -115,7 +114,7 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             oldest_rclone: config.snapshots.stores.some(({ kind }) => kind === "sftp") ? OLDEST_SFTP_RCLONE : "0",
             proxy: proxyEnvironment(config),
         },
-        body: [MISSING_PACKAGES, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
+        body: preflightBody(),
     };
 }
 

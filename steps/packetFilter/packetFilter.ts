@@ -16,7 +16,7 @@ export function packetFilterBody(): string {
 export function packetFilterFiles(rules: string): readonly HostFile[] {
     return [
         { path: RULES_FILE, mode: "0644", content: rules },
-        { path: "/etc/systemd/system/quorate-firewall.service", mode: "0644", content: UNIT },
+        { path: "/etc/systemd/system/quorate-firewall.service", mode: "0644", content: PACKET_FILTER_UNIT },
     ];
 }
 
@@ -95,7 +95,7 @@ ${rules.map((rule) => `        ${rule}\n`).join("")}    }\n`,
  * (its own nftables.conf: `flush ruleset`), so the rules are loaded after it, and again whenever it does:
  * `PartOf` passes on a stop and a restart, `WantedBy` a start.
  */
-const UNIT = `[Unit]
+export const PACKET_FILTER_UNIT = `[Unit]
 Description=quorate's packet filter
 DefaultDependencies=no
 Wants=network-pre.target

@@ -26,8 +26,7 @@ const HEADER_BYTES = 5;
  * @throws ConfigError for the first login that fails
  */
 export async function requireCliLogin({ ssh, hosts }: SshTargets, agent: string): Promise<void> {
-    const keys = await agentKeys(agent);
-    if (!keys.some((key) => utils.parseKey(key) instanceof Error)) return;
+    if (!(await hasUnusableKey(agent))) return;
     const { proxy } = ssh;
     const bastion = proxy && (await logIn(proxy, agent).catch(refusal(`bastion ${proxy.host}`)));
     try {
@@ -39,6 +38,23 @@ export async function requireCliLogin({ ssh, hosts }: SshTargets, agent: string)
     } finally {
         bastion?.end();
     }
+}
+
+/** Whether the agent holds such keys, and the first of the hosts that responds, or the bastion, refuses the others. */
+export async function isCliLoginRefused({ ssh, hosts }: SshTargets, agent: string): Promise<boolean> {
+    for (const host of hosts) {
+        try {
+            await requireCliLogin({ ssh, hosts: [host] }, agent);
+            return false;
+        } catch (error) {
+            if (String(error).includes("authentication methods failed")) return true;
+        }
+    }
+    return false;
+}
+
+async function hasUnusableKey(agent: string): Promise<boolean> {
+    return (await agentKeys(agent)).some((key) => utils.parseKey(key) instanceof Error);
 }
 
 function refusal(server: string): (error: Error) => never {

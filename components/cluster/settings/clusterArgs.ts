@@ -1,50 +1,96 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { HaClusterArgs } from "../haCluster";
-import type { ClusterConfigInput } from "../../../model/clusterConfig";
+import type { RegistryPasswords } from "../../../model/cluster/registries";
+import type { ClusterConfig, ClusterConfigInput, HostConfig } from "../../../model/clusterConfig";
 import { clusterWarnings } from "../../../model/clusterWarnings";
-import { isInService } from "../../../model/hosts";
+import { hostsWithRole, isInService } from "../../../model/hosts";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { SnapshotSecrets } from "../../../model/snapshotSecrets";
 import { securityWarnings } from "../../../steps/artifacts/securityFixes";
 import { formedCluster } from "../../../steps/machines";
-import { requireCliLogin } from "./cliLogin";
-import { readClusterSettings, readRegistryPasswords, readSnapshotSecrets } from "./config";
+import type { ClusterAccess } from "../../command/hostCommand";
+import { canRender } from "../../command/rendered";
+import { masked } from "../../inputs";
+import { isCliLoginRefused, requireCliLogin } from "./cliLogin";
+import { type ClusterSettings, readClusterSettings } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
-import {
-    identityHolder,
-    joiningHosts,
-    recordedOutputs,
-    refuseUnsafeChanges,
-    serviceNotices,
-    stagingNotice,
-} from "./recorded";
+import { identityHolder, joiningHosts, refuseUnsafeChanges, serviceNotices, stagingNotice } from "./recorded";
+import { type RecordedOutputs, requireOneCluster, stackRecord } from "./records";
+
+/** A cluster's settings after they were read and checked: the result of `clusterArgs`. */
+export interface HaClusterArgs {
+    readonly config: ClusterConfig;
+    readonly access: ClusterAccess;
+    /** The control plane that holds the cluster's identity; the first configured one when the cluster is new. */
+    readonly first: HostConfig;
+    /** What the last `up` that finished recorded; undefined for a new cluster. */
+    readonly recorded?: ClusterInventory | undefined;
+    /** Names of the nodes that have still to join, as far as it has recorded. */
+    readonly joining: ReadonlySet<string>;
+    /** Counts up when the administrator's kubeconfig is to be read anew. */
+    readonly kubeconfigEdition?: number;
+    /** What the stores of snapshots ask for; they become secrets of the stack. */
+    readonly snapshotSecrets?: SnapshotSecrets | undefined;
+    /** The passwords of `registries`, by host; they become secrets of the stack. */
+    readonly registryPasswords?: RegistryPasswords | undefined;
+}
+
+const ONLY_PLUGIN_LOGS_IN =
+    "the quorate CLI cannot log in with the keys in the SSH agent, so it cannot maintain this cluster, and every step keeps " +
+    "its whole script in the Pulumi state; add a plain key to the hosts' authorized_keys, and load it with `ssh-add FILE`";
 
 /**
- * What HaCluster needs, from the stack's configuration and from what its last `up` has recorded. That is read from the
- * stack's own output `inventory`: the program must export the component's `inventory` by that name, or a cluster that runs
- * is taken for a new one.
- *
- * @param cluster in place of the configuration's `quorate:cluster`
+ * Reads and checks the stack's configuration before any resource is created. HaCluster does the same by itself.
+ * @param cluster in place of the configuration's `quorate:cluster`; without Outputs
  * @throws ConfigError with every problem at once, also for changes that `pulumi up` must not make to a cluster that runs
  */
 export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClusterArgs> {
-    const { inventory: recorded, kubeconfig } = await recordedOutputs();
-    const { config, access } = readClusterSettings(recorded, cluster);
-    refuseUnsafeChanges(config, recorded);
-    const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
-    if (agent && !formedCluster(recorded) && !pulumi.runtime.isDryRun())
-        await requireCliLogin({ ssh: config.ssh, hosts: config.hosts.filter(isInService) }, agent);
-    for (const { path, message } of [...clusterWarnings(config), ...securityWarnings(config)])
-        await pulumi.log.warn(`${path}: ${message}`);
-    const notice = stagingNotice(config, recorded);
-    if (notice !== undefined) await pulumi.log.warn(notice);
-    for (const line of serviceNotices(config, recorded)) await pulumi.log.warn(line);
+    const record = await stackRecord();
+    const settings = readClusterSettings(record.inventory, { cluster });
+    requireOneCluster("cluster", settings.config.name);
+    return announced(await withLogin(comparedWith(record, settings)));
+}
+
+/** @throws ConfigError for changes that `pulumi up` must not make to the recorded cluster */
+export function comparedWith(
+    { inventory: recorded, kubeconfig }: RecordedOutputs,
+    settings: ClusterSettings,
+): HaClusterArgs {
+    const { config, access } = settings;
+    if (canRender(access)) refuseUnsafeChanges(config, recorded);
     return {
-        config,
-        access,
+        ...settings,
         first: identityHolder(config, recorded),
         recorded,
         joining: joiningHosts(config, recorded),
         kubeconfigEdition: kubeconfigEdition(recorded?.kubeconfigEdition ?? 0, kubeconfig, new Date()),
-        snapshotSecrets: readSnapshotSecrets(config),
-        registryPasswords: readRegistryPasswords(config),
     };
+}
+
+/** @throws ConfigError for a new cluster that the CLI could not log in to. An existing one is run through the plugin alone. */
+export async function withLogin(args: HaClusterArgs): Promise<HaClusterArgs> {
+    const { config, access, recorded, joining } = args;
+    const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;
+    if (!agent || !canRender(access)) return args;
+    const { ssh } = config;
+    if (formedCluster(recorded)) {
+        const hosts = hostsWithRole(config, "control-plane").filter(({ name }) => !joining.has(name));
+        if (!(await isCliLoginRefused({ ssh, hosts }, agent))) return args;
+        await pulumi.log.warn(ONLY_PLUGIN_LOGS_IN);
+        return { ...args, access: { ...access, inlineScripts: true } };
+    }
+    if (!pulumi.runtime.isDryRun()) await requireCliLogin({ ssh, hosts: config.hosts.filter(isInService) }, agent);
+    return args;
+}
+
+/** Logs the warnings about the settings. */
+export async function announced(args: HaClusterArgs): Promise<HaClusterArgs> {
+    const { config, access, recorded } = args;
+    if (!canRender(access)) return args;
+    const lines = [
+        ...[...clusterWarnings(config), ...securityWarnings(config)].map(({ path, message }) => `${path}: ${message}`),
+        ...[stagingNotice(config, recorded) ?? []].flat(),
+        ...serviceNotices(config, recorded),
+    ];
+    for (const line of lines) await pulumi.log.warn(masked(line, access.inputs ?? []));
+    return args;
 }

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, type ClusterConfigInput, parseClusterConfig } from "../../../model/clusterConfig";
+import { type ClusterConfig, parseKnownConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { SECRET_FILES } from "../../../model/cluster/extraSettings";
 import { parseRegistryPasswords, REGISTRY_PASSWORDS, type RegistryPasswords } from "../../../model/cluster/registries";
-import { parseSecretFiles, parseWithSecretFiles } from "../../../model/cluster/secretFiles";
+import { parseSecretFiles, parseWithSecretFiles, type SecretFiles } from "../../../model/cluster/secretFiles";
 import { withPresetOf } from "../../../model/cluster/security";
 import { takesSnapshots } from "../../../model/cluster/snapshots";
 import { domainSchema } from "../../../model/fields";
@@ -14,31 +14,65 @@ import { releaseProblems } from "../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../steps/artifacts/digests";
 import type { ClusterAccess } from "../../command/hostCommand";
 import { rsaHostKeyProblems } from "./hostKeyTypes";
-import { readPrivateKey } from "./sshKey";
+import { checkedPrivateKey, type GivenKey, readPrivateKey } from "./sshKey";
 
+/** A cluster's configuration and its secrets. Those are in the clear, and must become secrets of every resource. */
 export interface ClusterSettings {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
+    readonly snapshotSecrets?: SnapshotSecrets | undefined;
+    readonly registryPasswords?: RegistryPasswords | undefined;
+}
+
+/** What a program passes in place of the stack's configuration keys of the same names. */
+export interface GivenSettings {
+    readonly cluster?: unknown;
+    readonly sshPrivateKey?: GivenKey;
+    readonly registryPasswords?: unknown;
+    readonly snapshotSecrets?: unknown;
+    /** In addition to the configuration's. */
+    readonly secretFiles?: SecretFiles | undefined;
+    /** Paths of the values that a preview does not know. */
+    readonly unknown?: readonly string[];
+    /** False if any of them is more than a host's address, host key or instance ID. */
+    readonly isComplete?: boolean;
 }
 
 /**
- * Reads the stack's configuration: `quorate:cluster` with `quorate:secretFiles`, and `quorate:sshPrivateKey` if the SSH agent is not to sign.
+ * Reads the stack's configuration: `quorate:cluster`, its secrets, and `quorate:sshPrivateKey` if the SSH agent is not to sign.
  * @param recorded what the last `up` that finished recorded
- * @param cluster in place of `quorate:cluster`
- * @throws ConfigError with every problem at once
+ * @throws ConfigError with every problem at once, and without the value of a secret
  */
 export function readClusterSettings(
     recorded: ClusterInventory | undefined,
-    cluster?: ClusterConfigInput,
+    given: GivenSettings = {},
 ): ClusterSettings {
-    const input = withRecordedVersions(cluster ?? configuredCluster(), recorded);
-    const secretFiles = parseSecretFiles(secretMap(pulumi.runtime.getConfig(SECRET_FILES)));
-    const parsed = parseWithSecretFiles(input, secretFiles, (whole) => parseWithRecordedDomain(whole, recorded));
+    const { unknown = [], isComplete = true, sshPrivateKey } = given;
+    const input = withRecordedVersions(given.cluster ?? configuredCluster(), recorded);
+    const parse = (whole: unknown): ClusterConfig => parseKnownConfig(whole, unknown);
+    const parsed = parseWithSecretFiles(input, parseSecretFiles(secretMap(SECRET_FILES)), (withStored) =>
+        parseWithSecretFiles(withStored, parseSecretFiles(given.secretFiles ?? {}), (whole) =>
+            parseWithRecordedDomain(whole, recorded, parse),
+        ),
+    );
     const config = withPresetOf(recorded, parsed);
-    const problems = [...releaseProblems(config), ...digestProblems(config), ...rsaHostKeyProblems(config, recorded)];
+    const problems = [
+        ...(isComplete ? [...releaseProblems(config), ...digestProblems(config)] : []),
+        ...rsaHostKeyProblems(config, recorded),
+    ];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
-    const privateKey = readPrivateKey(recorded === undefined);
-    return { config, access: { cluster: config.name, ssh: config.ssh, ...(privateKey && { privateKey }) } };
+    const privateKey = sshPrivateKey ? checkedPrivateKey(sshPrivateKey) : readPrivateKey(recorded === undefined);
+    const access = { cluster: config.name, ssh: config.ssh, ...(privateKey && { privateKey }) };
+    const secrets = given.snapshotSecrets ?? secretMap(SNAPSHOT_SECRETS);
+    // Which secrets there are decides on a step.
+    if (!isComplete) return { config, access, snapshotSecrets: secrets as SnapshotSecrets };
+    const passwords = given.registryPasswords ?? secretMap(REGISTRY_PASSWORDS);
+    return {
+        config,
+        access,
+        snapshotSecrets: takesSnapshots(config) ? parseSnapshotSecrets(config.snapshots, secrets) : undefined,
+        registryPasswords: parseRegistryPasswords(config.registries ?? [], passwords),
+    };
 }
 
 function configuredCluster(): unknown {
@@ -49,22 +83,11 @@ function configuredCluster(): unknown {
 }
 
 /**
- * What the stores of snapshots ask for: `quorate:snapshotSecrets`, in the clear. It must become a secret of every resource.
- * @throws ConfigError with every problem at once, and without any value
+ * pulumi.Config would give an Output, whose problems come after the first resources. A secret that was set without `--path` stays
+ * text, for its schema to refuse: the error of JSON.parse would quote it.
  */
-export function readSnapshotSecrets(config: ClusterConfig): SnapshotSecrets | undefined {
-    if (!takesSnapshots(config)) return undefined;
-    // pulumi.Config would give an output, whose problems come after the first resources.
-    return parseSnapshotSecrets(config.snapshots, secretMap(pulumi.runtime.getConfig(SNAPSHOT_SECRETS)));
-}
-
-/** `quorate:registryPasswords`, in the clear. It must become a secret of every resource. @throws ConfigError without any value */
-export function readRegistryPasswords({ registries = [] }: ClusterConfig): RegistryPasswords {
-    return parseRegistryPasswords(registries, secretMap(pulumi.runtime.getConfig(REGISTRY_PASSWORDS)));
-}
-
-/** A secret that was set without `--path` stays text, for its schema to refuse: the error of JSON.parse would quote it. */
-function secretMap(text: string | undefined): unknown {
+function secretMap(key: string): unknown {
+    const text = pulumi.runtime.getConfig(key);
     if (!text) return {};
     return parses(() => JSON.parse(text)) ? JSON.parse(text) : text;
 }
@@ -79,14 +102,18 @@ export function withRecordedVersions(input: unknown, recorded: ClusterInventory 
 }
 
 /** A cluster cannot change its domain, so the recorded one stays valid even if a new cluster could no longer have it. */
-function parseWithRecordedDomain(input: unknown, recorded: ClusterInventory | undefined): ClusterConfig {
+function parseWithRecordedDomain(
+    input: unknown,
+    recorded: ClusterInventory | undefined,
+    parse: (input: unknown) => ClusterConfig,
+): ClusterConfig {
     const domain = recorded?.network.domain;
-    if (domain === undefined || domainSchema.safeParse(domain).success) return parseClusterConfig(input);
+    if (domain === undefined || domainSchema.safeParse(domain).success) return parse(input);
     if (!isObject(input) || !isObject(input["network"]) || input["network"]["domain"] !== domain) {
-        return parseClusterConfig(input);
+        return parse(input);
     }
     const standIn = domainSchema.safeParse(domain.toLowerCase()).data;
-    const config = parseClusterConfig({ ...input, network: { ...input["network"], domain: standIn } });
+    const config = parse({ ...input, network: { ...input["network"], domain: standIn } });
     return { ...config, network: { ...config.network, domain } };
 }
 

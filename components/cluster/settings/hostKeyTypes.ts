@@ -6,7 +6,7 @@ const MESSAGE =
     "is an RSA key, which Pulumi's command plugin can verify only with SHA-1 (ssh-rsa), disabled since OpenSSH 8.8; " +
     "pin the key that `ssh-keyscan -t ed25519 HOST` or `ssh-keyscan -t ecdsa HOST` prints";
 
-const isRsa = (hostKey: string | undefined) => hostKey?.startsWith("ssh-rsa ") === true;
+const isRsa = (hostKey: unknown): boolean => typeof hostKey === "string" && hostKey.startsWith("ssh-rsa ");
 
 /** The pinned RSA host keys, with which `pulumi up` could not connect. A cluster that already has one may keep and add them. */
 export function rsaHostKeyProblems(config: ClusterConfig, recorded: ClusterInventory | undefined): ConfigProblem[] {

@@ -1,4 +1,3 @@
-import * as pulumi from "@pulumi/pulumi";
 import { formedCluster, isRecordedMachine } from "../../../steps/machines";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import { PRESETS, nodeTimes } from "../../../model/cluster/failureDetection";
@@ -7,30 +6,9 @@ import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { tooLongFor } from "../../../model/failureRules";
 import { isInService, outOfServiceNames } from "../../../model/hosts";
-import { type ClusterInventory, inventoryBalancers, inventoryHosts, parseInventory } from "../../../model/inventory";
+import { type ClusterInventory, inventoryBalancers, inventoryHosts } from "../../../model/inventory";
 import { changedKeys, STAGED_KEYS } from "../../../model/release";
 import { Version } from "../../../model/version";
-
-/** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
-export interface RecordedOutputs {
-    readonly inventory: ClusterInventory | undefined;
-    readonly kubeconfig: string | undefined;
-}
-
-/** Reads this very stack's outputs. */
-export async function recordedOutputs(): Promise<RecordedOutputs> {
-    const self = new pulumi.StackReference(`${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`);
-    const [inventory, kubeconfig] = await Promise.all(
-        ["inventory", "kubeconfig"].map(async (name) => {
-            const { value, secretValue } = await self.getOutputDetails(name);
-            return (value ?? secretValue ?? undefined) as unknown;
-        }),
-    );
-    return {
-        inventory: inventory === undefined ? undefined : parseInventory(inventory),
-        kubeconfig: typeof kubeconfig === "string" ? kubeconfig : undefined,
-    };
-}
 
 /**
  * Refuses what must not be done by editing the configuration: versions that hosts could not stage,

@@ -28,6 +28,21 @@ export function readPrivateKey(isNew: boolean): pulumi.Output<string> | undefine
     );
 }
 
+/** A key that a program passes to HaCluster. */
+export interface GivenKey {
+    readonly input: pulumi.Input<string>;
+    readonly isKnown: boolean;
+    readonly value: unknown;
+}
+
+/** @throws ConfigError when the key is known and could not log in; it does not show the key */
+export function checkedPrivateKey({ input, isKnown, value }: GivenKey): pulumi.Output<string> {
+    const problem = typeof value === "string" ? privateKeyProblem(value) : "is not text";
+    if (!isKnown || problem === undefined) return pulumi.secret(input);
+    const message = `${problem}; pass a private key without passphrase, or omit it to use the SSH agent`;
+    throw new ConfigError("HaCluster", [{ path: "sshPrivateKey", message }]);
+}
+
 function wrong(message: string): ConfigError {
     return new ConfigError("configuration of the stack", [{ path: KEY, message }]);
 }

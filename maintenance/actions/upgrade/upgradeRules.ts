@@ -129,12 +129,12 @@ function etcdObjections({ to, hosts }: UpgradeFacts, members: readonly HostFacts
 export function stagingObjections({ host, releases, from }: HostFacts, to: Release): string[] {
     if (releases === undefined) return [];
     const again = (step: string): string => `run \`pulumi up --replace '**:Command::${host.name}-${step}'\``;
-    if (from === undefined) return [`${host.name} has not recorded its active release: ${again("artifacts")}`];
+    if (from === undefined) return [`${host.name} has not recorded its active release: ${again("prepare")}`];
     if (changedKeys(from, to).length === 0) return [];
     if (releases.staged === undefined || changedKeys(releases.staged, to).length > 0)
-        return [`the declared release is not staged on ${host.name}: ${again("artifacts")}`];
+        return [`the declared release is not staged on ${host.name}: ${again("prepare")}`];
     return [
-        ...releases.damaged.map((file) => `${file} on ${host.name} is damaged: ${again("artifacts")}`),
+        ...releases.damaged.map((file) => `${file} on ${host.name} is damaged: ${again("prepare")}`),
         ...releases.missingImages.map((image) => `${host.name} lacks the image ${image}: ${again("runtime")}`),
         ...releases.binaries
             .filter(({ key, version }) => version !== to[key])

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { ConfigError } from "../../../model/configError";
 import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS } from "../../../model/stateBackend";
 import { parseInventory, type ClusterInventory } from "../../../model/inventory";
+import { parses } from "../../../model/storedValues";
 import { readTextFile } from "../../base/textFile";
 
 /** What a stack hands to `quorate`. */
@@ -33,13 +34,49 @@ const OUTPUTS_FILE = {
 
 const outputsSchema = z.object({ inventory: z.unknown().optional(), kubeconfig: z.string().optional() });
 
+const inventorySchema = z.object({ schemaVersion: z.number() });
+
+const resourceSchema = z.object({ type: z.string(), outputs: z.record(z.string(), z.unknown()).optional() });
+const stateSchema = z.object({ deployment: z.object({ resources: z.array(resourceSchema).optional() }) });
+/** A secret in Pulumi's state, by its signature. */
+const secretSchema = z.object({ "4dabf18193072939515e22adb298388d": z.string(), plaintext: z.string().optional() });
+
+const SET_PASSPHRASE = "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it";
+
 /** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
 export async function readStackOutputs(source: OutputsSource): Promise<StackOutputs> {
     if (source.kind === "file")
         return parseOutputs(readTextFile(source.path, OUTPUTS_FILE), `--outputs ${source.path}`);
     const { text, whyHidden } = await askPulumi(source);
-    const outputs = parseOutputs(text, `outputs of stack ${source.stack}`);
+    const subject = `outputs of stack ${source.stack}`;
+    const { inventory, kubeconfig } = readJson(text, subject);
+    const isExported =
+        inventorySchema.safeParse(inventory).success && (kubeconfig !== undefined || !source.showSecrets);
+    const outputs = parseOutputs((isExported ? undefined : await componentOutputs(source)) ?? text, subject);
     return whyHidden === undefined ? outputs : { ...outputs, whyHidden };
+}
+
+/** HaCluster's own outputs as JSON, for a program that does not export them; undefined when the state has none to show. */
+async function componentOutputs(source: StackSource): Promise<string | undefined> {
+    const state = await pulumiStack(source, ["export"], ["--show-secrets"])
+        .catch(() => pulumiStack(source, ["export"]))
+        .catch(() => "");
+    if (!parses(() => JSON.parse(state))) return undefined;
+    const { resources = [] } = stateSchema.safeParse(JSON.parse(state)).data?.deployment ?? {};
+    const outputs = resources.find(({ type }) => type === "quorate:index:HaCluster")?.outputs ?? {};
+    const [inventory, kubeconfig] = [outputs["inventory"], outputs["kubeconfig"]].map((value) => {
+        const secret = secretSchema.safeParse(value).data;
+        return secret === undefined ? value : (JSON.parse(secret.plaintext ?? `"${MASKED}"`) as unknown);
+    });
+    if (inventory === MASKED)
+        throw configError(
+            `--stack ${source.stack}`,
+            "inventory",
+            `is a secret that Pulumi cannot decrypt; ${SET_PASSPHRASE}`,
+        );
+    return inventory === undefined
+        ? undefined
+        : JSON.stringify({ inventory, kubeconfig: source.showSecrets ? kubeconfig : undefined });
 }
 
 /** Reads what `pulumi stack output --json` prints. @throws ConfigError */
@@ -85,13 +122,13 @@ type StackSource = Extract<OutputsSource, { kind: "stack" }>;
 async function askPulumi(source: StackSource): Promise<{ readonly text: string; readonly whyHidden?: string }> {
     if (source.showSecrets) {
         try {
-            return { text: await stackOutput(source, ["--show-secrets"]) };
+            return { text: await pulumiStack(source, ["output", "--json"], ["--show-secrets"]) };
         } catch (error) {
             return { ...(await askPulumi({ ...source, showSecrets: false })), whyHidden: whatPulumiSays(error) };
         }
     }
     try {
-        return { text: await stackOutput(source, []) };
+        return { text: await pulumiStack(source, ["output", "--json"]) };
     } catch (error) {
         throw configError(
             `--stack ${source.stack}`,
@@ -103,7 +140,7 @@ async function askPulumi(source: StackSource): Promise<{ readonly text: string; 
 
 /** What to do about what Pulumi says most often, and about Pulumi that is not there (ENOENT). */
 const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
-    [/passphrase/i, "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it"],
+    [/passphrase/i, SET_PASSPHRASE],
     [/ENOENT/, "install Pulumi 3 and put it on the PATH, or pass --outputs FILE"],
     [/must be set for login/, "run `pulumi login` with the backend that stores the stack"],
     [
@@ -123,9 +160,13 @@ function whatPulumiSays(error: unknown): string {
     return next === undefined ? first : `${first}; ${next}`;
 }
 
-async function stackOutput({ stack, cwd }: StackSource, flags: readonly string[]): Promise<string> {
-    const args = ["stack", "output", "--json", "--non-interactive", "--stack", stack, "--cwd", cwd, ...flags];
-    return (await promisify(execFile)("pulumi", args, { maxBuffer: 64 * 1024 * 1024 })).stdout;
+async function pulumiStack(
+    { stack, cwd }: StackSource,
+    words: readonly string[],
+    flags: readonly string[] = [],
+): Promise<string> {
+    const args = ["stack", ...words, "--non-interactive", "--stack", stack, "--cwd", cwd, ...flags];
+    return (await promisify(execFile)("pulumi", args, { maxBuffer: 256 * 1024 * 1024 })).stdout;
 }
 
 function configError(subject: string, path: string, message: string): ConfigError {

@@ -101,7 +101,7 @@ async function askedAfter(said: object): Promise<pulumi.Output<string>> {
         (options) => {
             const [host] = hostsWithRole(config, "control-plane");
             assert.ok(host);
-            const script = { step: "test", body: "true" };
+            const script = () => ({ step: "test", body: "true" });
             asked = answer(
                 hostCommand("cp1-test", { host, access: { cluster: config.name, ssh: config.ssh }, script }, options),
             );

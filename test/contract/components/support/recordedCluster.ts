@@ -7,7 +7,7 @@ import type { SnapshotSecrets } from "../../../../model/snapshotSecrets";
 import { clusterInventory } from "../../../../steps/cluster/inventory";
 import { framed } from "../../../fakes/remoteHost";
 import { configWith } from "../../../unit/model/sampleConfig";
-import { RecordedProgram, plain } from "./recordedProgram";
+import { RecordedProgram, plain, settled } from "./recordedProgram";
 
 const PRIVATE_KEY = "-----BEGIN OPENSSH PRIVATE KEY-----";
 /** The bootstrap token that a recorded cluster is given. */
@@ -28,7 +28,8 @@ export const LOCAL = "command:local:Command";
 /** The recorded cluster's own id. */
 export const FOUNDING = "0f1e2d3c4b5a6978";
 
-const outputs = {
+/** What its steps print. */
+export const outputs = {
     "sample-founding": { stdout: `${FOUNDING}\n` },
     "sample-control-plane-pki": {
         stdout: framed(
@@ -80,6 +81,7 @@ export async function record(change?: (input: ClusterConfigInput) => void, optio
             const { recorded, snapshotSecrets } = options;
             const args = { config, access, first, recorded, joining, snapshotSecrets };
             cluster = new HaCluster(config.name, args, recording);
+            return settled(cluster.clusterIdentifier);
         },
         { outputs, preview: options.preview ?? false },
     );

@@ -72,7 +72,9 @@ export class RecordedProgram {
         return {
             call: () => ({}),
             newResource: async (args) => {
-                if (args.custom !== true) return { id: undefined, state: args.inputs as object };
+                if (args.custom !== true) return { id: undefined, state: { ...args.inputs, ...outputs[args.type] } };
+                if (args.type === "pulumi:pulumi:StackReference")
+                    return { id: args.name, state: { name: args.name, outputs: outputs[args.type] ?? {} } };
                 this.registered.set(args.name, args);
                 this.moments.push(`begin ${args.name}`);
                 // Long enough for everything that does not wait for this one to begin.

@@ -150,7 +150,7 @@ describe("the plan of an upgrade", () => {
         [/^containerd 2.2.3 skips a minor/, { from: { containerd: "2.0.11" }, to: { containerd: "2.2.3" } }],
         [/takes no snapshots.*--no-snapshot/, { to: PATCH, inventory: { ...STACKED, snapshotPolicy: null } }],
         [/^w1 has not recorded its active release/, { to: PATCH, edit: onHost("w1", () => ({ from: undefined })) }],
-        [/not staged on w1: .*::w1-artifacts'`$/, { to: PATCH, edit: reporting("w1", { staged: undefined }) }],
+        [/not staged on w1: .*::w1-prepare'`$/, { to: PATCH, edit: reporting("w1", { staged: undefined }) }],
         [/not staged on w1/, { to: PATCH, edit: reporting("w1", { staged: OLD_RELEASE }) }],
         [/^kubelet on w1 is damaged/, { to: PATCH, edit: reporting("w1", { damaged: ["kubelet"] }) }],
         [/^w1 lacks the image pause: .*w1-runtime/, { to: PATCH, edit: reporting("w1", { missingImages: ["pause"] }) }],

@@ -1,0 +1,251 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
+import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
+import type { ClusterInventory } from "../../model/inventory";
+import { withPresetOf } from "../../model/cluster/security";
+import { takesSnapshots } from "../../model/cluster/snapshots";
+import { clusterInventory } from "../../steps/cluster/inventory";
+import { renderInventoryRecord } from "../../steps/cluster/inventoryRecord";
+import { servingSteps } from "../../steps/cluster/servingSteps";
+import { renderNodes } from "../../steps/cluster/nodesScript";
+import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
+import { onlyFields } from "../../steps/controlPlane/handedOut";
+import { formedCluster, isRecordedMachine } from "../../steps/machines";
+import { populatedPools } from "../../steps/workers/pools";
+import type { HostScript } from "../../steps/hostScript";
+import { answer, hostCommand } from "../command/hostCommand";
+import { canRender, rendered, secretIfAnyIs } from "../command/rendered";
+import { ControlPlane } from "./controlPlane";
+import { clusterDeparture, departure } from "./departure";
+import { Etcd } from "./etcd";
+import { founding } from "./founding";
+import { Host } from "./host";
+import { joinToken, withdrawnTokens } from "./joinTokens";
+import { LoadBalancer } from "./loadBalancer";
+import { type Departures, LocalBalancers } from "./localBalancers";
+import { Network } from "./network";
+import { runtimes } from "./runtimes";
+import type { HaClusterArgs } from "./settings/clusterArgs";
+import { Snapshots } from "./snapshots";
+import { turnFor, turnOfUp } from "./turn";
+import { WorkerPool } from "./workerPool";
+
+/** What HaCluster gives out. */
+export interface ClusterOutputs {
+    readonly inventory: pulumi.Output<ClusterInventory>;
+    readonly kubeconfig: pulumi.Output<string>;
+    readonly clusterIdentifier: pulumi.Output<string>;
+}
+
+/** The options of the component's children. */
+interface Below {
+    readonly parent: pulumi.Resource;
+}
+
+/**
+ * A whole cluster: hosts accepted and prepared in parallel, load balancers one after the other, control planes founded
+ * together, workers joined once the cluster is formed, add-ons, and a verification before `up` ends. In a cluster that
+ * stands already, load balancers come after the control planes that join and before those that were there; on control planes
+ * always after those that join.
+ *
+ * A worker that is out of service keeps only the resources that act when they are deleted. Its other steps leave the state, which
+ * does nothing on the host, and all run again when it returns. `ignoreChanges` would not stop a step that is new, or has failed.
+ */
+export function clusterResources(name: string, given: HaClusterArgs, parent: pulumi.Resource): ClusterOutputs {
+    const args = { ...given, config: withPresetOf(given.recorded, given.config) };
+    const { config, access, first, recorded, joining, kubeconfigEdition = 0 } = args;
+    const below = { parent };
+    const foundingId = founding(`${name}-founding`, below);
+    const formed = formedCluster(recorded);
+    const turn = canRender(access) ? turnFor(servingSteps(config, first, kubeconfigEdition), recorded?.turn) : "";
+    const cluster = { name: config.name, foundingId };
+    const admitted = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, below);
+    const serves = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
+    const hosts = new Map(
+        config.hosts.filter(isInService).map((host) => {
+            const after = serves(host) ? [admitted] : [];
+            const hostArgs = { host, access, config, founding: foundingId, recorded, after };
+            return [host.name, new Host(host.name, hostArgs, below)];
+        }),
+    );
+    const departures = prepareDepartures(name, args, foundingId, hosts, below);
+    // On a node the steps take turns, and installing may last longer than a step waits for its turn. Control planes start without
+    // the endpoint.
+    const afterJoined = balancerHosts(config).some((host) => serves(host) || isNode(host));
+    const configured = runtimes({ ...args, admitted, hosts }, below);
+    const localBalancers = new LocalBalancers(name, { config, access, first, joining, admitted, departures }, below);
+    const ready = localBalancers.ofNewcomers(configured);
+
+    const controlPlane = new ControlPlane(
+        `${name}-control-plane`,
+        {
+            config,
+            access,
+            first,
+            joining,
+            recordedCaHash: formed?.caHash,
+            kubeconfigEdition,
+            runtimes: ready,
+            keepEtcd: (identity) => etcdMembers(name, args, hosts, identity, below),
+            balance: (joined, certificates) =>
+                balancersInTurn(args, certificates, hosts, serves, {
+                    ...below,
+                    dependsOn: [...(formed ? [admitted] : []), ...(afterJoined ? joined : [])],
+                }),
+        },
+        below,
+    );
+    const needed = hostsWithRole(config, "worker").some((host) => joining.has(host.name));
+    const token = joinToken(
+        `${name}-join-token`,
+        { host: first, access, needed },
+        { ...below, dependsOn: controlPlane.formed },
+    );
+    const joinSecret = pulumi
+        .all([answer(token), controlPlane.authority])
+        .apply(([text, authority]) => `${onlyFields(text, ["token"])}${authority}`);
+    const pools = populatedPools(config).map(
+        ({ pool, hosts: members }) =>
+            new WorkerPool(
+                `${name}-pool-${pool.name}`,
+                {
+                    hosts: members,
+                    pool,
+                    access,
+                    config,
+                    joinSecret,
+                    joining,
+                    runtimes: ready,
+                    formed: controlPlane.formed,
+                },
+                below,
+            ),
+    );
+    const { members } = controlPlane;
+    const joined = [...members, ...pools.flatMap((pool) => pool.joined)];
+    const balancing = localBalancers.ofOthers(members);
+    withdrawnTokens(
+        `${name}-withdraw-tokens`,
+        { host: first, access, needed },
+        { ...below, dependsOn: [token, ...pools.flatMap((pool) => pool.joined)] },
+    );
+    const network = new Network(
+        `${name}-network`,
+        { host: first, access, config },
+        { ...below, dependsOn: [controlPlane.formed, ...balancing] },
+    );
+    const nodes = hostCommand(
+        `${name}-nodes`,
+        { host: first, access, script: () => renderNodes(config) },
+        { ...below, dependsOn: joined },
+    );
+    const dialled = localBalancers.dialled([...members, ...balancing], nodes);
+    const verified = hostCommand(
+        `${name}-verify`,
+        { host: first, access, script: () => renderVerify(config, formed) },
+        { ...below, dependsOn: [nodes, network, ...dialled] },
+    );
+    for (const host of nodesInService(config)) {
+        const script = (): HostScript => renderVerifyNode(config);
+        hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
+    }
+    const outOfService = outOfServiceNames(config);
+    const inventory = secretIfAnyIs(
+        access,
+        rendered(access, () =>
+            pulumi.all([controlPlane.caHash, foundingId, answer(verified)]).apply(([caHash, id, said]) => ({
+                ...clusterInventory(verifiedConfig(config, said), caHash, id),
+                // Also those that have not finished joining: they may have a Node.
+                ...(outOfService.length > 0 && { outOfService }),
+                ...(kubeconfigEdition > 0 && { kubeconfigEdition }),
+            })),
+        ),
+    );
+    hostCommand(
+        `${name}-inventory`,
+        { host: first, access, script: () => inventory.apply(renderInventoryRecord) },
+        below,
+    );
+    if (takesSnapshots(config)) {
+        const secrets = args.snapshotSecrets ?? {};
+        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, secrets }, below);
+    }
+    return {
+        inventory: inventory.apply((made) => ({ ...made, turn })),
+        kubeconfig: controlPlane.kubeconfig,
+        clusterIdentifier: foundingId,
+    };
+}
+
+/**
+ * What runs when hosts, or all of it, go; nothing runs now. When the cluster goes, its own departure resets every host
+ * and those of the hosts are left out. A host that was never accepted never leaves. The cluster's departure waits for
+ * none of them, so that it is there when one is refused: it looks for the marks itself.
+ */
+function prepareDepartures(
+    name: string,
+    { config, access }: HaClusterArgs,
+    foundingId: pulumi.Output<string>,
+    hosts: ReadonlyMap<string, Host>,
+    { parent }: Below,
+): Departures {
+    const controlPlanes = hostsWithRole(config, "control-plane");
+    const cluster = { name: config.name, foundingId };
+    const whole = clusterDeparture(`${name}-departure`, config.hosts, cluster, access, {
+        parent,
+        protect: config.protect,
+    });
+    const leaves = (host: HostConfig, dependsOn: pulumi.Resource[]) =>
+        departure(
+            `${host.name}-departure`,
+            { host, cluster, controlPlanes, access },
+            {
+                parent,
+                dependsOn: [...dependsOn, hosts.get(host.name)?.accepted].filter((item) => item !== undefined),
+                deletedWith: whole,
+            },
+        );
+    // Whoever has a member of etcd, or an API server, leaves one after the other, whichever of them do: an order through one that
+    // stays would be none. Everything else leaves as it likes.
+    const own = new Map<string, pulumi.Resource>();
+    for (const host of [...controlPlanes, ...hostsWithRole(config, "etcd")]) {
+        own.set(host.name, leaves(host, [...own.values()]));
+    }
+    for (const host of config.hosts) if (!own.has(host.name)) own.set(host.name, leaves(host, []));
+    return { whole, hosts: own };
+}
+
+/** Those that serve come first: a new one takes the virtual address unless they tell it who has it. */
+function balancersInTurn(
+    { config, access }: HaClusterArgs,
+    certificates: pulumi.Output<string> | undefined,
+    hosts: ReadonlyMap<string, Host>,
+    serves: (host: HostConfig) => boolean,
+    { parent, dependsOn: first }: Below & { readonly dependsOn: readonly pulumi.Resource[] },
+): pulumi.Resource[] {
+    const balancers = balancerHosts(config);
+    const inTurn = [...balancers.filter(serves), ...balancers.filter((host) => !serves(host))];
+    return inTurn.reduce<pulumi.Resource[]>((before, host) => {
+        const dependsOn = [...first, hosts.get(host.name)?.prepared, ...before.slice(-1)].filter(
+            (item) => item !== undefined,
+        );
+        const balancer = new LoadBalancer(
+            `${host.name}-load-balancer`,
+            { host, access, config, certificates },
+            { parent, dependsOn },
+        );
+        return [...before, balancer.ready];
+    }, []);
+}
+
+function etcdMembers(
+    name: string,
+    { config, access, joining }: HaClusterArgs,
+    hosts: ReadonlyMap<string, Host>,
+    identity: pulumi.Output<string>,
+    { parent }: Below,
+): readonly pulumi.Resource[] {
+    if (config.etcd.topology === "stacked") return [];
+    const prepared = new Map([...hosts].map(([host, { prepared }]) => [host, prepared]));
+    return new Etcd(`${name}-etcd`, { config, access, identity, joining, prepared }, { parent }).members;
+}

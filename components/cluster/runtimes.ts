@@ -1,0 +1,84 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { RegistryPasswords } from "../../model/cluster/registries";
+import { securityOf } from "../../model/cluster/security";
+import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { nodesInService } from "../../model/hosts";
+import { hasRegistries, registryFiles, renderRegistries } from "../../steps/containerRuntime/registries";
+import { renderImages, renderRuntime } from "../../steps/containerRuntime/runtimeScript";
+import type { HostScript } from "../../steps/hostScript";
+import { renderApprover } from "../../steps/kubelet/approverScript";
+import { renderKubelet } from "../../steps/kubelet/kubeletScript";
+import { poolOf } from "../../steps/workers/pools";
+import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { rendered } from "../command/rendered";
+import type { Host } from "./host";
+
+export interface RuntimesArgs {
+    readonly config: ClusterConfig;
+    readonly access: ClusterAccess;
+    /** In the clear here, and a secret in every resource. */
+    readonly registryPasswords?: RegistryPasswords | undefined;
+    /** The control plane that holds the cluster's identity: all others wait for what it hands out. */
+    readonly first: HostConfig;
+    /** Names of the nodes that have still to join. */
+    readonly joining: ReadonlySet<string>;
+    /** Comes before everything that is done on hosts that serve. */
+    readonly admitted: pulumi.Resource;
+    readonly hosts: ReadonlyMap<string, Host>;
+}
+
+/**
+ * Gives each node containerd, its images and kubelet's settings, and returns that step by the node's name. New nodes get it in
+ * parallel. It may restart containerd and kubelet, so running nodes get it one at a time, workers first. The first control plane
+ * comes last, so that no controller manager expects sooner reports, and no API server a signed certificate, before all kubelets
+ * have them.
+ */
+export function runtimes(
+    args: RuntimesArgs,
+    options: pulumi.CustomResourceOptions,
+): ReadonlyMap<string, pulumi.Resource> {
+    const { config, access, registryPasswords = {}, first, joining, admitted, hosts } = args;
+    const prepared = ({ name }: HostConfig): pulumi.Resource[] => [hosts.get(name)?.prepared ?? []].flat();
+    const below = ({ name }: HostConfig): pulumi.CustomResourceOptions => {
+        const parent = hosts.get(name);
+        return parent ? { parent } : options;
+    };
+    const approvers = (securityOf(config).verifyKubelets ? hostsWithRole(config, "control-plane") : []).map((host) =>
+        hostCommand(
+            `${host.name}-approver`,
+            { host, access, script: () => renderApprover(config, host) },
+            { ...options, dependsOn: prepared(host) },
+        ),
+    );
+    const registries = (host: HostConfig): pulumi.Resource => {
+        const secretInput = rendered(access, () => registryFiles(config, registryPasswords));
+        return hostCommand(
+            `${host.name}-runtime-registries`,
+            { host, access, script: () => renderRegistries(config), secretInput },
+            { ...below(host), dependsOn: prepared(host) },
+        );
+    };
+    const rank = ({ name, role }: HostConfig): number => Number(role !== "worker") + Number(name === first.name);
+    let previous = [admitted, ...approvers];
+    return new Map(
+        [...nodesInService(config)]
+            .sort((a, b) => rank(a) - rank(b))
+            .map((host) => {
+                const isRunning = !joining.has(host.name);
+                const dependsOn = hasRegistries(config) ? [registries(host)] : prepared(host);
+                const step = hostCommand(
+                    `${host.name}-runtime`,
+                    { host, access, script: () => runtimeSteps(config, host) },
+                    { ...below(host), dependsOn: [...dependsOn, ...(isRunning ? previous : [])] },
+                );
+                if (isRunning) previous = [step];
+                return [host.name, step];
+            }),
+    );
+}
+
+function runtimeSteps(config: ClusterConfig, host: HostConfig): readonly HostScript[] {
+    const role = host.role === "worker" ? "worker" : "control-plane";
+    const pool = role === "worker" ? poolOf(config, host) : undefined;
+    return [renderRuntime(role, config, pool), renderImages(role, config), renderKubelet(config, host)];
+}

@@ -1,0 +1,88 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ConfigError } from "../../../model/configError";
+import { type ClusterInventory, parseInventory } from "../../../model/inventory";
+
+/** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
+export interface RecordedOutputs {
+    readonly inventory: ClusterInventory | undefined;
+    readonly kubeconfig: string | undefined;
+}
+
+type Outputs = Readonly<Record<"inventory" | "kubeconfig", unknown>>;
+
+interface Run {
+    outputs?: Promise<Outputs>;
+    readonly names: Map<string, string>;
+}
+
+/** By resource monitor: a process may run several programs, under mocks or the Automation API. */
+const runs = new WeakMap<object, Run>();
+
+function thisRun(): Run {
+    const monitor: object = pulumi.runtime.getMonitor() ?? {};
+    const run = runs.get(monitor) ?? { names: new Map<string, string>() };
+    runs.set(monitor, run);
+    return run;
+}
+
+/** @throws ConfigError when the program has used another name for a cluster, or for its component */
+export function requireOneCluster(kind: "cluster" | "HaCluster", name: string): void {
+    const { names } = thisRun();
+    const first = names.get(kind) ?? name;
+    names.set(kind, first);
+    if (first === name) return;
+    const message = `${name}, but this program already has the ${kind} ${first}; quorate supports one cluster per stack, so create another stack for ${name}`;
+    throw new ConfigError("HaCluster", [{ path: "name", message }]);
+}
+
+/** From the stack's outputs `inventory` and `kubeconfig`. */
+export async function stackRecord(): Promise<RecordedOutputs> {
+    return parsed(await stackOutputs());
+}
+
+/**
+ * From the outputs that the component itself has in the state, which the engine keeps until it registers new ones. They are there
+ * whatever the program exports.
+ */
+export async function componentRecord(component: pulumi.Resource): Promise<RecordedOutputs> {
+    const { invoke, unwrapRpcSecret } = pulumi.runtime;
+    const found = (await invoke("pulumi:pulumi:getResource", { urn: component.urn })) as { state?: unknown };
+    const state = (unwrapRpcSecret(found.state) ?? {}) as Partial<Outputs>;
+    return parsed({ inventory: unwrapRpcSecret(state.inventory), kubeconfig: unwrapRpcSecret(state.kubeconfig) });
+}
+
+/** The component's record; for one that was renamed or moved, the stack's, unless its output `inventory` is something else. */
+export async function anyRecord(component: pulumi.Resource): Promise<RecordedOutputs> {
+    const [own, outputs] = await Promise.all([componentRecord(component), stackOutputs()]);
+    const { inventory } = outputs;
+    const isOurs = typeof inventory === "object" && inventory !== null && "schemaVersion" in inventory;
+    return own.inventory === undefined && isOurs ? parsed(outputs) : own;
+}
+
+function stackOutputs(): Promise<Outputs> {
+    const read = async (): Promise<Outputs> => {
+        const self = new pulumi.StackReference(`${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`);
+        const output = async (name: string): Promise<unknown> => {
+            const { value, secretValue } = await self.getOutputDetails(name);
+            return value ?? secretValue;
+        };
+        return { inventory: await output("inventory"), kubeconfig: await output("kubeconfig") };
+    };
+    return (thisRun().outputs ??= read());
+}
+
+/** Mocks need not name one. */
+function organization(): string {
+    try {
+        return pulumi.getOrganization();
+    } catch {
+        return "organization";
+    }
+}
+
+function parsed({ inventory, kubeconfig }: Outputs): RecordedOutputs {
+    return {
+        inventory: inventory === undefined || inventory === null ? undefined : parseInventory(inventory),
+        kubeconfig: typeof kubeconfig === "string" ? kubeconfig : undefined,
+    };
+}

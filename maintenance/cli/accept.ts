@@ -1,0 +1,41 @@
+import { type AcceptRequest, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
+import { Duration } from "../../model/duration";
+import { acceptHost } from "../actions/accept/acceptHost";
+import { openSsh } from "../adapters/ssh/ssh";
+import { systemClock } from "../base/clock";
+import { runProcess } from "./processIo";
+
+// What `quorate/accept` does when it is loaded. `pulumi up` starts it for every host, so it does not load the command line.
+void runProcess(async ({ readStdin, environment, stderr }) => {
+    const report = (text: string): void => void stderr.write(text);
+    try {
+        const request = parseRequest(await readStdin());
+        const { privateKey, proxy } = request;
+        const agentSocket = environment["SSH_AUTH_SOCK"] ?? "";
+        if (privateKey === undefined && agentSocket === "")
+            throw new Error("quorate:sshPrivateKey is empty, and no SSH agent is running (SSH_AUTH_SOCK is empty)");
+        const identity = privateKey === undefined ? { agentSocket } : { privateKey };
+        const remote = openSsh({
+            identity,
+            proxy,
+            minTimeout: Duration.seconds(60),
+            dialTimeout: Duration.seconds(30),
+        });
+        const settings = environment[PREFLIGHT_VARIABLE] ?? "";
+        return await acceptHost(request, settings, { remote, clock: systemClock, report }).finally(() =>
+            remote.close(),
+        );
+    } catch (error) {
+        report(`quorate: ${error instanceof Error ? error.message : String(error)}\n`);
+        return 1;
+    }
+});
+
+/** The parser's own message would quote the private key. */
+function parseRequest(text: string): AcceptRequest {
+    try {
+        return JSON.parse(text) as AcceptRequest;
+    } catch {
+        throw new Error("standard input is not JSON; this command is run by `pulumi up`, not by hand");
+    }
+}

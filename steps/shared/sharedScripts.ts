@@ -1,0 +1,113 @@
+/**
+ * What is the same in every cluster is copied to a host once, and named by its hash. A step in the Pulumi state then holds only its
+ * settings, its files and these lines, which run.sh expands on the host:
+ *
+ * - `#: step` starts a step.
+ * - `#: include NAME HASH` stands for a shared script.
+ * - `#: text LINE` stands for a line that itself starts with `#:`.
+ */
+import { createHash } from "node:crypto";
+import { readdirSync } from "node:fs";
+import * as path from "node:path";
+import { groupBy } from "../../model/groupBy";
+import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT } from "../containerRuntime/containerdConfig";
+import { loadScript } from "../hostScript";
+import { podNetworkFiles } from "../network/podNetworkFiles";
+import { PACKET_FILTER_UNIT } from "../packetFilter/packetFilter";
+
+interface SharedScript {
+    readonly name: string;
+    readonly hash: string;
+    /** Without the last line break. */
+    readonly text: string;
+}
+
+const DIRECTORY = "/var/lib/quorate/scripts";
+const STEP = "#: step";
+const RUNNER = loadScript(__dirname, "run.sh").trimEnd();
+
+let loaded: readonly SharedScript[] | undefined;
+let byFirstLine: ReadonlyMap<string, readonly SharedScript[]> | undefined;
+
+/** All host scripts, and the systemd units of every node. */
+function sharedScripts(): readonly SharedScript[] {
+    if (loaded !== undefined) return loaded;
+    const root = path.dirname(__dirname);
+    const names = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((name) => /\.(sh|lua)$/.test(name));
+    const texts = {
+        ...Object.fromEntries(podNetworkFiles().map((file) => [path.posix.basename(file.path), file.content])),
+        "containerd.service": CONTAINERD_UNIT,
+        "kubelet.service": KUBELET_UNIT,
+        "10-kubeadm.conf": KUBELET_DROP_IN,
+        "quorate-firewall.service": PACKET_FILTER_UNIT,
+        ...Object.fromEntries(names.sort().map((name) => [name.replaceAll(path.sep, "/"), loadScript(root, name)])),
+    };
+    const scripts = Object.entries(texts).map(([name, whole]) => {
+        const text = whole.trimEnd();
+        return { name, hash: hashOf(text), text };
+    });
+    loaded = [...new Map(scripts.map((script) => [script.hash, script])).values()];
+    return loaded;
+}
+
+function hashOf(text: string): string {
+    return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+/** Changes with any shared script. */
+export function sharedScriptsDigest(): string {
+    const hashes = sharedScripts().map(({ hash }) => hash);
+    return hashOf(hashes.sort().join());
+}
+
+/** The script that stores all shared scripts on a host, and its standard input. It is safe to rerun. */
+export function delivery(): { readonly script: string; readonly stdin: string } {
+    const entries = sharedScripts().map(({ hash, text }) => `${hash} ${Buffer.byteLength(text)}\n${text}`);
+    return { script: loadScript(__dirname, "receive.sh"), stdin: entries.join("") };
+}
+
+/**
+ * One script that runs the steps in order, on a host that has the shared scripts.
+ * @param steps from `renderHostScript`
+ */
+export function compactSteps(steps: readonly string[]): string {
+    const missing = "this host was reset or reinstalled, or lacks quorate's scripts: see Troubleshooting";
+    const start = `runner=${DIRECTORY}/${hashOf(RUNNER)}; [ -s $runner ] || { echo "${missing}" >&2; exit 1; }; . $runner`;
+    return `${start}\n${steps.map((step) => `${STEP}\n${withIncludes(escaped(step))}`).join("")}`;
+}
+
+/** The same for a host that may lack them. */
+export function inlineSteps(steps: readonly string[]): string {
+    const [only, ...others] = steps;
+    if (only !== undefined && others.length === 0) return only;
+    return `${RUNNER}\n${steps.map((step) => `${STEP}\n${escaped(step)}`).join("")}`;
+}
+
+/** The steps in a script, as the host runs them. References to another version's scripts stay as they are. */
+export function expandSteps(script: string): readonly string[] {
+    const [, ...steps] = script.split(new RegExp(`(?<=\\n)${STEP}\\n`));
+    if (steps.length === 0) return [script];
+    return steps.map((step) =>
+        step.replace(/(?<=^|\n)#: (?:include \S+ (\w+)|text )/g, (line, hash?: string) =>
+            hash === undefined ? "" : (sharedScripts().find((shared) => shared.hash === hash)?.text ?? line),
+        ),
+    );
+}
+
+function escaped(step: string): string {
+    return step.replace(/(?<=^|\n)#:/g, "#: text #:");
+}
+
+function withIncludes(step: string): string {
+    const longestFirst = (): SharedScript[] => [...sharedScripts()].sort((a, b) => b.text.length - a.text.length);
+    byFirstLine ??= groupBy(longestFirst(), ({ text }) => text.replace(/\n.*/s, ""));
+    let compact = "";
+    for (let at = 0; at < step.length;) {
+        const end = step.indexOf("\n", at);
+        const line = step.slice(at, end === -1 ? undefined : end);
+        const shared = byFirstLine.get(line)?.find(({ text }) => step.startsWith(`${text}\n`, at));
+        compact += shared === undefined ? `${line}\n` : `#: include ${shared.name} ${shared.hash}\n`;
+        at += (shared?.text ?? line).length + 1;
+    }
+    return compact;
+}
