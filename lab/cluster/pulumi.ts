@@ -44,6 +44,8 @@ export async function pulumiEnvironment(): Promise<Record<string, string>> {
             : await installEngine({ pulumiBinary: pulumiBinary(), directory: statePath("engine") });
     return {
         ...engine,
+        // Pulumi would download a plugin for every provider in node_modules, including those of the examples.
+        PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
         PULUMI_BACKEND_URL: folderBackend(backend),
         PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile,
     };
