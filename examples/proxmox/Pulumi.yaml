@@ -1,0 +1,3 @@
+name: proxmox-cluster
+description: Virtual machines on Proxmox VE, and a Kubernetes cluster on them
+runtime: nodejs
