@@ -9,6 +9,7 @@ import { costOf, type Cost } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { renderReport, type Measured } from "./report";
 import { SIZE } from "./size";
+import { addUpCommand } from "./up/command";
 import { PLAN_TARGET, works } from "./works";
 
 interface Options {
@@ -65,7 +66,11 @@ function renderJson(rows: readonly Measured[]): string {
 }
 
 function main(): Promise<number> {
-    const program = new Command("npm run bench:scale --").description(DESCRIPTION);
+    const program = new Command("npm run bench:scale --")
+        .description(DESCRIPTION)
+        .enablePositionalOptions()
+        .exitOverride();
+    addUpCommand(program);
     program
         .option("--rounds <number>", "how often each is measured", roundCount, 5)
         .option("--kubectl <file>", "the kubectl to measure beside it; the lab's when left out")

@@ -99,15 +99,21 @@ export function pluginProgram(home: string, { name, version }: PluginVersion): s
  * stand-in resource plugins below PULUMI_HOME. Doing it again changes nothing.
  * @throws when the stand-ins have not been compiled, or `pulumiBinary` does not exist.
  */
-export async function installEngine(options: { pulumiBinary: string; directory: string }): Promise<EngineEnvironment> {
-    const { pulumiBinary, directory } = options;
+export async function installEngine(options: {
+    pulumiBinary: string;
+    directory: string;
+    /** The `command` plugin runs nothing, and responds at once. */
+    instantCommands?: boolean;
+}): Promise<EngineEnvironment> {
+    const { pulumiBinary, directory, instantCommands = false } = options;
     if (!(await exists(pulumiBinary)))
         throw new Error(`pulumi is missing: ${pulumiBinary}; expected: the engine's program`);
     const [bin, home] = [join(directory, "bin"), join(directory, "home")];
     await placeProgram(join(bin, "pulumi"), await realpath(pulumiBinary));
     await writeProgram(join(bin, "pulumi-language-nodejs"), wrapper(await compiledScript("languageHost")));
     for (const plugin of standInPlugins) {
-        await writeProgram(pluginProgram(home, plugin), wrapper(await compiledScript(plugin.name)));
+        const name = instantCommands && plugin.name === "command" ? "instantCommand" : plugin.name;
+        await writeProgram(pluginProgram(home, plugin), wrapper(await compiledScript(name)));
     }
     return {
         PATH: `${bin}:${process.env["PATH"] ?? ""}`,

@@ -110,7 +110,7 @@ export class CommandPlugin implements ResourcePlugin {
     }
 
     /** Runs one lifecycle script, if there is one, and streams its output to the engine as it comes. */
-    private async step(operation: Operation, script: unknown, properties: PropertyMap) {
+    protected async step(operation: Operation, script: unknown, properties: PropertyMap) {
         const text = plain(script);
         if (typeof text !== "string") return undefined;
         const run = runs[operation.type];
