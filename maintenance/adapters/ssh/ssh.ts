@@ -151,8 +151,9 @@ class SshRemote implements Remote, Tunnels {
     }
 }
 
+/** With the host key: a removed host must not get the connection to the machine that has its address now. */
 function keyOf({ address, ssh }: RemoteHost): string {
-    return `${ssh.user}@${address}:${ssh.port}`;
+    return `${ssh.user}@${address}:${ssh.port} ${ssh.hostKey}`;
 }
 
 function execute(

@@ -156,6 +156,12 @@ describe("the SSH port", () => {
         assert.equal(server.connections(), 0);
     });
 
+    it("checks the pinned key although a connection to the same address is open", async () => {
+        const remote = open();
+        await remote.exec(server.asHost("cp9"), "id");
+        await assert.rejects(remote.exec(server.asHost("cp1", { hostKey: testKey().publicLine }), "id"), HostKeyError);
+    });
+
     it("refuses a host that has only a key of another type", async () => {
         const other = await startSshServer({ clientKey, hostKey: otherTypeKey() });
         try {
