@@ -69,11 +69,29 @@ const changeSchema = z.object({
     loadBalancers: z.array(nameSchema),
 });
 
-const schema = z.discriminatedUnion("purpose", [leaveSchema, destroySchema, changeSchema]);
+const replaceSchema = z.object({
+    ...accessShape,
+    cluster: clusterSchema,
+    /** Machines are removed before their successors are set up. */
+    purpose: z.literal("replace"),
+    controlPlanes: z.array(hostSchema).min(1),
+    /** `host` as it was recorded, `successor` as it is configured. They share the name, the address, or both. */
+    replacements: z.array(z.object({ host: hostSchema, successor: hostSchema })),
+});
+
+const schema = z.discriminatedUnion("purpose", [leaveSchema, destroySchema, changeSchema, replaceSchema]);
+
+/** The machine that takes over a host's name at another address. */
+export interface Successor {
+    readonly address: string;
+    /** Whether it already has the state of a node, an etcd member or a load balancer. */
+    readonly hasJoined: boolean;
+}
 
 /** What `quorate leave` reads on standard input, written by the stack. May hold a private key. */
 export type LeaveRequest = z.output<typeof schema>;
-export type HostLeaveRequest = z.output<typeof leaveSchema>;
+export type HostLeaveRequest = z.output<typeof leaveSchema> & { readonly successor?: Successor | undefined };
+export type ReplaceRequest = z.output<typeof replaceSchema>;
 export type DestroyRequest = z.output<typeof destroySchema>;
 export type ChangeRequest = z.output<typeof changeSchema>;
 export type RequestingCluster = z.output<typeof clusterSchema>;

@@ -3,6 +3,8 @@ export interface EtcdMemberView {
     /** Host in the inventory; empty for a member that is on none of them. */
     readonly host: string;
     readonly id: string;
+    /** In etcd; missing until it has started. */
+    readonly name?: string;
     readonly started: boolean;
     readonly learner: boolean;
     /** Empty when it answers a linearizable read. */

@@ -13,6 +13,8 @@ export interface Resources {
 
 export interface NodeView {
     readonly name: string;
+    /** Its InternalIP, once the kubelet has reported one. */
+    readonly address?: string;
     /** Ready now, with a heartbeat later than the boot. */
     readonly ready: boolean;
     readonly notReadyReason: string;

@@ -14,6 +14,10 @@ export class LeaveCluster {
     readonly nodes = new Set(["cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     /** Nodes whose kubelet has not reported for a while. */
     readonly notReady = new Set<string>();
+    /** The addresses of nodes that another machine has registered. */
+    readonly nodeAddresses = new Map<string, string>();
+    /** The names of members that another machine has started, by the host that had their address. */
+    readonly memberNames = new Map<string, string>();
     /** Hosts with a member of etcd; undefined while it has no quorum. */
     members: Set<string> | undefined = new Set(["cp1", "cp2", "cp3"]);
     readonly installed = new Set(sampleInventory().hosts.map(({ name }) => name));
@@ -71,12 +75,19 @@ export class LeaveCluster {
     private readonly ports = {
         nodes: {
             node: async (name: string) =>
-                this.nodes.has(name) ? { name, ready: !this.notReady.has(name) } : undefined,
+                this.nodes.has(name)
+                    ? { name, ready: !this.notReady.has(name), address: this.nodeAddresses.get(name) }
+                    : undefined,
         },
         etcd: {
             view: async () => {
                 if (this.members === undefined) throw new Error("context deadline exceeded");
-                return { members: [...this.members].map((host) => ({ host }) as EtcdMemberView), alarms: [] };
+                return {
+                    members: [...this.members].map(
+                        (host) => ({ host, name: this.memberNames.get(host) ?? host }) as EtcdMemberView,
+                    ),
+                    alarms: [],
+                };
             },
         },
     } as unknown as ClusterPorts;

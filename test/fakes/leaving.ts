@@ -1,5 +1,6 @@
 import { prepareDeparture } from "../../maintenance/actions/leave/prepareDeparture";
 import { allPhases, type Sequence } from "../../maintenance/engine/action";
+import type { Successor } from "../../model/leaveRequest";
 import { LeaveCluster } from "./leaveCluster";
 
 /**
@@ -13,6 +14,7 @@ export async function leaving(
     change: {
         readonly gone?: boolean;
         readonly outOfService?: boolean;
+        readonly successor?: Successor;
         readonly old?: boolean;
         readonly controlPlanes?: readonly string[];
     } = {},
@@ -24,6 +26,7 @@ export async function leaving(
         controlPlanes: (change.controlPlanes ?? ["cp1", "cp2", "cp3"]).map((one) => cluster.host(one)),
         gone: change.gone ?? false,
         outOfService: change.outOfService,
+        successor: change.successor,
     };
     const departure = await prepareDeparture(request, cluster.looks, cluster);
     const sequences: readonly Sequence[] = Object.values((await departure?.action())?.sequences ?? {});

@@ -16,6 +16,7 @@ import { evictRest } from "../../phases/pods/evictRest";
 import { evictStorage } from "../../phases/pods/evictStorage";
 import { surge } from "../../phases/pods/surge";
 import { volumesDetached } from "../../phases/pods/volumesDetached";
+import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 
 /** What is still there of a host that leaves. */
 export interface Remains {
@@ -28,6 +29,8 @@ export interface Remains {
     readonly member: boolean;
     /** It is one of the load balancers, by itself or beside other things. */
     readonly balances: boolean;
+    /** The load balancers still have it in their backends: it is removed before they are reconfigured. */
+    readonly inRotation?: boolean;
 }
 
 /**
@@ -63,12 +66,13 @@ function sequenceOf(remains: Remains): Sequence | undefined {
 }
 
 /** The API server ends while its member of etcd is still one: no request is cut (TRAPS 27, 66). */
-function away({ role, onHost, nodeReady, member, balances }: Remains): Steps {
+function away({ role, onHost, nodeReady, member, balances, inRotation }: Remains): Steps {
     if (role === "load-balancer") return [[handOverAddress]];
     return [
         ...(member ? [[gateMembership("gate")]] : []),
         ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
+        ...(onHost && inRotation === true ? [[withdrawIngress]] : []),
         ...(onHost && nodeReady ? emptied : []),
         ...(member ? [[moveLeaderAway]] : []),
         ...(onHost && role === "control-plane" ? [[stopApiServer({ withIngress: false })]] : []),

@@ -1,8 +1,7 @@
 import { Duration } from "../../../model/duration";
-import type { LeavingHost } from "../../../model/leaveRequest";
+import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { NodeReadings } from "../../cluster/nodes";
-import { HostKeyError } from "../../adapters/ssh/remote";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { Traces } from "./hostState";
@@ -14,14 +13,18 @@ const DEADLINE = Duration.seconds(120);
 const READY_DEADLINE = Duration.seconds(30);
 
 type Nodes = Pick<NodeReadings, "node">;
+type Leaving = Pick<HostLeaveRequest, "host" | "cluster">;
 
-/** Whether a host can be asked, or another machine answers in its place. One that boots may answer, and let nobody in yet. */
-export async function answers(host: LeavingHost, traces: Traces): Promise<boolean> {
+/**
+ * Whether the host itself responds, and not a machine with another key or the marker of another host of this cluster. One that boots may
+ * respond, and let nobody in yet.
+ */
+export async function answers({ host, cluster }: Leaving, traces: Traces): Promise<boolean> {
     try {
-        await traces(host);
-        return true;
+        const { mark } = await traces(host);
+        return mark === undefined || mark.host === host.name || mark.founding !== cluster?.foundingId;
     } catch (error) {
-        return error instanceof HostKeyError || error instanceof StoredFormatError;
+        return error instanceof StoredFormatError;
     }
 }
 
@@ -30,11 +33,12 @@ export async function answers(host: LeavingHost, traces: Traces): Promise<boolea
  * @throws RefusedError when it stays alive and silent: its pods would end without a drain, and it would come back as a node
  */
 export async function answersOrIsGone(
-    host: LeavingHost,
+    request: Leaving,
     traces: Traces,
     nodes: Nodes,
     { clock, progress }: Waiting,
 ): Promise<void> {
+    const { host } = request;
     const contradiction = `${host.name} is unreachable over SSH, but its kubelet reports`;
     try {
         await until({
@@ -43,7 +47,7 @@ export async function answersOrIsGone(
             clock,
             async observe() {
                 const isGone = (await nodes.node(host.name))?.ready !== true;
-                return isGone || answers(host, traces);
+                return isGone || answers(request, traces);
             },
             satisfied: (isKnown) => isKnown,
             describe: () => contradiction,

@@ -2,7 +2,7 @@ import { isNode } from "../../../model/hosts";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { HostProgress } from "../../phases/hostScope";
 import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
-import { UnreachableError } from "../../adapters/ssh/remote";
+import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { ownership, proved, provenCaHash, untouched } from "./ownership";
 
 /** `installed`: it is ours. `clean`: it answers and nothing is there. `foreign`: it is somebody else's by now, or always was. */
@@ -14,7 +14,6 @@ export type Traces = (host: LeavingHost) => Promise<HostTraces>;
 /**
  * How a host that leaves is found, with a warning when nothing is done on it. What its own mark does not tell, the CA of a control
  * plane that serves does.
- * @throws HostKeyError when another machine answers at its address
  */
 export async function hostState(
     { host, gone, outOfService, cluster, controlPlanes }: HostLeaveRequest,
@@ -46,6 +45,12 @@ async function tracesOrNone(host: LeavingHost, traces: Traces): Promise<HostTrac
         return await traces(host);
     } catch (error) {
         if (error instanceof UnreachableError) return error.message;
+        if (isOtherMachine(error, host)) return `${host.name}: a machine with another host key has ${host.address}`;
         throw error;
     }
+}
+
+/** Whether the error says that another machine has the host's address. Another key of the bastion does not. */
+function isOtherMachine(error: unknown, host: LeavingHost): boolean {
+    return error instanceof HostKeyError && error.host === host.name;
 }

@@ -4,20 +4,24 @@ import { memberOn } from "../../../steps/cluster/inventory";
 
 /**
  * The inventory that the last `pulumi up` has left in the cluster, with the host that leaves in it again: by then it is no longer in
- * the configuration, and balancers send it nothing. A balancer is set up as all others are, and they all run on hosts of one role.
- * Other workers that are out of service are left out.
+ * the configuration, and balancers send it nothing unless it is removed for a successor.
+ * A balancer is set up as all others are, and they all run on hosts of one role. Other workers that are out of service are left out.
  */
-export function leavingInventory(stored: ClusterInventory, { host, cluster }: HostLeaveRequest): ClusterInventory {
+export function leavingInventory(
+    stored: ClusterInventory,
+    { host, cluster, successor }: HostLeaveRequest,
+): ClusterInventory {
     const recorded = inService(stored);
     const [balancer] = recorded.loadBalancers;
     const hadMember = host.role === (recorded.etcd.topology === "external" ? "etcd" : "control-plane");
     const isBalancer = inventoryBalancers(recorded).some(({ role }) => role === host.role);
+    const ingress = successor !== undefined && recorded.hosts.some((each) => each.name === host.name && each.ingress);
     return {
         ...recorded,
         ...(recorded.outOfService && { outOfService: recorded.outOfService.filter((name) => name !== host.name) }),
         // As the request knows it: the marks of hosts of an earlier version have none.
         foundingId: cluster?.foundingId,
-        hosts: [...recorded.hosts.filter(({ name }) => name !== host.name), { ...host, ingress: false }],
+        hosts: [...recorded.hosts.filter(({ name }) => name !== host.name), { ...host, ingress }],
         loadBalancers: [
             ...recorded.loadBalancers.filter((other) => other.host !== host.name),
             ...(balancer !== undefined && isBalancer ? [{ ...balancer, host: host.name }] : []),

@@ -2,6 +2,7 @@ import { isNode } from "../../../model/hosts";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { NodeReadings } from "../../cluster/nodes";
 import type { Action } from "../../engine/action";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
@@ -38,7 +39,6 @@ export interface Departure extends ReachedCluster {
  * server, etcd or the host itself, is waited for.
  * @returns undefined when nothing is left to do: the host, or the whole cluster, is gone already
  * @throws RefusedError when the cluster cannot be asked although the host is still part of it, or the host lives and cannot be asked
- * @throws HostKeyError when another machine answers at the host's address
  */
 export async function prepareDeparture(
     request: HostLeaveRequest,
@@ -51,9 +51,9 @@ export async function prepareDeparture(
     if (first !== undefined && request.outOfService) {
         const { ports } = await looks.reach([first, ...others], false);
         if ((await ports.nodes.node(host.name))?.ready) throw stillRunning(host);
-    } else if (first !== undefined && !request.gone && isNode(host) && !(await answers(host, looks.traces))) {
+    } else if (first !== undefined && !request.gone && isNode(host) && !(await answers(request, looks.traces))) {
         const { ports } = await looks.reach([first, ...others], false);
-        await answersOrIsGone(host, looks.traces, ports.nodes, watch);
+        await answersOrIsGone(request, looks.traces, ownNodes(request, ports), watch);
     }
     const state = await hostState(request, first, looks.traces, watch.progress);
     if (host.role === "load-balancer" && state !== "installed") return undefined;
@@ -63,8 +63,10 @@ export async function prepareDeparture(
         throw noCluster(host, seen);
     }
     const cluster = await looks.reach([first, ...others], state === "installed");
-    const remains = () => remainsOf(host, state === "installed", cluster, watch);
+    const remains = () => remainsOf(request, state === "installed", cluster, watch);
     if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) return undefined;
+    // A successor joins only after this removal, so it is the same machine, or a copy of its disk.
+    if (request.successor?.hasJoined) throw sameMachine(host);
     return {
         ...cluster,
         async action() {
@@ -75,17 +77,28 @@ export async function prepareDeparture(
     };
 }
 
+/** Without the node of the same name that the host's successor has registered. */
+function ownNodes({ successor }: HostLeaveRequest, { nodes }: ClusterPorts): Pick<NodeReadings, "node"> {
+    return {
+        async node(name) {
+            const node = await nodes.node(name);
+            return successor !== undefined && node?.address === successor.address ? undefined : node;
+        },
+    };
+}
+
 async function remainsOf(
-    host: LeavingHost,
+    request: HostLeaveRequest,
     onHost: boolean,
     { inventory, ports }: ReachedCluster,
     watch: Waiting,
 ): Promise<Omit<Remains, "nodeReady">> {
-    const node = isNode(host) && (await ports.nodes.node(host.name)) !== undefined;
+    const { host, successor } = request;
+    const node = isNode(host) && (await ownNodes(request, ports).node(host.name)) !== undefined;
     const mayBeMember = host.role !== "worker" && host.role !== "load-balancer";
     const member = mayBeMember && (await hasMember(host, ports, watch));
     const balances = inventory.loadBalancers.some((balancer) => balancer.host === host.name);
-    return { role: host.role, onHost, node, member, balances };
+    return { role: host.role, onHost, node, member, balances, inRotation: successor !== undefined };
 }
 
 async function hasMember(
@@ -103,7 +116,10 @@ async function hasMember(
             describe: (seen) => String(seen),
             report: (line) => progress.report(line),
         });
-        return typeof members !== "string" && members.some(({ host }) => host === name);
+        // `host` goes by the address, at which a member of another name may run by now.
+        return (
+            typeof members !== "string" && members.some((each) => each.host === name && (each.name ?? name) === name)
+        );
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
         throw new RefusedError(
@@ -119,6 +135,14 @@ function stillRunning({ name }: LeavingHost): RefusedError {
         `removal of ${name}`,
         [`${name} is out of service, so it would not be drained or reset, but its node is Ready`],
         "turn it off and run again once it is NotReady; or restore its entry without outOfService, run `pulumi up`, then remove it",
+    );
+}
+
+function sameMachine({ name, address }: LeavingHost): RefusedError {
+    return new RefusedError(
+        `replacement of ${name}`,
+        [`the machine at its new address is already set up as ${name}, and a machine cannot change its address`],
+        `use a new machine; or revert to ${address}, remove the host with one \`pulumi up\`, and add it with the next`,
     );
 }
 

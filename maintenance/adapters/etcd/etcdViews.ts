@@ -65,6 +65,7 @@ export class EtcdViews {
         return members.map((member) => ({
             host: hostOfMember(this.inventory, member),
             id: member.id,
+            ...(member.name !== "" && { name: member.name }),
             started: member.started,
             learner: member.learner,
             unhealthy: whyUnhealthy(member, answers),

@@ -1,4 +1,4 @@
-import type { V1NodeCondition, V1NodeSystemInfo, V1Taint } from "@kubernetes/client-node";
+import type { V1NodeAddress, V1NodeCondition, V1NodeSystemInfo, V1Taint } from "@kubernetes/client-node";
 
 /** The fields of a node that quorate uses. */
 export interface Node {
@@ -14,6 +14,7 @@ export interface Node {
 export type Taint = Pick<V1Taint, "key" | "value" | "effect">;
 
 export interface NodeStatus {
+    readonly addresses?: readonly Pick<V1NodeAddress, "type" | "address">[];
     readonly allocatable?: Readonly<Record<string, string>>;
     readonly conditions?: readonly NodeCondition[];
     readonly nodeInfo?: NodeInfo;

@@ -117,8 +117,10 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
 function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
     const { name, ready, notReadyReason, cordoned } = nodeFacts(node);
     const taints = node.spec?.taints ?? [];
+    const address = node.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
     return {
         name,
+        ...(address !== undefined && { address }),
         ready,
         notReadyReason,
         cordoned,

@@ -1,11 +1,17 @@
 import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
-import { type ChangeRequest, type LeaveRequest, parseLeaveRequest } from "../../../model/leaveRequest";
+import {
+    type ChangeRequest,
+    type HostLeaveRequest,
+    type LeaveRequest,
+    parseLeaveRequest,
+} from "../../../model/leaveRequest";
 import { privateKeyProblem } from "../../../model/privateKey";
 import { admitChange } from "../../actions/leave/admitChange";
 import { ChangingCluster } from "../../actions/leave/changingCluster";
 import { destroy } from "../../actions/leave/destroy";
 import { leaveHost } from "../../actions/leave/leaveHost";
+import { replaceHosts } from "../../actions/leave/replaceHosts";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import { openSsh } from "../../adapters/ssh/ssh";
@@ -44,7 +50,10 @@ export async function runLeave({ timeout }: { readonly timeout: Duration }, io: 
         () => warn("one more signal exits at once; the next `pulumi up` then continues from there"),
     );
     try {
-        if (request.purpose === "leave") return await leaveHost(remote, request, timeout, session);
+        const leave = (departure: HostLeaveRequest) => leaveHost(remote, departure, timeout, session);
+        if (request.purpose === "leave") return await leave(request);
+        if (request.purpose === "replace")
+            return await replaceHosts(request, (host) => openHostTeardown(remote).traces(host), leave);
         const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
         if (request.purpose === "change") await admit(remote, request, { report, warn }, stop, io);
         else await destroy(request, openHostTeardown(remote, report), session);

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { departureOf, type Remains } from "../../../../../maintenance/actions/leave/departure";
-import { HostKeyError } from "../../../../../maintenance/adapters/ssh/remote";
 import { RefusedError } from "../../../../../maintenance/base/refusedError";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { leaving } from "../../../../fakes/leaving";
@@ -137,12 +136,6 @@ describe("a host that leaves", () => {
         cluster.notReady.add("w3");
         assert.deepEqual(await leaving(cluster, "w3", { outOfService: true }), ["delete-node"]);
         assert.match(cluster.warnings.join(), /^w3: out of service; it is removed without drain and reset/);
-    });
-
-    it("is not touched when another machine answers at its address", async () => {
-        const cluster = new LeaveCluster();
-        cluster.otherKey.add("w3");
-        await assert.rejects(leaving(cluster, "w3"), HostKeyError);
     });
 
     it("goes through every control plane that is ready, and never through itself", async () => {

@@ -56,6 +56,20 @@ describe("the inventory of a cluster that a host leaves", () => {
         assert.deepEqual(leaving({ ...without("cp3"), etcd }, "cp3").etcd, etcd);
     });
 
+    it("has a replaced host in ingress rotation, because no load balancer knows its successor yet", () => {
+        const host = new LeaveCluster().host("cp2");
+        const successor = { address: "10.89.0.99", hasJoined: false };
+        const recorded = { ...sampleInventory(), hosts: [{ ...host, ingress: true }] };
+        const { hosts } = leavingInventory(recorded, {
+            purpose: "leave",
+            host,
+            controlPlanes: [],
+            gone: false,
+            successor,
+        });
+        assert.equal(hosts[0]?.ingress, true);
+    });
+
     it("has the host once, also where the record still names it", () => {
         const { hosts } = leaving(sampleInventory(), "cp2");
         assert.equal(hosts.filter(({ name }) => name === "cp2").length, 1);

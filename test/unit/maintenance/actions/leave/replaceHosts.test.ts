@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { replaceHosts } from "../../../../../maintenance/actions/leave/replaceHosts";
+import type { HostTraces } from "../../../../../maintenance/adapters/host/hostTraces";
+import type { HostLeaveRequest, LeavingHost } from "../../../../../model/leaveRequest";
+import { LeaveCluster } from "../../../../fakes/leaveCluster";
+
+describe("the removal of replaced machines", () => {
+    let cluster: LeaveCluster;
+    let removed: HostLeaveRequest[];
+    beforeEach(() => {
+        cluster = new LeaveCluster();
+        removed = [];
+    });
+
+    const moved = (name: string) => ({
+        host: cluster.host(name),
+        successor: { ...cluster.host(name), address: "10.89.0.99" },
+    });
+    const inPlace = (name: string) => ({ host: cluster.host(name), successor: cluster.host(name) });
+
+    /** @param state of each successor, beside its ownership marker */
+    function replace(replacements: ReturnType<typeof moved>[], state: Partial<HostTraces> = {}, status = 0) {
+        const traces = async (host: LeavingHost): Promise<HostTraces> => {
+            if (!replacements.some(({ successor }) => successor === host)) return cluster.looks.traces(host);
+            const mark = { cluster: "sample", host: host.name, founding: cluster.identity.foundingId };
+            return { mark, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [], ...state };
+        };
+        const request = { purpose: "replace" as const, cluster: cluster.identity, controlPlanes: [], replacements };
+        return replaceHosts(request, traces, async (departure) => {
+            removed.push(departure);
+            return status;
+        });
+    }
+
+    it("contacts a machine at its previous address, unless its successor has that address", async () => {
+        await replace([inPlace("cp2"), moved("cp3")]);
+        assert.deepEqual(
+            removed.map(({ host, gone, successor }) => [host.address, gone, successor]),
+            [
+                ["10.89.0.22", true, undefined],
+                ["10.89.0.23", false, { address: "10.89.0.99", hasJoined: false }],
+            ],
+        );
+    });
+
+    it("starts with dead machines, which would block the others, and ends with load balancers", async () => {
+        cluster.unreachable.add("cp3");
+        await replace([moved("lb1"), moved("cp2"), moved("cp3")]);
+        assert.deepEqual(
+            removed.map(({ host }) => host.name),
+            ["cp3", "cp2", "lb1"],
+        );
+    });
+
+    it("removes nothing unless every successor has passed its preflight checks", async () => {
+        await assert.rejects(replace([moved("w3")], { mark: undefined }), /has not passed the preflight checks/);
+        assert.deepEqual(removed, []);
+    });
+
+    it("keeps a member that runs at the same address: it is the successor's, or only the key has changed", async () => {
+        await replace([inPlace("cp2"), inPlace("cp3")], { found: ["/var/lib/etcd/member"] });
+        assert.deepEqual(removed, []);
+    });
+
+    it("stops at the first removal that fails", async () => {
+        assert.equal(await replace([moved("w2"), moved("w3")], {}, 4), 4);
+        assert.equal(removed.length, 1);
+    });
+});

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { hostState } from "../../../../../maintenance/actions/leave/hostState";
+import { HostKeyError } from "../../../../../maintenance/adapters/ssh/remote";
+import { LeaveCluster } from "../../../../fakes/leaveCluster";
+import { leaving } from "../../../../fakes/leaving";
+
+const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
+
+describe("a removed host whose address another machine has", () => {
+    const newcomers = {
+        "with another key": (cluster: LeaveCluster, name: string) => cluster.otherKey.add(name),
+        "with the same key": (cluster: LeaveCluster, name: string) =>
+            cluster.otherTraces.set(name, {
+                mark: { cluster: "sample", host: "new", founding: cluster.identity.foundingId },
+            }),
+    };
+    for (const [how, takeAddress] of Object.entries(newcomers)) {
+        const replaced = (name: string) => {
+            const cluster = new LeaveCluster();
+            takeAddress(cluster, name);
+            cluster.notReady.add(name);
+            return cluster;
+        };
+
+        it(`${how} is removed as a dead host, and the new machine is not contacted for it`, async () => {
+            for (const old of [false, true]) {
+                const cluster = replaced("w3");
+                assert.deepEqual(await leaving(cluster, "w3", { old }), ["delete-node"]);
+                assert.equal(cluster.reached?.isOurs, false);
+                assert.deepEqual(await leaving(replaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
+                assert.deepEqual(await leaving(replaced("lb2"), "lb2", { old }), []);
+            }
+        });
+
+        it(`${how} is refused while its kubelet reports`, async () => {
+            const cluster = replaced("w3");
+            cluster.notReady.clear();
+            await assert.rejects(leaving(cluster, "w3"), /w3 is unreachable over SSH, but its kubelet reports/);
+        });
+
+        it(`${how} leaves the new machine's etcd member alone`, async () => {
+            const cluster = replaced("cp3");
+            cluster.memberNames.set("cp3", "new");
+            assert.deepEqual(await leaving(cluster, "cp3"), ["move-leases", "delete-node"]);
+        });
+    }
+
+    it("is not assumed from another key of the bastion", async () => {
+        const cluster = new LeaveCluster();
+        const request = { purpose: "leave" as const, host: cluster.host("lb2"), controlPlanes: [], gone: false };
+        const traces = () => Promise.reject(new HostKeyError("bastion jump", "host key mismatch"));
+        await assert.rejects(hostState(request, undefined, traces, cluster.progress), HostKeyError);
+    });
+});
+
+describe("a host whose name passes to a machine with another address", () => {
+    const fresh = { address: "10.89.0.99", hasJoined: false };
+    const joined = { ...fresh, hasJoined: true };
+
+    it("is taken out of ingress rotation, drained and reset while it still runs", async () => {
+        for (const name of ["w3", "cp3"]) {
+            const phases = await leaving(new LeaveCluster(), name, { successor: fresh });
+            const usual = await leaving(new LeaveCluster(), name);
+            assert.deepEqual(phases, usual.toSpliced(usual.indexOf("cordon"), 0, "withdraw-ingress"));
+        }
+    });
+
+    it("does not take the node of its successor for its own in a rerun", async () => {
+        for (const fate of ["reset", "deleted"]) {
+            const cluster = new LeaveCluster();
+            cluster.nodeAddresses.set("w3", joined.address);
+            if (fate === "reset") cluster.installed.delete("w3");
+            else cluster.unreachable.add("w3");
+            assert.deepEqual(await leaving(cluster, "w3", { successor: joined }), []);
+        }
+    });
+
+    it("is refused if it is the same machine, whether or not it still has its previous address", async () => {
+        for (const name of ["w3", "cp3", "lb2"])
+            await assert.rejects(leaving(new LeaveCluster(), name, { successor: joined }), /cannot change its address/);
+        const cluster = new LeaveCluster();
+        cluster.unreachable.add("cp3");
+        cluster.notReady.add("cp3");
+        await assert.rejects(leaving(cluster, "cp3", { successor: joined }), /cannot change its address/);
+    });
+});
