@@ -42,6 +42,7 @@ const memberUrl = storedText("a URL of etcd", (text) => {
 const host = z.object({
     name: storedName,
     address: storedAddress,
+    instanceId: storedText("an instance ID", (text) => /^[!-~]+$/.test(text)).optional(),
     role,
     ssh: z.object({ user: storedUser, port: storedPort, hostKey: storedHostKey }),
     zone: storedName.optional(),

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import type { HostConfig } from "../model/clusterConfig";
-import type { ClusterInventory } from "../model/inventory";
+import type { ClusterConfig, HostConfig } from "../model/clusterConfig";
+import { isInService } from "../model/hosts";
+import type { ClusterInventory, InventoryHost } from "../model/inventory";
 
 /**
  * What was recorded about a cluster that was formed; undefined while there is none. An `up --target` on a new stack records
@@ -10,23 +11,58 @@ export function formedCluster(recorded: ClusterInventory | undefined): ClusterIn
     return recorded?.caHash ? recorded : undefined;
 }
 
-/** Whether this very machine is the cluster's since an `up` that finished: another host key is another machine. */
+/**
+ * Whether an `up` that finished has recorded this very machine. Another address, host key or instance ID means another machine; an
+ * instance ID that only one side has does not.
+ */
 export function isRecordedMachine(recorded: ClusterInventory | undefined, host: HostConfig): boolean {
     const before = recorded?.hosts.find(({ name }) => name === host.name);
-    return before?.address === host.address && keyOf(before.ssh.hostKey) === keyOf(host.hostKey);
+    if (before?.address !== host.address || keyOf(before.ssh.hostKey) !== keyOf(host.hostKey)) return false;
+    return before.instanceId === undefined || host.instanceId === undefined || before.instanceId === host.instanceId;
+}
+
+/** A recorded machine, and the configured one that has its name or, failing that, its address. */
+export interface Replacement {
+    readonly before: InventoryHost;
+    readonly successor: HostConfig;
+}
+
+/** The machines of a formed cluster that cannot stay in it while their successors join. */
+export function replacements(
+    { hosts }: Pick<ClusterConfig, "hosts">,
+    recorded: ClusterInventory | undefined,
+): readonly Replacement[] {
+    return (formedCluster(recorded)?.hosts ?? []).flatMap((before) => {
+        const namesake = hosts.find(({ name }) => name === before.name);
+        if (namesake !== undefined && isRecordedMachine(recorded, namesake)) return [];
+        const successor = namesake ?? hosts.find(({ address }) => address === before.address);
+        return successor === undefined ? [] : [{ before, successor }];
+    });
+}
+
+/** Whether the successor has another address, so that the previous machine may still be running. */
+export function hasNewAddress({ before, successor }: Replacement): boolean {
+    return before.address !== successor.address;
 }
 
 /**
- * Stands for the machines behind hosts: another one when a host was installed anew, and so has another key. A step that has
- * it among its settings runs again then, also when nothing else has changed.
+ * The replacements whose previous machine must be removed before the successor is set up. At the same address, the successor's join
+ * does that itself, but it waits for all other etcd members, so it cannot when several are replaced.
  */
+export function removedFirst(config: ClusterConfig, recorded: ClusterInventory | undefined): readonly Replacement[] {
+    const all = replacements(config, recorded).filter(({ successor }) => isInService(successor));
+    const members = all.filter(({ before }) => recorded?.etcd.members.some(({ host }) => host === before.name));
+    return all.filter((each) => hasNewAddress(each) || (members.length > 1 && members.includes(each)));
+}
+
+/** A digest of the machines behind hosts. A step that has it among its settings reruns when one of them is replaced. */
 export function machines(hosts: readonly HostConfig[]): string {
     return createHash("sha256").update(hosts.map(machine).join("\n")).digest("hex").slice(0, 16);
 }
 
-/** One machine behind a host, as a step can tell that it has seen it. */
-export function machine({ name, hostKey }: HostConfig): string {
-    return `${name} ${keyOf(hostKey)}`;
+/** One machine, in words for a step: name, key type, key, address and, if there is one, instance ID. */
+export function machine({ name, hostKey, address, instanceId }: HostConfig): string {
+    return [name, keyOf(hostKey), address, ...(instanceId === undefined ? [] : [instanceId])].join(" ");
 }
 
 /** Type and key; a comment behind them says nothing about the machine. */

@@ -14,8 +14,8 @@ export const hostSchema = z.strictObject({
     name: nameSchema.meta({ description: "Name of the host, and of its node.", later: "once" }),
     address: addressSchema.meta({
         description:
-            "IPv4 address inside `network.hosts` or `network.additionalHosts`, other than the network's first or last address.",
-        later: "refused",
+            "IPv4 address inside `network.hosts` or `network.additionalHosts`, other than the network's first or last address. Another address means another machine, which replaces the previous one.",
+        later: "yes",
     }),
     role: roleSchema.meta({ description: "`load-balancer`, `etcd`, `control-plane` or `worker`.", later: "refused" }),
     hostKey: hostKeySchema.meta({
@@ -24,13 +24,14 @@ export const hostSchema = z.strictObject({
     }),
     instanceId: z
         .string()
-        .min(1)
         .max(253)
+        // Such text is the same in JSON, and one word for a host script.
+        .regex(/^[!#-[\]-~]+$/, "must be printable ASCII without spaces, double quotes or backslashes")
         .optional()
         .meta({
             description:
-                "Any text that changes when the machine is replaced, such as a VM's UUID. Needed only if the new " +
-                "machine has the same address and host key.",
+                "An ID that changes when the machine is replaced, such as a VM's UUID. Needed only if the new " +
+                "machine has the same address and host key. Adding or removing the key is not a replacement.",
             later: "yes",
         }),
     sshUser: userSchema.optional().meta({ description: "Overrides `ssh.user` for this host.", later: "yes" }),

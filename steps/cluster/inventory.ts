@@ -48,6 +48,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         hosts: config.hosts.map((host) => ({
             name: host.name,
             address: host.address,
+            ...(host.instanceId !== undefined && { instanceId: host.instanceId }),
             role: host.role,
             ssh: { ...sshLogin(config, host), hostKey: host.hostKey },
             ingress: ingressHosts(config).includes(host),

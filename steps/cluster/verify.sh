@@ -28,10 +28,12 @@ balanced() {
 # was_in_service NODE: whether the last `pulumi up` has recorded this machine, and not as out of service. As a setting, that would
 # change this step in the `up` after each join.
 was_in_service() {
-    local record key
+    local record entry type key address instance
     record=$(in_system get configmap "$inventory_record" -o 'jsonpath={.data.inventory}' 2>/dev/null | tr -d ' \n')
-    key=$(printf '%s\n' "${machines[@]}" | awk -v name="$1" '$1 == name { print $2 $3 }')
-    [[ $(grep -o "{\"name\":\"$1\",[^}]*" <<<"$record") == *"\"hostKey\":\"$key"* &&
+    read -r _ type key address instance < <(printf '%s\n' "${machines[@]}" | awk -v name="$1" '$1 == name')
+    entry=$(sed 's/"ingress":/\n/g' <<<"$record" | grep -F "{\"name\":\"$1\",\"address\":\"$address\",") || return
+    [[ -z $instance || $entry != *'"instanceId":'* || $entry == *"\"instanceId\":\"$instance\""* ]] || return
+    [[ $entry == *"\"hostKey\":\"$type$key"* &&
         $(grep -o '"outOfService":[^]]*' <<<"$record") != *"\"$1\""* ]]
 }
 

@@ -70,14 +70,20 @@ function dnsSettings(config: ClusterConfig): ShellSettings {
 }
 
 /**
- * The configuration with those hosts only that a verification has seen, by its own answer: `pulumi up --target` leaves the
- * step out, and what it was to add is not there. All of them when an earlier version made the answer, which names none.
+ * The configuration with only the machines that a verification has seen, by its own output: `pulumi up --target` may skip the step.
+ * A host whose new machine was not seen keeps the recorded one, which a later `up` has to remove. Earlier versions printed no hosts,
+ * or only names and keys.
  */
-export function verifiedConfig(config: ClusterConfig, said: string): ClusterConfig {
+export function verifiedConfig(config: ClusterConfig, said: string, recorded?: ClusterInventory): ClusterConfig {
     const seen = said.split("\n").flatMap((line) => (line.startsWith(VERIFIED) ? [line.slice(VERIFIED.length)] : []));
-    return seen.length === 0
-        ? config
-        : { ...config, hosts: config.hosts.filter((host) => seen.includes(machine(host))) };
+    if (seen.length === 0) return config;
+    const hosts = config.hosts.flatMap((host) => {
+        if (seen.includes(machine(host))) return [host];
+        const before = recorded?.hosts.find(({ name }) => name === host.name);
+        if (before === undefined) return seen.includes(machine(host).split(" ", 3).join(" ")) ? [host] : [];
+        return [{ ...host, address: before.address, hostKey: before.ssh.hostKey, instanceId: before.instanceId }];
+    });
+    return { ...config, hosts };
 }
 
 /** Begins the line of each host; see verify.sh. */

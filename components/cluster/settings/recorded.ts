@@ -1,3 +1,4 @@
+import { recordedHost } from "../../../steps/host/acceptScript";
 import { formedCluster, isRecordedMachine } from "../../../steps/machines";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import { PRESETS, nodeTimes } from "../../../model/cluster/failureDetection";
@@ -6,9 +7,10 @@ import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { tooLongFor } from "../../../model/failureRules";
 import { isInService, outOfServiceNames } from "../../../model/hosts";
-import { type ClusterInventory, inventoryBalancers, inventoryHosts } from "../../../model/inventory";
+import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { changedKeys, STAGED_KEYS } from "../../../model/release";
 import { Version } from "../../../model/version";
+import { machineProblems } from "./machineProblems";
 
 /**
  * Refuses what must not be done by editing the configuration: versions that hosts could not stage,
@@ -20,8 +22,7 @@ export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInve
     const problems = [
         ...changedVersions(config, recorded),
         ...changedFoundations(config, recorded),
-        ...changedTopology(config, recorded),
-        ...changedHosts(config, recorded),
+        ...machineProblems(config, recorded),
         ...movedIngress(config, recorded),
         ...slowerKubelets(config, recorded),
         ...newcomersWithoutBalancer(config, recorded),
@@ -98,52 +99,6 @@ function localBalancerPorts(
     return [["endpoint.localBalancerPort", String(now), String(before)]];
 }
 
-/**
- * Members and balancers cannot move to hosts of another kind while everybody relies on them. Nor does a restore bring the state over:
- * it is for a cluster that is gone, whose address the new one has.
- */
-function changedTopology({ etcd, endpoint }: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
-    const before = {
-        "endpoint.kind": recorded.endpoint.kind,
-        "endpoint.placement": placementOf(recorded),
-        "etcd.topology": recorded.etcd.topology,
-    };
-    const now = {
-        "endpoint.kind": endpoint.kind,
-        "endpoint.placement": endpoint.placement,
-        "etcd.topology": etcd.topology,
-    };
-    const changed = (Object.keys(now) as (keyof typeof now)[]).filter((path) => now[path] !== before[path]);
-    return changed.map((path) => ({
-        path,
-        message:
-            `${now[path]}, but the cluster was created with ${before[path]}; revert to ${before[path]}. To ` +
-            "change it, create a new cluster on other hosts with its own address, and migrate the objects: " +
-            "`quorate export` here, then `quorate import` there",
-    }));
-}
-
-function placementOf(recorded: ClusterInventory): ClusterConfig["endpoint"]["placement"] {
-    const isOnControlPlane = inventoryBalancers(recorded).some(({ role }) => role === "control-plane");
-    return isOnControlPlane ? "control-planes" : "own-hosts";
-}
-
-/** A host with another address or role is another host: it would be set up anew while the old one is never cleaned. */
-function changedHosts(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
-    return config.hosts.flatMap((host, index) => {
-        const before = recorded.hosts.find((known) => known.name === host.name);
-        if (before === undefined) return [];
-        return (["address", "role"] as const)
-            .filter((key) => host[key] !== before[key])
-            .map((key) => ({
-                path: `hosts[${index}].${key}`,
-                message:
-                    `${host[key]}, but ${host.name} is in the cluster with ${before[key]}; give the host a new ` +
-                    "name, so that the old host is removed and the new one joins",
-            }));
-    });
-}
-
 /** Balancers send to the new hosts before the proxy runs there, so one that has it must stay until then. */
 function movedIngress(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     const there = config.hosts.filter(isInService).map(({ name }) => name);
@@ -202,8 +157,8 @@ function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInven
 }
 
 /**
- * Names of the nodes, and of the hosts of etcd, that no finished `up` has recorded, or that are another machine since then:
- * reinstalled, they have another host key. A worker that is out of service joins when it returns.
+ * Names of the nodes, and of the hosts of etcd, that no finished `up` has recorded, or that are another machine since
+ * then. A worker that is out of service joins when it returns.
  */
 export function joiningHosts(config: ClusterConfig, recorded: ClusterInventory | undefined): ReadonlySet<string> {
     const formed = formedCluster(recorded);
@@ -221,7 +176,10 @@ export function identityHolder(config: ClusterConfig, recorded: ClusterInventory
     const formed = formedCluster(recorded);
     const members = formed && inventoryHosts(formed, "control-plane").map(({ name }) => name);
     const candidates = controlPlanes.filter((host) => members?.includes(host.name) ?? true);
-    const holder = candidates.find((host) => isRecordedMachine(formed, host)) ?? candidates[0];
+    // If all have other keys, only the keys may have changed.
+    const holder =
+        candidates.find((host) => isRecordedMachine(formed, host)) ??
+        candidates.find((host) => formed === undefined || recordedHost(formed, host) !== undefined);
     if (holder !== undefined) return holder;
     throw new ConfigError("quorate:cluster", [
         {

@@ -193,16 +193,15 @@ describe("a changed configuration", () => {
         );
     });
 
-    it("is refused when it gives a known host another address or role", () => {
+    it("is refused when it gives a known host another role", () => {
         const found = refused((input) => {
-            input.hosts[5] = hostInput("worker", "w1", 41);
             input.hosts[6] = hostInput("load-balancer", "w2", 32);
         });
         assert.deepEqual(
             found.map(({ path }) => path),
-            ["hosts[5].address", "hosts[6].role"],
+            ["hosts[6].role"],
         );
-        assert.match(found[0]?.message ?? "", /w1 is in the cluster with 10\.89\.0\.31; give the host a new name/);
+        assert.match(found[0]?.message ?? "", /w2 is in the cluster with worker; give the host a new name/);
     });
 
     it("is refused when it takes the ingress proxy from all hosts that have it", () => {

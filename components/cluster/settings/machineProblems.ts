@@ -1,0 +1,133 @@
+import type { ClusterConfig } from "../../../model/clusterConfig";
+import type { ConfigProblem } from "../../../model/configError";
+import { isInService } from "../../../model/hosts";
+import {
+    type ClusterInventory,
+    type InventoryHost,
+    inService,
+    inventoryBalancers,
+    inventoryHosts,
+    inventoryMembers,
+} from "../../../model/inventory";
+import { formedCluster, hasNewAddress, type Replacement, replacements } from "../../../steps/machines";
+
+/** All that the checks of machines read of a configuration. */
+export interface MachineSettings {
+    readonly hosts: ClusterConfig["hosts"];
+    readonly etcd: Pick<ClusterConfig["etcd"], "topology">;
+    readonly endpoint: Pick<ClusterConfig["endpoint"], "kind" | "placement">;
+}
+
+/**
+ * Lists hosts, separated by commas, whose replacement the operator has confirmed. The preview cannot see that a recovery has already
+ * given them up. It is not a configuration key, which would stay set and disable the check for the next change.
+ */
+const ALLOW_REPLACE = "QUORATE_ALLOW_REPLACE";
+
+const ONE_AT_A_TIME =
+    "Change one machine at a time (`pulumi up --target URN --target-dependents`), also if its address, " +
+    "host key or instance ID is only unknown in the preview";
+
+/** Changes of machines that a running cluster would not survive. No message has a new address or key: it may be a placeholder. */
+export function machineProblems(config: MachineSettings, recorded: ClusterInventory | undefined): ConfigProblem[] {
+    if (recorded === undefined) return [];
+    const problems = [...changedTopology(config, recorded), ...changedRoles(config, recorded)];
+    if (formedCluster(recorded) === undefined) return problems;
+    const allowed = (process.env[ALLOW_REPLACE] ?? "").split(/[\s,]+/);
+    const replaced = replacements(config, recorded).filter(({ before }) => !allowed.includes(before.name));
+    const messages = [...lostState(config, recorded, replaced), ...lostService(config, recorded, replaced)];
+    return [...problems, ...messages.map((message) => ({ path: "hosts", message }))];
+}
+
+/** A member that is only removed from `hosts` is not lost: it stays until its successor has joined. */
+function lostState(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
+    const members = inventoryMembers(recorded);
+    const controlPlanes = inventoryHosts(recorded, "control-plane");
+    const left = members.length - namesAmong(members, replaced).length;
+    const losesQuorum = left * 2 <= members.length;
+    const losesAll = !controlPlanes.some((host) => stays(host, config, replaced));
+    const names = namesAmong([...(losesQuorum ? members : []), ...(losesAll ? controlPlanes : [])], replaced);
+    if (!losesQuorum && !losesAll) return [];
+    const loss = losesAll
+        ? "no control plane would keep the cluster's CA"
+        : `etcd would lose quorum (${left} of ${members.length} members stay)`;
+    const lost =
+        "If the machines are already lost, run `quorate recover` while an etcd member and a control plane survive; " +
+        "otherwise recreate the cluster and run `quorate restore`";
+    if (names.length === 0) return [`${loss}. Replace them a few at a time, keeping one. ${lost}`];
+    return [
+        `with new machines for ${names.join(", ")}, ${loss}. ${ONE_AT_A_TIME}. ${lost}. After \`quorate recover\`, ` +
+            `or if only the host keys were rotated, set ${ALLOW_REPLACE}=${names.join(",")} for one \`pulumi up\``,
+    ];
+}
+
+/** Machines whose successors have other addresses are all removed before the first successor serves. */
+function lostService(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
+    const moved = replaced.filter((each) => hasNewAddress(each) && isInService(each.successor));
+    const serving = inService(recorded);
+    // An only worker or ingress host cannot be replaced in smaller steps. An only load balancer could not pass the VIP on.
+    const groups = [
+        { hosts: inventoryBalancers(serving), tolerated: 0, loss: "no load balancer would hold the VIP" },
+        { hosts: inventoryHosts(serving, "worker"), tolerated: 1, loss: "no worker would take their pods" },
+        { hosts: serving.hosts.filter(({ ingress }) => ingress), tolerated: 1, loss: "no host would serve ingress" },
+    ];
+    return groups.flatMap(({ hosts, tolerated, loss }) => {
+        const names = namesAmong(hosts, moved);
+        if (names.length <= tolerated || hosts.some((host) => stays(host, config, replaced))) return [];
+        const next = names.length > 1 ? ONE_AT_A_TIME : "Add another one first";
+        return [
+            `with new addresses for ${names.join(", ")}, ${loss}. ${next}. If the previous machines are already ` +
+                `gone, set ${ALLOW_REPLACE}=${names.join(",")} for one \`pulumi up\``,
+        ];
+    });
+}
+
+function namesAmong(hosts: readonly InventoryHost[], replaced: readonly Replacement[]): string[] {
+    return replaced.map(({ before }) => before.name).filter((name) => hosts.some((host) => host.name === name));
+}
+
+function stays(host: InventoryHost, { hosts }: MachineSettings, replaced: readonly Replacement[]): boolean {
+    return hosts.some(({ name }) => name === host.name) && namesAmong([host], replaced).length === 0;
+}
+
+/**
+ * Members and balancers cannot move to hosts of another kind while everybody relies on them. Nor does a restore bring the state over:
+ * it is for a cluster that is gone, whose address the new one has.
+ */
+function changedTopology({ etcd, endpoint }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
+    const before = {
+        "endpoint.kind": recorded.endpoint.kind,
+        "endpoint.placement": placementOf(recorded),
+        "etcd.topology": recorded.etcd.topology,
+    };
+    const now = {
+        "endpoint.kind": endpoint.kind,
+        "endpoint.placement": endpoint.placement,
+        "etcd.topology": etcd.topology,
+    };
+    const changed = (Object.keys(now) as (keyof typeof now)[]).filter((path) => now[path] !== before[path]);
+    return changed.map((path) => ({
+        path,
+        message:
+            `${now[path]}, but the cluster was created with ${before[path]}; revert to ${before[path]}. To ` +
+            "change it, create a new cluster on other hosts with its own address, and migrate the objects: " +
+            "`quorate export` here, then `quorate import` there",
+    }));
+}
+
+function placementOf(recorded: ClusterInventory): ClusterConfig["endpoint"]["placement"] {
+    const isOnControlPlane = inventoryBalancers(recorded).some(({ role }) => role === "control-plane");
+    return isOnControlPlane ? "control-planes" : "own-hosts";
+}
+
+/** The host would be set up in its new role, and never cleaned of the previous one. */
+function changedRoles({ hosts }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
+    return hosts.flatMap(({ name, role }, index) => {
+        const before = recorded.hosts.find((known) => known.name === name);
+        if (before === undefined || before.role === role) return [];
+        const message =
+            `${role}, but ${name} is in the cluster with ${before.role}; give the host a new ` +
+            "name, so that the old host is removed and the new one joins";
+        return [{ path: `hosts[${index}].role`, message }];
+    });
+}
