@@ -24,6 +24,7 @@ import { joinToken, withdrawnTokens } from "./joinTokens";
 import { LoadBalancer } from "./loadBalancer";
 import { type Departures, LocalBalancers } from "./localBalancers";
 import { Network } from "./network";
+import { type Replacing, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
@@ -59,16 +60,23 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const formed = formedCluster(recorded);
     const turn = canRender(access) ? turnFor(servingSteps(config, first, kubeconfigEdition), recorded?.turn) : "";
     const cluster = { name: config.name, foundingId };
-    const admitted = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, below);
+    const locked = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, below);
+    const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
+    const replacing = replacement(
+        `${name}-replace`,
+        { config, recorded, cluster, access, turn: locked, accepted },
+        below,
+    );
+    const { admitted } = replacing;
     const serves = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
-    const hosts = new Map(
+    const hosts: ReadonlyMap<string, Host> = new Map(
         config.hosts.filter(isInService).map((host) => {
-            const after = serves(host) ? [admitted] : [];
+            const after = serves(host) ? [admitted] : replacing.before(host.name);
             const hostArgs = { host, access, config, founding: foundingId, recorded, after };
             return [host.name, new Host(host.name, hostArgs, below)];
         }),
     );
-    const departures = prepareDepartures(name, args, foundingId, hosts, below);
+    const departures = prepareDepartures(name, args, foundingId, hosts, replacing, below);
     // On a node the steps take turns, and installing may last longer than a step waits for its turn. Control planes start without
     // the endpoint.
     const afterJoined = balancerHosts(config).some((host) => serves(host) || isNode(host));
@@ -154,7 +162,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         access,
         rendered(access, () =>
             pulumi.all([controlPlane.caHash, foundingId, answer(verified)]).apply(([caHash, id, said]) => ({
-                ...clusterInventory(verifiedConfig(config, said), caHash, id),
+                ...clusterInventory(verifiedConfig(config, said, formed), caHash, id),
                 // Also those that have not finished joining: they may have a Node.
                 ...(outOfService.length > 0 && { outOfService }),
                 ...(kubeconfigEdition > 0 && { kubeconfigEdition }),
@@ -187,6 +195,7 @@ function prepareDepartures(
     { config, access }: HaClusterArgs,
     foundingId: pulumi.Output<string>,
     hosts: ReadonlyMap<string, Host>,
+    replacing: Replacing,
     { parent }: Below,
 ): Departures {
     const controlPlanes = hostsWithRole(config, "control-plane");
@@ -201,7 +210,9 @@ function prepareDepartures(
             { host, cluster, controlPlanes, access },
             {
                 parent,
-                dependsOn: [...dependsOn, hosts.get(host.name)?.accepted].filter((item) => item !== undefined),
+                dependsOn: [...dependsOn, ...replacing.before(host.name), hosts.get(host.name)?.accepted].filter(
+                    (item) => item !== undefined,
+                ),
                 deletedWith: whole,
             },
         );

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { RegistryPasswords } from "../../../model/cluster/registries";
 import type { ClusterConfig, ClusterConfigInput, HostConfig } from "../../../model/clusterConfig";
 import { clusterWarnings } from "../../../model/clusterWarnings";
+import { ConfigError } from "../../../model/configError";
 import { hostsWithRole, isInService } from "../../../model/hosts";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { SnapshotSecrets } from "../../../model/snapshotSecrets";
@@ -13,6 +14,7 @@ import { masked } from "../../inputs";
 import { isCliLoginRefused, requireCliLogin } from "./cliLogin";
 import { type ClusterSettings, readClusterSettings } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
+import { machineProblems } from "./machineProblems";
 import { identityHolder, joiningHosts, refuseUnsafeChanges, serviceNotices, stagingNotice } from "./recorded";
 import { type RecordedOutputs, requireOneCluster, stackRecord } from "./records";
 
@@ -57,6 +59,9 @@ export function comparedWith(
 ): HaClusterArgs {
     const { config, access } = settings;
     if (canRender(access)) refuseUnsafeChanges(config, recorded);
+    // Also now: the update would find them only after the machines are replaced.
+    const problems = canRender(access) ? [] : machineProblems(config, recorded);
+    if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
     return {
         ...settings,
         first: identityHolder(config, recorded),

@@ -50,7 +50,7 @@ describe("the resources of a cluster", () => {
                 turn: 1,
             },
         );
-        assert.equal(program.ofType(LOCAL).length, 9 + 2);
+        assert.equal(program.ofType(LOCAL).length, 9 + 3);
         assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 * 5 + 2 + 3 * 6 + 8);
     });
 

@@ -94,7 +94,9 @@ export class RecordedProgram {
             name,
             parent: opts.parent && (await nameOf(opts.parent)),
             options: opts,
-            dependsOn: await Promise.all([opts.dependsOn ?? []].flat().map((item) => nameOf(item as pulumi.Resource))),
+            dependsOn: await Promise.all(
+                [opts.dependsOn ?? []].flat().map(async (item) => nameOf((await item) as pulumi.Resource)),
+            ),
             inputs: (custom ? this.registered.get(name)?.inputs : {}) as Record<string, unknown>,
         };
         if (custom) this.resources.set(name, recorded);

@@ -1,0 +1,54 @@
+import { randomUUID } from "node:crypto";
+import type * as pulumi from "@pulumi/pulumi";
+import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
+import type { ClusterInventory } from "../../model/inventory";
+import { removedFirst } from "../../steps/machines";
+import type { ClusterAccess } from "../command/hostCommand";
+import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
+
+export interface ReplacementArgs {
+    readonly config: ClusterConfig;
+    readonly recorded: ClusterInventory | undefined;
+    readonly cluster: ClusterIdentity;
+    readonly access: ClusterAccess;
+    /** From `turnOfUp`. */
+    readonly turn: pulumi.Resource;
+    /** A host's preflight checks. Called after the caller has returned to the event loop, so hosts may be created later. */
+    readonly accepted: (host: string) => pulumi.Resource | undefined;
+}
+
+/** What other steps wait for. */
+export interface Replacing {
+    /** Takes the place of the turn for every step on a host that serves. */
+    readonly admitted: pulumi.Resource;
+    /** What a host's preparation and its departure wait for. Until then, the stored departure names the previous machine. */
+    readonly before: (host: string) => pulumi.Resource[];
+}
+
+/**
+ * Removes replaced machines once their successors have passed the preflight checks, so that a wrong address removes nothing. While no
+ * machine is replaced, the step stays as it last ran, no preview shows it, and nothing waits for it.
+ */
+export function replacement(name: string, args: ReplacementArgs, options: pulumi.CustomResourceOptions): Replacing {
+    const { config, recorded, cluster, access, turn, accepted } = args;
+    const replaced = removedFirst(config, recorded);
+    const successors = replaced.map(({ successor }) => successor.name);
+    const isNeeded = replaced.length > 0;
+    const request = (): object => ({
+        purpose: "replace",
+        controlPlanes: hostsWithRole(config, "control-plane").map((host) => reachable(host, access)),
+        replacements: replaced.map(({ before, successor }) => ({
+            host: { name: before.name, address: before.address, role: before.role, ssh: before.ssh },
+            successor: reachable(successor, access),
+        })),
+        // Not read: it reruns the step in each attempt.
+        ...(isNeeded && { attempt: randomUUID() }),
+    });
+    const preflights = successors.map((host) => Promise.resolve().then(() => accepted(host) ?? turn));
+    const step = quorateCommand(
+        name,
+        { on: "create", request, hosts: [], cluster, access },
+        { ...options, ...(isNeeded ? { dependsOn: [turn, ...preflights] } : { ignoreChanges: ["stdin"] }) },
+    );
+    return { admitted: isNeeded ? step : turn, before: (host) => (successors.includes(host) ? [step] : []) };
+}
