@@ -164,7 +164,7 @@ describe("the package, installed into an empty folder", function () {
         const registered = JSON.parse(preview.stdout) as Record<string, string | null>;
         for (const resource of [
             "quorate:index:HaCluster prod",
-            "command:remote:Command cp1-accept",
+            "command:local:Command cp1-accept",
             "command:local:Command w1-departure",
             "kubernetes:apps/v1:Deployment shop-deployment",
         ]) {

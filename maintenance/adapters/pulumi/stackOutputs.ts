@@ -51,7 +51,8 @@ export async function readStackOutputs(source: OutputsSource): Promise<StackOutp
     const subject = `outputs of stack ${source.stack}`;
     const { inventory, kubeconfig } = readJson(text, subject);
     const isExported =
-        inventorySchema.safeParse(inventory).success && (kubeconfig !== undefined || !source.showSecrets);
+        inventorySchema.safeParse(inventory).success &&
+        (kubeconfig !== undefined || !source.showSecrets || whyHidden !== undefined);
     const outputs = parseOutputs((isExported ? undefined : await componentOutputs(source)) ?? text, subject);
     return whyHidden === undefined ? outputs : { ...outputs, whyHidden };
 }

@@ -20,6 +20,11 @@ interface Registered {
 /** The engine makes these by itself, or reads them. */
 const isRegistered = ({ type, urn }: StoredResource) =>
     !type.startsWith("pulumi:pulumi:") && !/::default(_[\d_]+)?$/.test(urn);
+/** Now part of a host's other steps. Without a delete command, they only leave the state. */
+const isMerged = ({ type, urn, inputs }: StoredResource) =>
+    /(Artifacts|ContainerRuntime)$/.test(type) ||
+    (inputs?.delete === undefined &&
+        /:remote:Command::.*-(accept|artifacts|kubelet|runtime|runtime-registries)$/.test(urn));
 const nameOf = (urn: string) => urn.split("::").at(-1);
 const revealed = (value: object) =>
     JSON.parse(JSON.stringify(value, (_, inner) => (isSecret(inner) ? plain(inner) : inner)));
@@ -91,14 +96,14 @@ describe("the Pulumi state of the released version", function () {
 
     for (const profile of PROFILES) {
         for (const layer of ["cluster", "workloads"] as const) {
-            it(`has no resource that today's program would delete or replace: ${profile}, ${layer}`, async () => {
+            it(`has no resource that today's program would replace, or delete with any effect: ${profile}, ${layer}`, async () => {
                 const stack = releasedStack(profile, layer);
                 const { registered, outputs } = await up(stack, releasedStack(profile));
                 const stored = stack.resources.filter(isRegistered);
                 assert.ok(stored.length > 10);
                 const problems = stored.flatMap((resource) => {
                     const today = registered.get(resource.urn);
-                    if (today === undefined) return `${resource.urn} would be deleted`;
+                    if (today === undefined) return isMerged(resource) ? [] : `${resource.urn} would be deleted`;
                     // An update runs `update` or `create`, so a command that waits for its deletion must get neither.
                     const { create, update } = today.inputs;
                     if (resource.inputs?.delete && (create ?? update)) return `${resource.urn} would run`;

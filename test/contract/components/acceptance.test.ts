@@ -13,13 +13,15 @@ function script({ inputs }: Pick<Recorded, "inputs">): string {
     return readInput(plain<string>(inputs["stdin"]))?.script ?? "";
 }
 
+const preflight = ({ inputs }) => inputs["environment"]["QUORATE_PREFLIGHT"];
+
 describe("the acceptance of hosts", () => {
     it("marks every host with the id that the cluster was given once", async () => {
         const { program, cluster } = await usual();
         const made = program.get("sample-founding");
         assert.deepEqual(made.options.ignoreChanges, ["create"]);
         for (const host of ["lb1", "cp2", "w3"]) {
-            const text = script(program.get(`${host}-accept`));
+            const text = preflight(program.get(`${host}-accept`));
             assert.match(text, new RegExp(`^founding=${FOUNDING}$`, "m"));
         }
         assert.equal(parseInventory(await settled(cluster.inventory)).foundingId, FOUNDING);
@@ -30,7 +32,7 @@ describe("the acceptance of hosts", () => {
             recorded: recorded(FOUNDING),
         });
         const ignored = (name: string) => program.get(`${name}-accept`).options.ignoreChanges;
-        assert.deepEqual(ignored("w1"), ["stdin"]);
+        assert.deepEqual(ignored("w1"), ["environment"]);
         assert.equal(ignored("w4"), undefined);
     });
 
@@ -39,19 +41,19 @@ describe("the acceptance of hosts", () => {
             recorded: recorded(FOUNDING),
         });
         assert.equal(program.get("w1-accept").options.ignoreChanges, undefined);
-        assert.deepEqual(program.get("w2-accept").options.ignoreChanges, ["stdin"]);
+        assert.deepEqual(program.get("w2-accept").options.ignoreChanges, ["environment"]);
     });
 
     it("lets hosts of a cluster that an earlier version made prove themselves", async () => {
         const { program } = await record(undefined, { recorded: recorded() });
-        const text = (name: string) => script(program.get(`${name}-accept`));
+        const text = (name: string) => preflight(program.get(`${name}-accept`));
         assert.match(text("w1"), /^known_ca=sha256:0a$/m);
         assert.match(text("lb1"), /^known_servers=\(10\.89\.0\.21:6443 10\.89\.0\.22:6443 10\.89\.0\.23:6443\)$/m);
     });
 
     it("is what every other step looks for before it begins", async () => {
         const { program } = await usual();
-        const steps = program.ofType(REMOTE).filter(({ name }) => !name.endsWith("-accept"));
+        const steps = program.ofType(REMOTE);
         assert.ok(steps.length > 0);
         for (const step of steps) assert.match(script(step), /^begin [a-z-]+ sample (lb|cp|w)\d$/m, step.name);
     });

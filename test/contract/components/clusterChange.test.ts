@@ -33,14 +33,20 @@ describe("a changed configuration", () => {
         ]);
     });
 
-    it("shows its script in the preview, line by line, but for steps that bring a secret", async () => {
-        const { program } = await usual();
-        for (const { name, inputs } of program.ofType(REMOTE)) {
-            if (isSecret(inputs["stdin"])) continue;
-            const [size, first, second] = String(inputs["stdin"]).split("\n");
-            assert.match(`${size} ${first} ${second}`, /^\d+ # quorate: [a-z-]+ set -euo pipefail$/, name);
-        }
-        assert.ok(!isSecret(program.get("lb1-load-balancer").inputs["stdin"]));
+    it("shows in the preview as that setting, without the host scripts", async () => {
+        const [before, after] = [
+            await settledCluster(),
+            await changedTo((input) => (input.kubelet = { ...input.kubelet, extraConfig: { maxPods: 99 } })),
+        ];
+        const [old, now] = [before, after].map(({ program }) =>
+            program.get("w1-runtime").inputs["stdin"].split("\n").slice(1),
+        );
+        assert.deepEqual(
+            now.filter((line) => !old.includes(line)),
+            ["maxPods: 99"],
+        );
+        assert.ok(now.length < 150, `${now.length} lines`);
+        assert.ok(!isSecret(after.program.get("lb1-load-balancer").inputs["stdin"]));
     });
 
     it("without any change gives the same text again", async () => {

@@ -4,15 +4,7 @@ import { answer, hostCommand } from "../../../components/command/hostCommand";
 import { hostsWithRole } from "../../../model/clusterConfig";
 import { readInput, remoteCommand } from "../../../steps/remoteCommand";
 import { configWith } from "../../unit/model/sampleConfig";
-import {
-    type Connection,
-    REMOTE,
-    behindBastion,
-    connections,
-    forAdmin,
-    record,
-    usual,
-} from "./support/recordedCluster";
+import { REMOTE, behindBastion, connections, forAdmin, record, usual } from "./support/recordedCluster";
 import { RecordedProgram, plain, settled } from "./support/recordedProgram";
 
 describe("connections to hosts", () => {
@@ -39,10 +31,8 @@ describe("connections to hosts", () => {
         }
     });
 
-    it("wait longest for a host that is still booting, and never for ever (TRAPS 61)", async () => {
+    it("never wait for ever (TRAPS 61)", async () => {
         const { program } = await usual();
-        const attempts = (name: string) => plain<Connection>(program.get(name).inputs["connection"]).dialErrorLimit;
-        assert.ok(attempts("w1-accept") > attempts("w1-joined"));
         for (const { dialErrorLimit, perDialTimeout } of connections(program)) {
             assert.ok(dialErrorLimit > 0 && perDialTimeout > 0);
         }

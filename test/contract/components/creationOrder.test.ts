@@ -39,8 +39,8 @@ describe("the order of a cluster's creation", () => {
         together(...["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-prepare`));
     });
 
-    it("takes each node from prepared to programs to runtime", () => {
-        for (const name of ["cp1", "w3"]) inTurn(`${name}-prepare`, `${name}-artifacts`, `${name}-runtime`);
+    it("takes each node from prepared to runtime", () => {
+        for (const name of ["cp1", "w3"]) inTurn(`${name}-prepare`, `${name}-runtime`);
     });
 
     it("sets up load balancers one after the other", () => {
@@ -97,7 +97,7 @@ describe("the order in which etcd on hosts of its own is made", () => {
     it("founds all members at the same time, and control planes beside them", async () => {
         const { program } = await record(external("e1", "e2", "e3"));
         assert.ok(program.inTurn("sample-control-plane-pki", "e1-identity"));
-        assert.ok(program.inTurn("e1-artifacts", "e1-identity"));
+        assert.ok(program.inTurn("e1-prepare", "e1-identity"));
         for (const name of ["e2-found", "cp1-found"]) assert.ok(!program.inTurn("e1-found", name), name);
         assert.ok(program.inTurn("e3-found", "e1-member"));
         assert.ok(program.inTurn("e3-member", "cp1-member"));
@@ -146,21 +146,21 @@ describe("the order in which kubelets are told their times", () => {
     it("is none in a new cluster: all have them before they join", async () => {
         const { program } = await record(fast);
         for (const [kubelet, joined] of [
-            ["cp2-kubelet", "cp2-found"],
-            ["w1-kubelet", "w1-joined"],
+            ["cp2-runtime", "cp2-found"],
+            ["w1-runtime", "w1-joined"],
         ] as const) {
             assert.ok(program.inTurn(kubelet, joined));
         }
-        assert.ok(!program.inTurn("w1-kubelet", "w2-kubelet"));
+        assert.ok(!program.inTurn("w1-runtime", "w2-runtime"));
     });
 
     it("is one after the other in a cluster that runs, before any controller manager expects more of them", async () => {
         const { program } = await record(fast, { joining: [], recorded: RECORDED });
-        const order = ["cp2", "cp3", "w1", "w2", "w3", "cp1"].map((name) => `${name}-kubelet`);
+        const order = ["w1", "w2", "w3", "cp2", "cp3", "cp1"].map((name) => `${name}-runtime`);
         for (const [index, name] of [...order.slice(1), "cp1-member"].entries()) {
             assert.ok(program.inTurn(order[index] ?? "", name), `${name} did not wait for ${order[index]}`);
         }
-        assert.ok(program.inTurn("sample-turn", "cp2-kubelet"));
+        assert.ok(program.inTurn("sample-turn", "cp2-runtime"));
     });
 
     it("lets a control plane that joins wait for them, too", async () => {
@@ -169,7 +169,7 @@ describe("the order in which kubelets are told their times", () => {
             input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
         };
         const { program } = await record(grown, { joining: ["cp4", "cp5"], recorded: RECORDED });
-        assert.ok(program.inTurn("cp1-kubelet", "cp4-member"));
+        assert.ok(program.inTurn("cp1-runtime", "cp4-member"));
     });
 });
 

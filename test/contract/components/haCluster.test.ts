@@ -18,14 +18,14 @@ describe("the resources of a cluster", () => {
             {
                 accept: count("-accept"),
                 prepare: count("-prepare"),
-                artifacts: count("-artifacts"),
+
                 runtime: count("-runtime"),
                 balancers: count("-load-balancer"),
                 identity: count("-identity"),
                 found: count("-found"),
                 member: count("-member"),
                 finalize: count("-finalize"),
-                kubelet: count("-kubelet"),
+
                 approver: count("-approver"),
                 join: count("-joined"),
                 departures: count("-departure"),
@@ -35,14 +35,14 @@ describe("the resources of a cluster", () => {
             {
                 accept: 8,
                 prepare: 8,
-                artifacts: 6,
+
                 runtime: 6,
                 balancers: 2,
                 identity: 3,
                 found: 3,
                 member: 3,
                 finalize: 3,
-                kubelet: 6,
+
                 approver: 3,
                 join: 3,
                 departures: 9,
@@ -50,8 +50,8 @@ describe("the resources of a cluster", () => {
                 turn: 1,
             },
         );
-        assert.equal(program.ofType(LOCAL).length, 9 + 3);
-        assert.equal(program.ofType(REMOTE).length, 8 + 8 + 6 * 5 + 2 + 3 * 6 + 8);
+        assert.equal(program.ofType(LOCAL).length, 8 + 9 + 3);
+        assert.equal(program.ofType(REMOTE).length, 8 + 6 * 2 + 2 + 3 * 6 + 8);
     });
 
     it("all belong to the cluster, through components of ours", () => {

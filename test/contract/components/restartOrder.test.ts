@@ -2,20 +2,19 @@ import assert from "node:assert/strict";
 import { RECORDED, record, settledCluster, usual } from "./support/recordedCluster";
 
 describe("steps that may restart a service of a node", () => {
-    it("run on one running node at a time: containerd, workers first, and then kubelet", async () => {
+    it("run on one running node at a time, workers first and the first control plane last", async () => {
         const { program } = await settledCluster();
-        let previous = "sample-turn";
-        for (const name of ["w1", "w2", "w3", "cp1", "cp2", "cp3"]) {
-            assert.deepEqual(program.get(`${name}-runtime`).dependsOn, [previous]);
-            previous = `${name}-runtime`;
-            assert.deepEqual(program.get(`${name}-runtime-images`).dependsOn, [previous]);
-            assert.ok(program.inTurn("cp3-runtime", `${name}-kubelet`), name);
+        let previous = ["sample-turn", "cp1-approver", "cp2-approver", "cp3-approver"];
+        for (const name of ["w1", "w2", "w3", "cp2", "cp3", "cp1"]) {
+            assert.deepEqual(program.get(`${name}-runtime`).dependsOn, [`${name}-prepare`, ...previous]);
+            previous = [`${name}-runtime`];
         }
     });
 
     it("wait for no other node during creation", async () => {
         const { program } = await usual();
-        for (const name of ["w2", "cp2"]) assert.deepEqual(program.get(`${name}-runtime`).dependsOn, []);
+        for (const name of ["w2", "cp2"])
+            assert.deepEqual(program.get(`${name}-runtime`).dependsOn, [`${name}-prepare`]);
     });
 
     it("include the node-local load balancers", async () => {

@@ -94,7 +94,7 @@ describe("a new user who follows the manual in an empty directory", function () 
         const preview = await isolated(filled(commands, "/srv/pulumi-state", path.join(home, "state")));
         for (const created of [
             /quorate:index:HaCluster\s+prod\s+create/,
-            /command:remote:Command\s+cp3-accept\s+create/,
+            /command:local:Command\s+cp3-accept\s+create/,
             /quorate:index:HaWorkload\s+shop\s+create/,
             /kubernetes:apps\/v1:Deployment\s+shop-deployment\s+create/,
         ]) {

@@ -45,7 +45,7 @@ describe("bench phases of quorate", () => {
     });
 
     it("refuse a run that did the preparation's work inside the clock", () => {
-        const steps = [step("w1-artifacts", 4, 9, "Artifacts"), step("lab-control-plane-pki", 9, 10)];
-        assert.throws(() => quoratePhases(steps, 12), /inside the clock ran w1-artifacts;/);
+        const steps = [step("w1-runtime", 4, 9, "Host"), step("lab-control-plane-pki", 9, 10)];
+        assert.throws(() => quoratePhases(steps, 12), /inside the clock ran w1-runtime;/);
     });
 });

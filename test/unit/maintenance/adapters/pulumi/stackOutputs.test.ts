@@ -67,6 +67,31 @@ describe("asking Pulumi for outputs", () => {
         assert.deepEqual(calls(), ["stack output --json --non-interactive --stack lab --cwd /project --show-secrets"]);
     });
 
+    describe("of a program that does not export them", () => {
+        const secret = (fields) => ({
+            "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+            ...fields,
+        });
+        function state(outputs) {
+            const resources = [{ type: "pulumi:pulumi:Stack" }, { type: "quorate:index:HaCluster", outputs }];
+            writeFileSync(join(folder, "state"), JSON.stringify({ version: 3, deployment: { resources } }));
+            pulumi(`if [ $2 = export ]; then cat ${folder}/state; else echo '{"inventory":"ansible"}'; fi`);
+        }
+
+        it("reads the component's from the state", async () => {
+            const kubeconfig = secret({ plaintext: '"k"' });
+            for (const stored of [inventory, secret({ plaintext: JSON.stringify(inventory) })]) {
+                state({ inventory: stored, kubeconfig });
+                assert.deepEqual(await readStackOutputs(source), { inventory, kubeconfig: "k" });
+            }
+        });
+
+        it("asks for the passphrase if the inventory is a secret", () => {
+            state({ inventory: secret({ ciphertext: "v1:" }) });
+            return assert.rejects(readStackOutputs(source), /inventory: is a secret .*PULUMI_CONFIG_PASSPHRASE/);
+        });
+    });
+
     it("does without secrets when they cannot be had, and tells why and what to set", async () => {
         pulumi(
             `case "$*" in *--show-secrets*) printf 'warning: there is a newer version\\nerror: passphrase must be set\\n' >&2; exit 255;; esac; echo '{"inventory":'$(cat ${folder}/outputs | sed 's/^{"inventory"://; s/,"kubeconfig":"k"}$//')'}'`,
