@@ -1,3 +1,4 @@
+import { Duration } from "../../model/duration";
 import type { InventoryMember } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
@@ -18,18 +19,13 @@ export function lookForDataScript(topology: EtcdTopology): string {
     return maintenanceScript("look-for-data", { ...MEMBER, ...settings }, ...functions, load("look.sh"));
 }
 
-/** A member without quorum asks for votes at least every two election timeouts, which are 1 s by default. */
-const ELECTION_SECONDS = 20;
+/** How long {@link showLastEntryScript} may take with etcd's longest election timeout, 50 s. */
+export const LAST_ENTRY_TIMEOUT = Duration.parse("5m");
 
 /** Prints the newest entry in the log of an etcd member that has no quorum. */
 export function showLastEntryScript(topology: EtcdTopology): string {
     const { settings, functions } = memberProcess(topology);
-    return maintenanceScript(
-        "last-entry",
-        { ...settings, seconds: ELECTION_SECONDS },
-        ...functions,
-        load("lastEntry.sh"),
-    );
+    return maintenanceScript("last-entry", settings, ...functions, load("lastEntry.sh"));
 }
 
 /** Lets a member run again that a recovery has stopped, where it has its host for itself. May be run again after an interruption. */

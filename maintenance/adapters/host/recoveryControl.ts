@@ -3,6 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import {
     askMembersScript,
     keepProgramScript,
+    LAST_ENTRY_TIMEOUT,
     lookForDataScript,
     recoverDataScript,
     SHOW_ASKED_MEMBERS,
@@ -34,7 +35,8 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             return { isMember: said.startsWith("member\n"), data };
         },
         async lastEntry(host) {
-            const said = await run(host, showLastEntryScript(inventory), "reading the last entry of etcd's log");
+            const script = showLastEntryScript(inventory);
+            const said = await run(host, script, "reading the last entry of etcd's log", LAST_ENTRY_TIMEOUT);
             const [, term, index] = /^last (\d+) (\d+)$/m.exec(said) ?? [];
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },

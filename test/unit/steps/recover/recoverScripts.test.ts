@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import {
     askMembersScript,
+    LAST_ENTRY_TIMEOUT,
     lookForDataScript,
     recoverDataScript,
     showLastEntryScript,
@@ -85,6 +86,38 @@ describe("the host of the member that is left", function () {
         host().fake("tail", lines.map((line) => `echo '{"level":"info","msg":"${line}"}'`).join("\n"));
         assert.equal(host().run(showLastEntryScript(topology)).stdout, "last 4 12\n");
     });
+});
+
+describe("the wait for the last entry of a member's log", () => {
+    const host = bashHost();
+    const declarations = [
+        ["a static pod", sampleInventory(), "/etc/kubernetes/manifests/etcd.yaml", "    - --election-timeout=MS\n"],
+        [
+            "a unit",
+            inventoryWithExternalEtcd(),
+            "/etc/systemd/system/quorate-etcd.service",
+            "    --election-timeout=MS \\\n",
+        ],
+    ] as const;
+
+    for (const [kind, topology, file, flag] of declarations) {
+        it(`outlasts the four election timeouts after which the former leader campaigns, in ${kind}`, () => {
+            host().write("/var/log/pods/kube-system_etcd-cp1_0f1e/etcd/0.log", "");
+            host().fake("systemctl", "echo active");
+            host().fake("timeout", `case $2 in tail | journalctl) echo "$1" >${host().at("/seconds")} ;; esac`);
+            const secondsWith = (flags: string) => {
+                host().write(file, flags);
+                assert.equal(host().run(showLastEntryScript(topology)).stderr, "");
+                return Number(host().read("/seconds"));
+            };
+            assert.equal(secondsWith(""), 20);
+            for (const milliseconds of [100, 1000, 8000, 50_000]) {
+                const seconds = secondsWith(flag.replace("MS", String(milliseconds)));
+                assert.ok(seconds * 1000 > 4 * milliseconds, `${seconds} s for a timeout of ${milliseconds} ms`);
+                assert.ok(seconds < LAST_ENTRY_TIMEOUT.wholeSeconds, `SSH times out before ${seconds} s`);
+            }
+        });
+    }
 });
 
 describe("a host of etcd alone, whose member a recovery has stopped before it broke off", () => {
