@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { until } from "../../lab/wait";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { ExternalMembers, FOUNDING, withEtcdHosts } from "../contract/steps/externalMembers";
 import { startedForEachTest } from "../contract/steps/startedForEachTest";
@@ -35,11 +36,17 @@ describe("etcd on hosts of its own", function () {
         );
     });
 
-    it("does not begin anew on a host that has lost its data", () => {
+    it("does not begin anew on a host that has lost its data", async () => {
         founded();
         members().kill("e3");
-        members().host("e3").run("rm -r /var/lib/etcd/member; systemctl start --no-block quorate-etcd; sleep 3");
-        assert.equal(members().host("e3").run("systemctl is-active quorate-etcd").code, 1, members().log("e3"));
+        members().host("e3").run("rm -r /var/lib/etcd/member; systemctl start --no-block quorate-etcd");
+        await until({
+            what: "the member to exit",
+            deadlineMs: 60_000,
+            observe: () => members().host("e3").run("systemctl is-active quorate-etcd").code,
+            satisfied: (code) => code === 1,
+            describe: () => members().log("e3").slice(-2000),
+        });
         assert.equal(members().host("e3").exists("/var/lib/etcd/member/wal"), false);
     });
 

@@ -46,7 +46,8 @@ describe("a cluster that has lost most of its members for ever", function () {
         rmSync(cluster().host("cp3").at("/var/lib/etcd/member"), { recursive: true });
         assert.throws(() => cluster().etcdctl("cp1", "--command-timeout=4s", "put", "last", "accepted"));
         cluster().host("cp1").write("/var/lib/etcd/before-09/snap/db", "of a restore");
-        assert.ok(((await recovering().recovery.recovery.lastEntry("cp1"))?.index ?? 0) > 3);
+        const last = await recovering().recovery.recovery.lastEntry("cp1");
+        assert.ok((last?.index ?? 0) > 3, `the last entry is ${JSON.stringify(last)}`);
         const dying = recovering();
         const swapOnly = { ...dying.recovery.restore, startEtcd: () => Promise.reject(new Error("killed")) };
         await assert.rejects(
@@ -66,9 +67,10 @@ describe("a cluster that has lost most of its members for ever", function () {
         const status = JSON.parse(cluster().etcdctl("cp1", "endpoint", "status", "-w", "json")) as [
             { Status: { header: { revision: number } } },
         ];
-        assert.ok(status[0].Status.header.revision > 1_000_000_000);
-        assert.ok(cluster().host("cp1").exists(`/var/lib/etcd/before-${id}/snap/db`));
-        assert.ok(!cluster().host("cp1").exists(`/var/lib/etcd/.recovery-${id}`));
+        const { revision } = status[0].Status.header;
+        assert.ok(revision > 1_000_000_000, `the revision is only ${revision}`);
+        assert.ok(cluster().host("cp1").exists(`/var/lib/etcd/before-${id}/snap/db`), "the previous data is not kept");
+        assert.ok(!cluster().host("cp1").exists(`/var/lib/etcd/.recovery-${id}`), "the work directory is left");
     });
 
     it("goes on as it was when the lost ones come back before that", async () => {
@@ -77,10 +79,12 @@ describe("a cluster that has lost most of its members for ever", function () {
         const { restore: control, recovery } = recovering().recovery;
         await control.claim("cp1", claim);
         await recovery.keepProgram("cp1", claim.id);
+        // An election may take these members longer than the recovery waits for a quorum.
+        await cluster().lead("cp2");
         cluster().kill("cp1");
         assert.match((await recover()).err, /the recovery is rolled back/);
         assert.equal(get("old"), "kept");
         assert.deepEqual(await control.traces("cp1"), { claim: undefined, made: [], kept: [] });
-        assert.ok(!cluster().host("cp1").exists("/var/lib/etcd/.recovery-0a"));
+        assert.ok(!cluster().host("cp1").exists("/var/lib/etcd/.recovery-0a"), "the work directory is left");
     });
 });

@@ -59,21 +59,22 @@ describe("a cluster that has lost most of its hosts of etcd for ever", function 
         for (const name of ["e2", "e3"]) members().kill(name);
         for (const name of ["cp2", "e2"]) lost.add(name);
         rmSync(members().host("e3").at("/var/lib/etcd/member"), { recursive: true });
-        assert.ok(((await recovering().recovery.recovery.lastEntry("e1"))?.index ?? 0) > 3);
+        const last = await recovering().recovery.recovery.lastEntry("e1");
+        assert.ok((last?.index ?? 0) > 3, `the last entry is ${JSON.stringify(last)}`);
         const said: string[] = [];
         const dying = recovering(said);
         const swapOnly = { ...dying.recovery.restore, startEtcd: () => Promise.reject(new Error("killed")) };
         await assert.rejects(recover({ ...dying, recovery: { ...dying.recovery, restore: swapOnly } }), /killed/);
         const [, id] = /before-(\w+)/.exec((await recover(recovering(said))).err)!;
 
-        assert.ok(said.indexOf("stop cp1") < said.indexOf("stop e1"));
-        assert.ok(said.lastIndexOf("start e1") < said.lastIndexOf("start cp1"));
+        assert.ok(said.indexOf("stop cp1") < said.indexOf("stop e1"), said.join());
+        assert.ok(said.lastIndexOf("start e1") < said.lastIndexOf("start cp1"), said.join());
         assert.deepEqual([key("e1"), key("e3")], ["kept", "kept"]);
         assert.equal(members().list("e1"), "e1 started false\ne3 started false");
         // What e2 had could be a cluster again beside this one.
         assert.deepEqual(await recovering().recovery.recovery.askedBy("cp1"), ["e1", "e3"]);
-        assert.ok(members().host("e1").exists(`/var/lib/etcd/before-${id}/snap/db`));
-        assert.ok(!members().host("e1").exists(`/var/lib/etcd/.recovery-${id}`));
+        assert.ok(members().host("e1").exists(`/var/lib/etcd/before-${id}/snap/db`), "the previous data is not kept");
+        assert.ok(!members().host("e1").exists(`/var/lib/etcd/.recovery-${id}`), "the work directory is left");
     });
 
     it("goes on as it was when a recovery that broke off had only stopped members", async () => {
