@@ -50,10 +50,19 @@ describe("the runner behind npm test", function () {
         assert.deepEqual(lines.slice(-2), ["skipped: later", "1 passed, 0 failed, 1 skipped"]);
     });
 
-    it("lists failures with their reasons before the counts, and ends with 1", () => {
-        const { status, lines } = run('it("good", () => {}); it("bad", () => { throw new Error("no"); });');
+    it("lists failures with their reasons and locations before the counts, and ends with 1", () => {
+        const { status, lines } = run(`import assert from "node:assert/strict";
+            it("good", () => {});
+            it("bad", () => assert.ok(false, "no"));`);
         assert.equal(status, 1);
-        assert.deepEqual(lines.slice(-5), ["bad:", "        no", "", "failed: bad", "1 passed, 1 failed, 0 skipped"]);
+        assert.deepEqual(lines.slice(-6), [
+            "bad:",
+            "        no",
+            "        at test/unit/sample.test.ts:3",
+            "",
+            "failed: bad",
+            "1 passed, 1 failed, 0 skipped",
+        ]);
     });
 
     it("does not take tests for passed that never ended", () => {

@@ -1,3 +1,4 @@
+import path from "node:path";
 import Mocha from "mocha";
 import type { Counts } from "./counts";
 import { SuiteTimes } from "./suiteTimes";
@@ -7,6 +8,19 @@ const { EVENT_RUN_END, EVENT_SUITE_BEGIN, EVENT_SUITE_END, EVENT_TEST_FAIL, EVEN
 
 /** Of a failure's message, which may be all that a program has said. */
 const LAST_LINES = 30;
+
+/**
+ * The first stack frame in this repository, if there is one. A failed `assert.ok` without a message says only `false == true`: Node.js
+ * looks for its expression in the source file, at a position in the compiled code.
+ */
+function locationOf({ stack, message }: Error): string[] {
+    // The message may quote another process's stack.
+    const frames = String(stack)
+        .replace(message, "")
+        .matchAll(/^\s+at (?:.*\(|async )?(.+\.ts):(\d+):\d+\)?$/gm);
+    const places = [...frames].map(([, file = "", line]) => `at ${path.relative(".", file)}:${line}`);
+    return places.filter((place) => !place.includes("node_modules")).slice(0, 1);
+}
 
 /** Mocha's ordinary output for people and what each suite took; the counts go to the runner over the process channel. */
 class CountingReporter extends Mocha.reporters.Spec {
@@ -20,7 +34,8 @@ class CountingReporter extends Mocha.reporters.Spec {
         runner.on(EVENT_SUITE_END, (suite) => suite.root || times.end());
         runner.on(EVENT_TEST_FAIL, (test, error: Error) => {
             failed.push(test.fullTitle());
-            const why = String(error.message).split("\n").slice(-LAST_LINES).join("\n").replace(/^/gm, "        ");
+            const lines = [...String(error.message).split("\n").slice(-LAST_LINES), ...locationOf(error)];
+            const why = lines.join("\n").replace(/^/gm, "        ");
             reasons.push(`${test.fullTitle()}:\n${why}`);
             // Mocha tells why only at its end, which a run that is cut off never reaches.
             console.log(why);

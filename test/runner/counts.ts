@@ -3,7 +3,7 @@ export interface Counts {
     readonly passed: number;
     readonly failed: readonly string[];
     readonly skipped: readonly string[];
-    /** Of each test that has failed, its name and the end of its message. */
+    /** Of each test that has failed, its name, the end of its message, and its location. */
     readonly reasons?: readonly string[];
 }
 
