@@ -2,8 +2,8 @@
 # For the holder of the host's lock. It is in memory, because manifests hold the proxy's URL.
 rendered=/run/quorate-manifests
 
-# copy_settings DIRECTORY: the declared ones. pulumi up writes them on all control planes at once, before any has tried them.
-copy_settings() {
+# copy_declared_settings DIRECTORY: pulumi up writes them on all control planes at once, before any has tried them.
+copy_declared_settings() {
     mkdir -p "$1/patches" && cp /etc/kubernetes/quorate/cluster.yaml "$1" || return
     [ ! -d /etc/kubernetes/patches ] || cp -rL /etc/kubernetes/patches/. "$1/patches" || return
     if [ -e /var/lib/quorate/proxy ]; then cat /var/lib/quorate/proxy; fi >"$1/proxy"
@@ -24,7 +24,7 @@ archive_settings() (
 render_manifests() (
     umask 077
     directory=$1 settings=$1/settings kubeadm_phases=("${@:5}")
-    rm -rf "$directory" && copy_settings "$settings" || exit
+    rm -rf "$directory" && copy_declared_settings "$settings" || exit
     if [ "$2" = accepted ] && has_accepted_settings; then timeout 30 tar --extract --touch -f "$manifest_state/settings.tar" -C "$settings" || exit; fi
     with_release "$3" <"$settings/cluster.yaml" | sed "/^patches:/{n;s|directory: .*|directory: $settings/patches|}" >"$settings/config" || exit
     # kubeadm copies these variables into the manifests.
