@@ -95,7 +95,7 @@ if [ "$pod_network" = true ]; then
     wait_for 60 "cluster DNS at $dns_address to answer" dns_answers
     [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 120 "the metrics API to respond" serves_metrics
     for node in $(excused_nodes); do
-        [[ " ${names[*]} " != *" $node "* ]] || echo "$(hostname): warning: $node is not Ready; repair it, or set outOfService: true on its host" >&4
+        [[ " ${names[*]} " != *" $node "* ]] || warn "$node is not Ready; repair it, or set outOfService: true on its host"
     done
 fi
 printf 'verified %s\n' "${machines[@]}"

@@ -25,7 +25,7 @@ while read -r file content; do
         # This step has no baseline, but put_file detects edits against a copy that exists.
         [ -e "$baseline/files$kubelet_logins" ] || (umask 077; install -D -m 0600 "$kubelet_logins" "$baseline/files$kubelet_logins")
     else
-        echo "$(hostname): warning: kubelet has a config.json of yours, which is kept; add the credentials of \`registries\` to it if a registry rejects pulls with 403" >&4
+        warn "kubelet has a config.json of yours, which is kept; add the credentials of \`registries\` to it if a registry rejects pulls with 403"
     fi
 done
 remove_registries "${kept[*]}"

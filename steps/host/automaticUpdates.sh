@@ -12,7 +12,7 @@ CONF
     declares holds "$holds"
     for package in "${held[@]}"; do
         [[ " $holds" == *" $package "* ]] || ! is_installed "$package" ||
-            echo "$(hostname): warning: $package is not held, so an automatic update may restart it; run apt-mark hold $package. ${hold_errors##*$'\n'}" >&4
+            warn "$package is not held, so an automatic update may restart it; run apt-mark hold $package. ${hold_errors##*$'\n'}"
     done
     # After a library update, needrestart would restart these on all hosts at about the same time.
     put_file 0644 /etc/needrestart/conf.d/quorate.conf <<'CONF'

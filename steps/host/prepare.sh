@@ -39,7 +39,7 @@ declares packages "${packages[@]}"
 if [ -n "$nft_fix" ]; then
     version=$(timeout 10 nft --version | sed -n 's/^nftables v\([0-9.]*\).*/\1/p')
     ! at_least "${version:-0}" 1.1.3 ||
-        echo "$(hostname): warning: kube-proxy stops updating Services once nft $version creates a set, as fail2ban does; use Kubernetes $nft_fix or newer" >&4
+        warn "kube-proxy stops updating Services once nft $version creates a set, as fail2ban does; use Kubernetes $nft_fix or newer"
 fi
 
 if [ "$keeps_etcd" = true ]; then
@@ -47,7 +47,7 @@ if [ "$keeps_etcd" = true ]; then
     mkdir -p /var/lib/etcd && chmod 0700 /var/lib/etcd
     sync_ms=$(TIMEFORMAT=%R; { time dd if=/dev/zero of=/var/lib/etcd/.sync-test bs=2300 count=50 oflag=dsync 2>/dev/null; } 2>&1 | awk '{ printf "%d", $1 * 1000 / 50 }')
     rm -f /var/lib/etcd/.sync-test
-    [ "$sync_ms" -le 10 ] || echo "$(hostname): warning: a synchronous write takes $sync_ms ms here, etcd wants 10 ms or less; use a faster disk" >&4
+    [ "$sync_ms" -le 10 ] || warn "a synchronous write takes $sync_ms ms here, etcd wants 10 ms or less; use a faster disk"
 fi
 
 for module in "${modules[@]}"; do
@@ -62,5 +62,5 @@ done <"$sysctl_file"
 if [ -n "$network_policy" ] && ! timeout 20 nft --check 'add table inet quorate-check; add chain inet quorate-check c; add rule inet quorate-check c queue'; then
     said="its kernel lacks nft_queue, so NetworkPolicies are not enforced for its pods; boot a kernel that has it, or set security.networkPolicy: false"
     [ "$network_policy" = wanted ] || refuse "$said"
-    echo "$(hostname): warning: $said" >&4
+    warn "$said"
 fi

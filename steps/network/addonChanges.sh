@@ -97,5 +97,5 @@ after_change() {
     # kubelet updates a pod's ConfigMap when the pod changes, or else after up to 90 s. CoreDNS checks its file every 30 s.
     in_system annotate pods -l k8s-app=kube-dns --overwrite "quorate.dev/corefile=$corefile_sha256" || :
     retry 150 2 prints_nothing pods_with_other_corefile ||
-        echo "$(hostname): warning: the new Corefile is not in effect yet: ${lacking//$'\n'/; }; check kubectl -n kube-system logs -l k8s-app=kube-dns" >&4
+        warn "the new Corefile is not in effect yet: ${lacking//$'\n'/; }; check kubectl -n kube-system logs -l k8s-app=kube-dns"
 }

@@ -26,7 +26,7 @@ for item in "${enabled[@]}"; do
     # A restore applies the files that are here.
     rm -f "$file"{,.applied}
     [[ " ${required[*]} " != *" $addon "* ]] || refuse "$addon cannot be installed: $why, or set $key: false"
-    echo "$(hostname): warning: $addon was not installed: $why and set $key: true, or set $key: false" >&4
+    warn "$addon was not installed: $why and set $key: true, or set $key: false"
 done
 rm -f $foreign
 

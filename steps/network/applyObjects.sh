@@ -38,7 +38,7 @@ name_keys() {
         Deployment/coredns) keys="dns.replicas for the number of replicas" ;;
         *) return 0 ;;
     esac
-    echo "$(hostname): warning: to keep an edit of $1, set $keys" >&4
+    warn "to keep an edit of $1, set $keys"
 }
 
 # apply_objects MANIFEST [CHECK]: MANIFEST.applied is what was applied before. Without that, an object that differs is saved and replaced.
