@@ -36,17 +36,17 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
     const { inventory, api, snapshots } = options;
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const at = (name: string): InventoryHost => inventoryHost(inventory, name);
+    /** A script that replaces files warns of the edits in them; only a `Reporter` receives those warnings. */
     const detached = async (
         host: string,
         unit: string,
         what: string,
         script: string,
-        report: Report,
+        to: Report | Reporter,
         deadline = LONG,
-    ) => void (await change(host, { unit: `quorate-${unit}`, what, script, deadline }, report));
-    /** For scripts that replace files, and warn of the edits in them. */
-    const replacing = async (host: string, unit: string, what: string, script: string, reporter: Reporter) => {
-        const step = { unit: `quorate-${unit}`, what, script, deadline: LONG };
+    ) => {
+        const reporter: Reporter = typeof to === "function" ? { report: to, warn: () => undefined } : to;
+        const step = { unit: `quorate-${unit}`, what, script, deadline };
         const output = await change(host, step, (line) => reporter.report(line));
         for (const warning of output.match(/(?<=^\S*: warning: ).+/gm) ?? []) reporter.warn(warning);
     };
@@ -85,7 +85,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
         },
         snapshot: (label, report) => verifiedSnapshot(snapshots, inventory, label, report),
         prepare: (host, release, reporter) =>
-            replacing(
+            detached(
                 host,
                 "prepare-release",
                 "preparing the release",
@@ -93,7 +93,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 reporter,
             ),
         activate: (host, release, reporter) =>
-            replacing(
+            detached(
                 host,
                 "activate-release",
                 "activating the release",
@@ -101,7 +101,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 reporter,
             ),
         activateKubelet: (host, settings, reporter) =>
-            replacing(
+            detached(
                 host,
                 "activate-kubelet-settings",
                 "activating kubelet's settings",
@@ -109,7 +109,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 reporter,
             ),
         rollBackKubelet: (host, settings, reporter) =>
-            replacing(
+            detached(
                 host,
                 "roll-back-kubelet-settings",
                 "rolling kubelet's settings back",
@@ -127,7 +127,7 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 report,
             ),
         rollBack: (host, runId, services, reporter) =>
-            replacing(
+            detached(
                 host,
                 "roll-back-release",
                 "rolling the release back",
