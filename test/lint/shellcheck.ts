@@ -79,7 +79,7 @@ function findingsOf(file: string, source: string, scripts: readonly string[]): s
         return index < 0 ? [] : [{ script, offset: script.slice(0, index).split("\n").length - 1 }];
     });
     const results = (uses.length > 0 ? uses : [{ script: source, offset: 0 }]).map(({ script, offset }) =>
-        shellcheck(script)
+        commentsOn(script)
             .map((comment) => ({ ...comment, line: comment.line - offset }))
             .filter(({ line, code }) => (line >= 1 && line <= lines) || code === UNPARSED),
     );
@@ -95,6 +95,15 @@ function findingsOf(file: string, source: string, scripts: readonly string[]): s
         );
     }
     return [...new Set(findings)];
+}
+
+const checkedScripts = new Map<string, readonly Comment[]>();
+
+/** A script consists of several files, and shellcheck takes up to two seconds for it. */
+function commentsOn(script: string): readonly Comment[] {
+    const comments = checkedScripts.get(script) ?? shellcheck(script);
+    checkedScripts.set(script, comments);
+    return comments;
 }
 
 function shellcheck(script: string): Comment[] {
