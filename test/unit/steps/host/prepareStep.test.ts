@@ -13,6 +13,10 @@ function prepare(name: string): HostScript {
     return renderPrepare(found, config);
 }
 
+/** What the step needs on a host without apt. */
+const PROGRAMS =
+    "awk cat chmod cmp cp date flock grep hostname mkdir mv rm sed sort stat sync tail tee timeout tr".split(" ");
+
 describe("packages of a host that is prepared", () => {
     const host = bashHost();
 
@@ -53,26 +57,7 @@ describe("packages of a host that is prepared", () => {
     it("that come with another name are there: iptables from iptables-nft", () => {
         for (const name of ["modprobe", "sysctl"]) host().fake(name);
         host().fake("rpm", '[ "$1" = -q ] && { [ "$2" = --whatprovides ] || [ "$2" != iptables ]; }');
-        const { code, stdout, stderr } = host().runWith(
-            [
-                ...[
-                    "awk",
-                    "cat",
-                    "chmod",
-                    "cmp",
-                    "cp",
-                    "date",
-                    "dirname",
-                    "dd",
-                    "env",
-                    "flock",
-                    "grep",
-                    "hostname",
-                    "id",
-                ],
-            ].concat(["mkdir", "mktemp", "mv", "rm", "sed", "sort", "stat", "sync", "tail", "timeout", "tr", "cut"]),
-            renderHostScript(prepare("w1")),
-        );
+        const { code, stdout, stderr } = host().runWith(PROGRAMS, renderHostScript(prepare("w1")));
         assert.equal(code, 0, stderr);
         assert.doesNotMatch(stdout, /packages/);
     });
@@ -81,8 +66,7 @@ describe("packages of a host that is prepared", () => {
         for (const name of ["modprobe", "sysctl", "sshd"]) host().fake(name);
         host().fake("dnf", `: >${host().at("/installed")}`);
         host().fake("rpm", `[ "\${!#}" != socat ] || [ -e ${host().at("/installed")} ]`);
-        const tools = "awk cat chmod cmp cp date flock grep hostname mkdir mv rm sed sort stat sync tail timeout tr";
-        const onRocky = () => host().runWith(tools.split(" "), renderHostScript(prepare("w1")));
+        const onRocky = () => host().runWith(PROGRAMS, renderHostScript(prepare("w1")));
         assert.equal(onRocky().code, 0);
         assert.match(host().read("/calls"), /^dnf .* install socat openssh-server$/m);
         host().run(`rm ${host().at("/installed")}`);
