@@ -1,4 +1,5 @@
 import ts from "typescript";
+import { PLAIN_SETTINGS } from "../../components/cluster/settings/haClusterSettings";
 import { outputRows } from "./componentOutputs";
 import { code, head, table } from "./markdown";
 
@@ -97,8 +98,11 @@ export function componentsPage(): string {
             "maintenance](../guide/workloads.md) describes the purpose and the defaults of HaWorkload, " +
             "HaStatefulWorkload and HaIngress. [Namespace backups](../guide/backups.md) describes VeleroBackups.",
         "## HaCluster",
-        "Takes the result of `await clusterArgs()`, which reads the stack's " +
-            "[configuration](configuration.md) or accepts the same keys as an object.",
+        "Takes the keys of the [configuration](configuration.md), and `sshPrivateKey`, `registryPasswords` and " +
+            "`snapshotSecrets`. Without arguments, it reads them from the stack file. It also takes the result of " +
+            "`await clusterArgs()`.",
+        `Values may be Outputs, except ${PLAIN_SETTINGS.map((path) => code(path.replace(/\[\]\.$/, ""))).join(", ")}. ` +
+            "Of a list among these, only the items' values may be Outputs.",
         outputs("HaCluster", "components/cluster/haCluster.ts"),
         ...sections,
     ].join("\n\n");
