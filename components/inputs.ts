@@ -1,16 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type ConfigProblem, isWithin, keyPath } from "../model/configError";
+import type { Duration } from "../model/duration";
 
 /**
  * `T` with an Output or a promise allowed for every string, number and boolean, and for every list and map.
  * @typeParam Plain keys, at any depth, whose values stay as they are
  */
-export type DeepInput<T, Plain extends PropertyKey = never> = pulumi.Input<T> | WithInputs<T, Plain>;
+export type DeepInput<T, Plain extends PropertyKey = never> =
+    Promise<T> | pulumi.OutputInstance<T> | WithInputs<T, Plain>;
 
 /** The same for the members of `T` only. */
-export type WithInputs<T, Plain extends PropertyKey = never> = T extends object
-    ? { [K in keyof T]: K extends Plain ? T[K] : DeepInput<T[K], Plain> }
-    : T;
+export type WithInputs<T, Plain extends PropertyKey = never> = T extends Duration
+    ? T
+    : T extends object
+      ? { [K in keyof T]: K extends Plain ? T[K] : DeepInput<T[K], Plain> }
+      : T;
 
 /** An Output or a promise in a component's arguments. */
 export interface FoundInput {
@@ -98,8 +102,9 @@ export function masked(message: string, inputs: readonly ResolvedInput[]): strin
         .reduce((text, secret) => text.replaceAll(secret, "[secret]"), message);
 }
 
+/** Each text verbatim and as JSON quotes it. */
 function textsIn(value: unknown): string[] {
-    if (typeof value === "string") return value === "" ? [] : [value];
+    if (typeof value === "string") return value === "" ? [] : [value, JSON.stringify(value).slice(1, -1)];
     return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
 
