@@ -1,10 +1,10 @@
 import type { HaClusterArgs } from "../components/cluster/haCluster";
-import type { VeleroBackupsArgs } from "../components/workload/veleroArgs";
+import type { PlainBackupsArgs } from "../components/workload/veleroArgs";
 import { proxyEnvironment } from "../steps/proxy";
 
 /** What it takes to use a store from within the cluster. */
 export interface S3Access {
-    readonly store: Omit<VeleroBackupsArgs["store"], "folder">;
+    readonly store: Omit<PlainBackupsArgs["store"], "folder">;
     /** Names the site's proxy, if there is one. */
     readonly env: Readonly<Record<string, string>>;
 }

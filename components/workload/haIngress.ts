@@ -1,14 +1,16 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type HaIngressArgs, parseIngressProxy } from "./ingressArgs";
+import { type HaIngressArgs, INGRESS_READER } from "./ingressArgs";
 import { ingressObjects } from "./ingressObjects";
+import { objectsFor, type Pending } from "./objectsFor";
 
 export type { HaIngressArgs };
 
 /**
  * An ingress proxy on every ingress node, behind the load balancers. A proxy that goes away fails their checks before it stops
  * accepting, one node at a time, and one that comes starts only when its node's pod network works (TRAPS 63, 64).
- * @throws ConfigError with every problem of the arguments at once, before anything is created
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
+ * any object is created
  */
 export class HaIngress extends pulumi.ComponentResource {
     /** Name of the ingress controller's DaemonSet, in kube-system. */
@@ -19,7 +21,7 @@ export class HaIngress extends pulumi.ComponentResource {
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaIngressArgs, options?: pulumi.ComponentResourceOptions) {
-        const objects = ingressObjects(parseIngressProxy(name, args));
+        const objects = objectsFor(INGRESS_READER, ingressObjects, name, args);
         super("quorate:index:HaIngress", name, {}, options);
         const below = { parent: this };
         const account = new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below);
@@ -44,7 +46,7 @@ export class HaIngress extends pulumi.ComponentResource {
 /** In force before the proxy serves its first Ingress. */
 function admissionPolicy(
     name: string,
-    objects: ReturnType<typeof ingressObjects>["admission"],
+    objects: Pending<ReturnType<typeof ingressObjects>>["admission"],
     below: pulumi.ComponentResourceOptions,
 ): readonly pulumi.Resource[] {
     if (objects === undefined) return [];

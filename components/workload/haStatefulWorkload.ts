@@ -1,6 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type HaStatefulWorkloadArgs, parseStatefulWorkload } from "./statefulArgs";
+import { objectsFor } from "./objectsFor";
+import { type HaStatefulWorkloadArgs, STATEFUL_READER } from "./statefulArgs";
 import { statefulObjects } from "./statefulObjects";
 
 export type { HaStatefulWorkloadArgs };
@@ -9,7 +10,8 @@ export type { HaStatefulWorkloadArgs };
  * A workload that keeps data in volumes, with the same care as {@link HaWorkload}; a drain moves its pods before all others
  * (TRAPS 37). Volumes outlive it. Kubernetes never changes a StatefulSet's volumes: with the option `protect`, a change of
  * them is refused instead of replacing all pods at once.
- * @throws ConfigError with every problem of the arguments at once, before anything is created
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
+ * any object is created
  */
 export class HaStatefulWorkload extends pulumi.ComponentResource {
     /** Name of the StatefulSet. Its pods have this name and an ordinal. */
@@ -22,7 +24,7 @@ export class HaStatefulWorkload extends pulumi.ComponentResource {
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaStatefulWorkloadArgs, options?: pulumi.ComponentResourceOptions) {
-        const objects = statefulObjects(parseStatefulWorkload(name, args));
+        const objects = objectsFor(STATEFUL_READER, statefulObjects, name, args);
         super("quorate:index:HaStatefulWorkload", name, {}, options);
         const below = { parent: this };
         const peers = new kubernetes.core.v1.Service(`${name}-peers`, objects.peers, below);

@@ -1,6 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type HaWorkloadArgs, parseWorkload } from "./workloadArgs";
+import { objectsFor } from "./objectsFor";
+import { type HaWorkloadArgs, WORKLOAD_READER } from "./workloadArgs";
 import { workloadObjects } from "./workloadObjects";
 
 export type { HaWorkloadArgs };
@@ -8,7 +9,8 @@ export type { HaWorkloadArgs };
 /**
  * A web application that can be moved without dropping a request: replicas on different nodes, a budget that lets drains take
  * them one after the other, a pause before each stops, and probes that tell the truth (TRAPS 31, 32, 65).
- * @throws ConfigError with every problem of the arguments at once, before anything is created
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
+ * any object is created
  */
 export class HaWorkload extends pulumi.ComponentResource {
     /** Name of the Deployment. */
@@ -19,7 +21,7 @@ export class HaWorkload extends pulumi.ComponentResource {
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaWorkloadArgs, options?: pulumi.ComponentResourceOptions) {
-        const objects = workloadObjects(parseWorkload(name, args));
+        const objects = objectsFor(WORKLOAD_READER, workloadObjects, name, args);
         super("quorate:index:HaWorkload", name, {}, options);
         const below = { parent: this };
         // The API refuses pods whose account or class is not there yet, and tries again ever more slowly.

@@ -4,6 +4,7 @@ import { httpPathSchema } from "../../model/fields";
 import { imageSchema } from "../../model/image";
 import { parseConfig } from "../../model/parseConfig";
 import { repeated } from "../../model/repeated";
+import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import {
     neededBecause,
     objectName,
@@ -143,23 +144,36 @@ const RULES: readonly Rule<IngressProxy>[] = [
     burstableHasRoom,
     rootIsMeant,
 ];
-const schema = withRules(fields, RULES);
 
 /** An ingress proxy with every default filled in and every rule kept. */
 export type IngressProxy = z.output<typeof fields>;
 
-/** The arguments of {@link HaIngress}. Plain values, so that all of them are checked before anything is created. */
-export interface HaIngressArgs extends WithoutName<z.input<typeof fields>> {
+/** The arguments of {@link HaIngress} without Outputs. */
+export interface PlainIngressArgs extends WithoutName<z.input<typeof fields>> {
     /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
+
+const PLAIN = ["admission"] as const;
+
+/** The arguments of {@link HaIngress}. Each may be an Output, unless it decides which resources are created. */
+export type HaIngressArgs = ArgsWithInputs<PlainIngressArgs, (typeof PLAIN)[number]>;
+
+/** How {@link HaIngress} reads its arguments. */
+export const INGRESS_READER: ArgsReader<PlainIngressArgs, IngressProxy> = {
+    component: "HaIngress",
+    fields,
+    rules: RULES,
+    plain: PLAIN,
+    parse: parseIngressProxy,
+};
 
 /**
  * Checks the arguments of an ingress proxy and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
  */
-export function parseIngressProxy(componentName: string, args: HaIngressArgs): IngressProxy {
-    return parseConfig(schema, { name: componentName, ...args }, `HaIngress ${componentName}`);
+export function parseIngressProxy(componentName: string, args: PlainIngressArgs, rules = RULES): IngressProxy {
+    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaIngress ${componentName}`);
 }
 
 /** From SIGTERM to the kill. */

@@ -30,7 +30,9 @@ export type Priority = z.output<z.ZodObject<typeof priorityFields>>;
 
 /** One class, and a `system-*` one only for what the cluster itself needs. */
 export const priorityIsEarned: Rule<Priority & { readonly namespace: string }> = (args) => {
-    const { priorityClassName, priorityClass, criticalAddon, namespace } = args;
+    const { priorityClassName, priorityClass, criticalAddon } = args;
+    // Read only if needed: a rule that reads an Output must wait for it.
+    const namespace = criticalAddon ? args.namespace : undefined;
     const system = priorityClassName?.startsWith("system-") ?? false;
     return [
         ...problemIf(

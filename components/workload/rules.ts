@@ -14,6 +14,7 @@ export function problemIf(wrong: boolean, path: string, message: string): readon
  * everything at once. What a rule says about a wrong field, or cannot say because of one, is left for the next round.
  */
 export function withRules<T extends z.ZodType>(schema: T, rules: readonly Rule<z.output<T>>[]): T {
+    if (rules.length === 0) return schema;
     const check = z.check<z.output<T>>((payload) => {
         const wrong = payload.issues.map((issue) => keyPath(issue.path ?? []));
         for (const rule of rules) {

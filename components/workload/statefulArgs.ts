@@ -4,6 +4,7 @@ import { parseConfig } from "../../model/parseConfig";
 import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
+import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { neededBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, withRules } from "./rules";
@@ -42,24 +43,37 @@ const fields = z.strictObject({
 });
 
 const RULES: readonly Rule<StatefulWorkload>[] = [...REPLICATED_RULES, volumesDiffer];
-const schema = withRules(fields, RULES);
 
 /** A stateful workload with every default filled in and every rule kept. */
 export type StatefulWorkload = z.output<typeof fields>;
 
-/** The arguments of {@link HaStatefulWorkload}. Plain values, so that all of them are checked before anything is created. */
-export interface HaStatefulWorkloadArgs extends WithoutName<z.input<typeof fields>> {
+/** The arguments of {@link HaStatefulWorkload} without Outputs. */
+export interface PlainStatefulArgs extends WithoutName<z.input<typeof fields>> {
     /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
+
+const PLAIN = ["priorityClass"] as const;
+
+/** The arguments of {@link HaStatefulWorkload}. Each may be an Output, unless it decides which resources are created. */
+export type HaStatefulWorkloadArgs = ArgsWithInputs<PlainStatefulArgs, (typeof PLAIN)[number]>;
+
+/** How {@link HaStatefulWorkload} reads its arguments. */
+export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = {
+    component: "HaStatefulWorkload",
+    fields,
+    rules: RULES,
+    plain: PLAIN,
+    parse: parseStatefulWorkload,
+};
 
 /**
  * Checks the arguments of a stateful workload and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
  */
-export function parseStatefulWorkload(componentName: string, args: HaStatefulWorkloadArgs): StatefulWorkload {
+export function parseStatefulWorkload(componentName: string, args: PlainStatefulArgs, rules = RULES): StatefulWorkload {
     const subject = `HaStatefulWorkload ${componentName}`;
-    return parseConfig(schema, { name: componentName, ...args }, subject);
+    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject);
 }
 
 function volumesDiffer({ volumes }: StatefulWorkload) {

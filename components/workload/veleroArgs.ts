@@ -4,10 +4,11 @@ import { parseSchedule } from "../../model/cron";
 import { imageSchema } from "../../model/image";
 import { parseConfig } from "../../model/parseConfig";
 import { secretSchema } from "../../model/snapshotSecrets";
+import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { environmentSchema } from "./environment";
 import { neededBecause, wholeNumber } from "./fields";
 import { burstableHasRoom, resourcesSchema } from "./resources";
-import { withRules } from "./rules";
+import { type Rule, withRules } from "./rules";
 
 const { endpoint, region, bucket, accessKeyId, ca } = s3StoreSchema.shape;
 
@@ -80,16 +81,32 @@ const fields = z.strictObject({
     }),
 });
 
+const RULES: readonly Rule<Backups>[] = [burstableHasRoom];
+
 /** Backups with every default filled in. */
 export type Backups = z.output<typeof fields>;
 
-/** The arguments of {@link VeleroBackups}. Plain values, so that all of them are checked before anything is created. */
-export type VeleroBackupsArgs = z.input<typeof fields>;
+/** The arguments of {@link VeleroBackups} without Outputs. */
+export type PlainBackupsArgs = z.input<typeof fields>;
+
+const PLAIN = ["volumes"] as const;
+
+/** The arguments of {@link VeleroBackups}. Each may be an Output, unless it decides which resources are created. */
+export type VeleroBackupsArgs = ArgsWithInputs<PlainBackupsArgs, (typeof PLAIN)[number]>;
+
+/** How {@link VeleroBackups} reads its arguments. */
+export const BACKUPS_READER: ArgsReader<PlainBackupsArgs, Backups> = {
+    component: "VeleroBackups",
+    fields,
+    rules: RULES,
+    plain: PLAIN,
+    parse: parseBackups,
+};
 
 /**
  * Checks the arguments and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
  */
-export function parseBackups(componentName: string, args: VeleroBackupsArgs): Backups {
-    return parseConfig(withRules(fields, [burstableHasRoom]), args, `VeleroBackups ${componentName}`);
+export function parseBackups(componentName: string, args: PlainBackupsArgs, rules = RULES): Backups {
+    return parseConfig(withRules(fields, rules), args, `VeleroBackups ${componentName}`);
 }

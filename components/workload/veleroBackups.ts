@@ -1,6 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type VeleroBackupsArgs, parseBackups } from "./veleroArgs";
+import { objectsFor } from "./objectsFor";
+import { type VeleroBackupsArgs, BACKUPS_READER } from "./veleroArgs";
 import { veleroObjects } from "./veleroObjects";
 
 export type { VeleroBackupsArgs };
@@ -8,14 +9,15 @@ export type { VeleroBackupsArgs };
 /**
  * Velero in kube-system, which backs up the objects of all namespaces to an S3 store by a schedule, and the files in volumes if
  * asked. One for each cluster. When it goes, all backups stay in the store.
- * @throws ConfigError with every problem of the arguments at once, before anything is created
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
+ * any object is created
  */
 export class VeleroBackups extends pulumi.ComponentResource {
     /** Resolves when the Velero server is running. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: VeleroBackupsArgs, options?: pulumi.ComponentResourceOptions) {
-        const objects = veleroObjects(parseBackups(name, args));
+        const objects = objectsFor(BACKUPS_READER, veleroObjects, name, args);
         super("quorate:index:VeleroBackups", name, {}, options);
         const below = { parent: this };
         const needed = [

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { httpPathSchema, servedNameSchema } from "../../model/fields";
 import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
+import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import {
     annotationsSchema,
     neededBecause,
@@ -67,23 +68,36 @@ const RULES: readonly Rule<Workload>[] = [
     autoscalerCanWork,
     ingressPortExists,
 ];
-const schema = withRules(fields, RULES);
 
 /** A workload with every default filled in and every rule kept. */
 export type Workload = z.output<typeof fields>;
 
-/** The arguments of {@link HaWorkload}. Plain values, so that all of them are checked before anything is created. */
-export interface HaWorkloadArgs extends WithoutName<z.input<typeof fields>> {
+/** The arguments of {@link HaWorkload} without Outputs. */
+export interface PlainWorkloadArgs extends WithoutName<z.input<typeof fields>> {
     /** Name of the objects; defaults to the component's name. */
     readonly name?: string;
 }
+
+const PLAIN = ["autoscaling", "ingress", "priorityClass"] as const;
+
+/** The arguments of {@link HaWorkload}. Each may be an Output, unless it decides which resources are created. */
+export type HaWorkloadArgs = ArgsWithInputs<PlainWorkloadArgs, (typeof PLAIN)[number]>;
+
+/** How {@link HaWorkload} reads its arguments. */
+export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
+    component: "HaWorkload",
+    fields,
+    rules: RULES,
+    plain: PLAIN,
+    parse: parseWorkload,
+};
 
 /**
  * Checks the arguments of a workload and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
  */
-export function parseWorkload(componentName: string, args: HaWorkloadArgs): Workload {
-    return parseConfig(schema, { name: componentName, ...args }, `HaWorkload ${componentName}`);
+export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): Workload {
+    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaWorkload ${componentName}`);
 }
 
 function replicasAreSaidOnce({ replicas, autoscaling }: Workload) {

@@ -124,7 +124,8 @@ export class Source {
         const valueOf = (object: ts.Type, field: string) => {
             const symbol = object.getProperty(field);
             const type = symbol && this.checker.getTypeOfSymbol(symbol);
-            const members = type ? membersOf(type.getNonNullableType()) : [];
+            const all = type ? membersOf(type.getNonNullableType()) : [];
+            const members = all.filter((member) => !["Output", "Promise"].includes(this.wordFor(member)));
             return members.length === 1 && members[0]?.isStringLiteral() ? members[0].value : undefined;
         };
         const fields =

@@ -4,7 +4,7 @@ import path from "node:path";
 import ts from "typescript";
 import { DEFAULT_REPLICAS } from "../../../components/workload/disruptionBudget";
 import { gracePeriod } from "../../../components/workload/drain";
-import { type HaWorkloadArgs, parseWorkload } from "../../../components/workload/workloadArgs";
+import { type PlainWorkloadArgs, parseWorkload } from "../../../components/workload/workloadArgs";
 import { Duration } from "../../../model/duration";
 import { parse } from "yaml";
 import { parseBackups } from "../../../components/workload/veleroArgs";
@@ -31,7 +31,7 @@ function saysDefault(cell: string, value: unknown): boolean {
 
 describe("the guide to workloads", () => {
     it("states the defaults that HaWorkload fills in", () => {
-        const given: HaWorkloadArgs = { ...workloadArgs(), ingress: { host: "shop.example.org" } };
+        const given: PlainWorkloadArgs = { ...workloadArgs(), ingress: { host: "shop.example.org" } };
         const parsed = parseWorkload("shop", given);
         const scaled = parseWorkload("shop", { ...given, autoscaling: { min: 2, max: 4 } });
         const filled = new Map<string, unknown>([
@@ -51,7 +51,7 @@ describe("the guide to workloads", () => {
     it("shows a program whose arguments are accepted and whose imports are there", () => {
         const made: string[] = [];
         const modules = {
-            HaWorkload: function (name: string, args: HaWorkloadArgs) {
+            HaWorkload: function (name: string, args: PlainWorkloadArgs) {
                 made.push(parseWorkload(name, args).name);
             },
             Provider: Object,

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type HaIngressArgs, parseIngressProxy } from "../../../../components/workload/ingressArgs";
+import { type PlainIngressArgs, parseIngressProxy } from "../../../../components/workload/ingressArgs";
 import { ingressObjects } from "../../../../components/workload/ingressObjects";
 import { Duration } from "../../../../model/duration";
 import { type Changeable, accepts, ingressArgs, refuses } from "./sampleArgs";
 
-const parse = (args: HaIngressArgs) => parseIngressProxy("proxy", args);
+const parse = (args: PlainIngressArgs) => parseIngressProxy("proxy", args);
 
 function objects(change: (args: Changeable) => void = () => undefined): Changeable {
     const args = ingressArgs();

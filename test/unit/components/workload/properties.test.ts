@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type HaWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
+import { type PlainWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../../components/workload/workloadObjects";
 import { ConfigError } from "../../../../model/configError";
 import { type Changeable, workloadArgs } from "./sampleArgs";
@@ -60,7 +60,7 @@ function argsOf({ replicas, autoscaling, maxUnavailable, preStop, app, grace, re
 }
 
 /** The objects of accepted arguments; undefined for refused ones, which must be refused properly. */
-function render(args: HaWorkloadArgs): Changeable {
+function render(args: PlainWorkloadArgs): Changeable {
     try {
         return workloadObjects(parseWorkload("shop", args));
     } catch (error) {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { HaIngressArgs } from "../../../../components/workload/haIngress";
-import type { HaStatefulWorkloadArgs } from "../../../../components/workload/haStatefulWorkload";
-import type { HaWorkloadArgs } from "../../../../components/workload/haWorkload";
-import type { VeleroBackupsArgs } from "../../../../components/workload/veleroBackups";
+import type { PlainIngressArgs } from "../../../../components/workload/ingressArgs";
+import type { PlainStatefulArgs } from "../../../../components/workload/statefulArgs";
+import type { PlainWorkloadArgs } from "../../../../components/workload/workloadArgs";
+import type { PlainBackupsArgs } from "../../../../components/workload/veleroArgs";
 import { ConfigError, type ConfigProblem } from "../../../../model/configError";
 
 /** A value that tests may make wrong in any way. */
@@ -18,12 +18,12 @@ const replicated = {
 } as const;
 
 /** Only what a web application must say. */
-export function workloadArgs(): HaWorkloadArgs {
+export function workloadArgs(): PlainWorkloadArgs {
     return structuredClone<Changeable>(replicated);
 }
 
 /** Only what a database must say. */
-export function statefulArgs(): HaStatefulWorkloadArgs {
+export function statefulArgs(): PlainStatefulArgs {
     return structuredClone<Changeable>({
         ...replicated,
         volumes: [{ name: "data", mountPath: "/data", size: "1Gi" }],
@@ -31,7 +31,7 @@ export function statefulArgs(): HaStatefulWorkloadArgs {
 }
 
 /** Only what an ingress proxy must say. */
-export function ingressArgs(): HaIngressArgs {
+export function ingressArgs(): PlainIngressArgs {
     return {
         image: "registry.example/proxy:2.0",
         ports: [{ name: "http", containerPort: 9090, hostPort: 80 }],
@@ -44,7 +44,7 @@ export function ingressArgs(): HaIngressArgs {
 }
 
 /** Only what backups must say. */
-export function backupsArgs(): VeleroBackupsArgs {
+export function backupsArgs(): PlainBackupsArgs {
     return {
         store: {
             endpoint: "https://s3.example.org",

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type HaStatefulWorkloadArgs, parseStatefulWorkload } from "../../../../components/workload/statefulArgs";
+import { type PlainStatefulArgs, parseStatefulWorkload } from "../../../../components/workload/statefulArgs";
 import { statefulObjects } from "../../../../components/workload/statefulObjects";
 import { type Changeable, accepts, refuses, statefulArgs } from "./sampleArgs";
 import { REPLICATED_REFUSALS } from "./sharedRefusals";
 
-const parse = (args: HaStatefulWorkloadArgs) => parseStatefulWorkload("store", args);
+const parse = (args: PlainStatefulArgs) => parseStatefulWorkload("store", args);
 
 function objects(change: (args: Changeable) => void = () => undefined): Changeable {
     const args = statefulArgs();

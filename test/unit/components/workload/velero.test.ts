@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { parseBackups, type VeleroBackupsArgs } from "../../../../components/workload/veleroArgs";
+import { parseBackups, type PlainBackupsArgs } from "../../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../../components/workload/veleroObjects";
 import { type Changeable, accepts, backupsArgs, refuses } from "./sampleArgs";
 
-const parse = (args: VeleroBackupsArgs) => parseBackups("velero", args);
+const parse = (args: PlainBackupsArgs) => parseBackups("velero", args);
 
 function objects(change: (args: Changeable) => void = () => undefined): Changeable {
     const args = backupsArgs();

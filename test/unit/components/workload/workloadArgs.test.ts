@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type HaWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
+import { type PlainWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
 import { Duration } from "../../../../model/duration";
 import { type Changeable, accepts, problemsOf, refuses, workloadArgs } from "./sampleArgs";
 import { REPLICATED_REFUSALS } from "./sharedRefusals";
 
-const parse = (args: HaWorkloadArgs) => parseWorkload("shop", args);
+const parse = (args: PlainWorkloadArgs) => parseWorkload("shop", args);
 
 describe("a workload refuses", () => {
     refuses(workloadArgs, parse, [

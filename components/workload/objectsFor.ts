@@ -1,0 +1,141 @@
+import { isDeepStrictEqual } from "node:util";
+import { ConfigError } from "../../model/configError";
+import {
+    type FoundInput,
+    type ResolvedInput,
+    derivedFrom,
+    findInputs,
+    plainValueProblems,
+    resolveInputs,
+    withoutSecrets,
+    withValues,
+} from "../inputs";
+import { type ArgsReader, awareOf, problemsIn, withStandIns } from "./argsWithInputs";
+import { standInsFor } from "./standIns";
+
+/** Kubernetes objects whose properties may be promises. Those that name an object's type are not. */
+export type Pending<T> = T extends { metadata: unknown }
+    ? { [K in keyof T]: K extends "apiVersion" | "kind" ? T[K] : T[K] | Promise<T[K]> }
+    : T extends object
+      ? { [K in keyof T]: Pending<T[K]> }
+      : T;
+
+/** A part of the objects, rendered with another value for one input. */
+interface Variant {
+    readonly input: FoundInput;
+    readonly value: unknown;
+}
+
+/**
+ * A component's Kubernetes objects, for arguments that may contain Outputs. No object is registered before all Outputs
+ * have resolved and are valid.
+ *
+ * `render` sees plain values only. It runs again with stand-ins for each input, and the parts of the objects that change
+ * become Outputs derived from that input. Only those parts are unknown or secret, or depend on the input's resources.
+ * @throws ConfigError with every problem of the plain values. A problem of an Output fails the program later
+ */
+export function objectsFor<Args, Parsed, Objects>(
+    reader: ArgsReader<Args, Parsed>,
+    render: (parsed: Parsed) => Objects,
+    name: string,
+    args: unknown,
+): Pending<Objects> {
+    const { component, fields, rules, plain, parse } = reader;
+    const found = findInputs(args);
+    if (found.length === 0) return render(parse(name, args as Args, rules)) as Pending<Objects>;
+
+    const validated = (values: unknown, inputs: readonly ResolvedInput[]) =>
+        parse(
+            name,
+            values as Args,
+            rules.map((rule) => awareOf(inputs, rule)),
+        );
+    const unresolved = found.map((input) => ({ ...input, isKnown: false, isSecret: false, value: undefined }));
+    const draft = withStandIns(fields, args, unresolved);
+    const problems = [...plainValueProblems(found, plain), ...problemsIn(() => validated(draft, unresolved))];
+    if (problems.length > 0) throw new ConfigError(`${component} ${name}`, problems);
+
+    const rendered = (values: unknown) => render(parse(name, values as Args, []));
+    const resolved = resolveInputs(found).then((inputs) => {
+        const values = withStandIns(fields, args, inputs);
+        try {
+            const objects = render(validated(values, inputs));
+            const variants = inputs.flatMap((input) =>
+                alternatives(standInsFor(fields, input.keys), input, values)
+                    .filter((other) => problemsIn(() => parse(name, other as Args, [])).length === 0)
+                    .map((other) => ({ input, value: rendered(other) })),
+            );
+            return withOutputs(objects, variants);
+        } catch (error) {
+            throw withoutSecrets(error, inputs);
+        }
+    });
+    // Pulumi reports the unhandled rejection, and the properties never resolve. Each rejected property would add
+    // "error serializing property" to the message.
+    const valid = new Promise((resolve) => void resolved.then(resolve));
+    return pending(rendered(draft), valid) as Pending<Objects>;
+}
+
+/** The arguments with other values for one input. */
+function alternatives(standIns: readonly unknown[], input: FoundInput, values: unknown): unknown[] {
+    const current = input.keys.reduce<unknown>(memberOf, values);
+    // A variable with a text value keeps that form, and so its name stays visible.
+    const alike = standIns.filter((standIn) => typeof standIn === typeof current);
+    // Objects also depend on whether two ports are equal.
+    const numbers = numbersIn(standIns[0]).length > 0 ? [...new Set(numbersIn(values))] : [];
+    const equal = numbers.map((number) => withNumber(standIns[0], number));
+    return [...(alike.length > 0 ? alike : standIns), ...equal].map((other) =>
+        withValues(values, [input], () => other),
+    );
+}
+
+/** The value, in which the smallest parts that differ in a variant are Outputs. */
+function withOutputs(value: unknown, variants: readonly Variant[]): unknown {
+    const differing = variants.filter((variant) => !isDeepStrictEqual(variant.value, value));
+    if (differing.length === 0) return value;
+    if (!isNested(value) || !differing.every((variant) => hasSameKeys(variant.value, value)))
+        return derivedFrom([...new Set(differing.map(({ input }) => input))], value);
+    return mapMembers(value, (member, key) =>
+        withOutputs(
+            member,
+            differing.map(({ input, value: other }) => ({ input, value: memberOf(other, key) })),
+        ),
+    );
+}
+
+/** Promises and not Outputs: an Output is unknown or secret as a whole if any part of it is. */
+function pending(draft: unknown, resolved: Promise<unknown>): unknown {
+    if (!isNested(draft)) return draft;
+    return mapMembers(draft, (member, key) => {
+        if (key === "apiVersion" || key === "kind" || member === undefined) return member;
+        const later = resolved.then((value) => memberOf(value, key));
+        return "metadata" in draft ? later : pending(member, later);
+    });
+}
+
+function isNested(value: unknown): value is object {
+    return typeof value === "object" && value !== null;
+}
+
+function hasSameKeys(one: unknown, other: object): boolean {
+    return isNested(one) && isDeepStrictEqual(Object.keys(one), Object.keys(other));
+}
+
+function memberOf(parent: unknown, key: string | number): unknown {
+    return isNested(parent) ? Reflect.get(parent, key) : undefined;
+}
+
+function mapMembers(parent: object, map: (member: unknown, key: string) => unknown): unknown {
+    const entries = Object.entries(parent).map(([key, member]) => [key, map(member, key)] as const);
+    return Array.isArray(parent) ? entries.map(([, member]) => member) : Object.fromEntries(entries);
+}
+
+function numbersIn(value: unknown): number[] {
+    if (isNested(value)) return Object.values(value).flatMap(numbersIn);
+    return typeof value === "number" ? [value] : [];
+}
+
+function withNumber(value: unknown, number: number): unknown {
+    if (isNested(value)) return mapMembers(value, (member) => withNumber(member, number));
+    return typeof value === "number" ? number : value;
+}
