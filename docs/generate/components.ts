@@ -1,23 +1,19 @@
 import ts from "typescript";
 import { PLAIN_SETTINGS } from "../../components/cluster/settings/haClusterSettings";
+import { INGRESS_READER } from "../../components/workload/ingressArgs";
+import { STATEFUL_READER } from "../../components/workload/statefulArgs";
+import { BACKUPS_READER } from "../../components/workload/veleroArgs";
+import { WORKLOAD_READER } from "../../components/workload/workloadArgs";
 import { outputRows } from "./componentOutputs";
 import { code, head, table } from "./markdown";
 
 /** Components for programs of one's own, each with its file and that of its arguments. */
 const COMPONENTS = [
-    { component: "HaWorkload", made: "components/workload/haWorkload.ts", file: "components/workload/workloadArgs.ts" },
-    {
-        component: "HaStatefulWorkload",
-        made: "components/workload/haStatefulWorkload.ts",
-        file: "components/workload/statefulArgs.ts",
-    },
-    { component: "HaIngress", made: "components/workload/haIngress.ts", file: "components/workload/ingressArgs.ts" },
-    {
-        component: "VeleroBackups",
-        made: "components/workload/veleroBackups.ts",
-        file: "components/workload/veleroArgs.ts",
-    },
-] as const;
+    { reader: WORKLOAD_READER, args: "PlainWorkloadArgs", made: "haWorkload.ts", file: "workloadArgs.ts" },
+    { reader: STATEFUL_READER, args: "PlainStatefulArgs", made: "haStatefulWorkload.ts", file: "statefulArgs.ts" },
+    { reader: INGRESS_READER, args: "PlainIngressArgs", made: "haIngress.ts", file: "ingressArgs.ts" },
+    { reader: BACKUPS_READER, args: "PlainBackupsArgs", made: "veleroBackups.ts", file: "veleroArgs.ts" },
+].map((one) => ({ ...one, made: `components/workload/${one.made}`, file: `components/workload/${one.file}` }));
 
 const FLAGS = ts.NodeBuilderFlags.NoTruncation | ts.NodeBuilderFlags.InTypeAlias;
 
@@ -84,13 +80,14 @@ function outputs(component: string, file: string): string {
 export function componentsPage(): string {
     const program = argumentProgram();
     const checker = program.getTypeChecker();
-    const sections = COMPONENTS.flatMap(({ component, made, file }) => {
+    const sections = COMPONENTS.flatMap(({ reader: { component, plain }, args, made, file }) => {
         const source = program.getSourceFile(file);
-        const exported = source && checker.getSymbolAtLocation(source)?.exports?.get(`${component}Args` as ts.__String);
-        if (exported === undefined) throw new Error(`${file} exports no ${component}Args`);
+        const exported = source && checker.getSymbolAtLocation(source)?.exports?.get(args as ts.__String);
+        if (exported === undefined) throw new Error(`${file} exports no ${args}`);
         const type = checker.getDeclaredTypeOfSymbol(exported);
         const taken = table(["Argument", "Required", "Type", "Meaning"], rows(checker, type, ""));
-        return [`## ${component}`, taken, outputs(component, made)];
+        const inputs = `Must be [plain](../guide/workloads.md#pass-outputs-and-secrets): ${plain.map(code).join(", ")}. Every other argument, at any depth, can be an Output.`;
+        return [`## ${component}`, inputs, taken, outputs(component, made)];
     });
     return [
         head("Components"),
