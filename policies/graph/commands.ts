@@ -74,7 +74,9 @@ function stdinOf(resource: GraphResource): { readonly script?: string; readonly 
 
 /** Whether it brings a text that only the update will know. */
 export function bringsUnknownText({ properties }: GraphResource): boolean {
-    return [at(properties, "create"), at(properties, "update"), at(properties, "source", "text")].includes(UNKNOWN);
+    return [["create"], ["update"], ["stdin"], ["source", "text"]].some(
+        (place) => at(properties, ...place) === UNKNOWN,
+    );
 }
 
 /** A hop of an SSH connection that does not say which host key it expects. */

@@ -55,15 +55,18 @@ export function nodeGracePeriod({ text }: HostText): Duration | undefined {
 
 /**
  * How long kubelets may hold a dead connection to the API, after all texts of a stack: client-go's variables, and its own 30 s of
- * silence and 15 s for an answer where they are not said.
+ * silence and 15 s for an answer where they are not said. Undefined if one is not said and an unknown text may set it.
  */
-export function connectionTimeout(texts: readonly HostText[]): Duration {
+export function connectionTimeout(texts: readonly HostText[], hasUnknownText: boolean): Duration | undefined {
     const longest = ([variable, usual]: readonly [string, number]) => {
         const pattern = new RegExp(`${variable}["']?[=:]\\s*["']?(\\d+)`, "g");
         const said = texts.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, seconds]) => Number(seconds)));
-        return said.length === 0 ? usual : Math.max(...said);
+        if (said.length > 0) return [Math.max(...said)];
+        return hasUnknownText ? [] : [usual];
     };
-    return Duration.seconds(CONNECTION_VARIABLES.map(longest).reduce((sum, seconds) => sum + seconds, 0));
+    const known = CONNECTION_VARIABLES.flatMap(longest);
+    if (known.length < CONNECTION_VARIABLES.length) return undefined;
+    return Duration.seconds(known.reduce((sum, seconds) => sum + seconds, 0));
 }
 
 function parsed(duration: string): Duration | undefined {

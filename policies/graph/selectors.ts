@@ -33,11 +33,11 @@ export function hidesPods({ type }: Typed): boolean {
     return !BUILT_IN.test(type) || (LIST_OR_PATCH.test(type) && makesPods({ type: type.replace(LIST_OR_PATCH, "") }));
 }
 
-/** Whether a Service or budget selects nothing by intent: none is given, or the Service stands for a name outside. */
+/** Whether a Service or budget selects nothing by intent: none is given, or the Service is or may be an ExternalName. */
 export function selectsNothing(resource: GraphResource): boolean {
     const spec = at(resource.properties, "spec");
     const selector = at(spec, "selector");
-    if (isAbsent(selector) || text(at(spec, "type")) === "ExternalName") return true;
+    if (isAbsent(selector) || (isService(resource) && isEqual(at(spec, "type"), "ExternalName") !== "no")) return true;
     return isService(resource) && isRecord(selector) && fields(selector).length === 0;
 }
 
@@ -57,7 +57,8 @@ export function selects(resource: GraphResource, workload: Workload): Match {
 export function refersTo(reference: Value, namespace: Value, workload: Workload): Match {
     const kind = text(at(reference, "kind"));
     if (kind !== undefined && !workload.resource.type.endsWith(`:${kind}`)) return "no";
-    return both(isEqual(namespace, workload.namespace), isEqual(at(reference, "name"), workload.name));
+    const named = both(isEqual(namespace, workload.namespace), isEqual(at(reference, "name"), workload.name));
+    return at(reference, "kind") === UNKNOWN ? both(named, "maybe") : named;
 }
 
 /** Whether two values are the same, as far as they are known. */
@@ -85,7 +86,7 @@ function matchExpressions(selector: Value, labels: Value): readonly Match[] {
     return items(expressions).map((expression) => {
         const label = at(labels, text(at(expression, "key")) ?? "");
         const values = items(at(expression, "values"));
-        if (label === UNKNOWN || expression === UNKNOWN || values.includes(UNKNOWN)) return "maybe";
+        if ([label, at(expression, "key"), at(expression, "values"), ...values].includes(UNKNOWN)) return "maybe";
         const isIn = values.includes(label);
         const holds: Readonly<Record<string, boolean>> = {
             In: isIn,

@@ -78,21 +78,33 @@ export function containersOf(podSpec: Value): readonly Container[] {
     return [...named(podSpec, "initContainers").filter(({ isSidecar }) => isSidecar), ...named(podSpec, "containers")];
 }
 
-/** The same, and those that run before them. */
+/** Whether the pod may have containers that {@link containersOf} does not list. */
+export function hasUnknownContainers(podSpec: Value): boolean {
+    const containers = at(podSpec, "containers");
+    return containers === UNKNOWN || items(containers).includes(UNKNOWN);
+}
+
+/** The containers that run as long as the pod, and those that run before them. */
 export function allContainersOf(podSpec: Value): readonly Container[] {
     return [...named(podSpec, "initContainers"), ...named(podSpec, "containers")];
 }
 
-/** Containers that say they listen: those whose end somebody may notice. Who reads metrics asks again. */
+/**
+ * Containers that say they listen: those whose end somebody may notice. Who reads metrics asks again, and a port with an
+ * unknown name may be for metrics.
+ */
 export function servingContainers(podSpec: Value): readonly Container[] {
     return containersOf(podSpec).filter(({ value }) =>
-        items(at(value, "ports")).some((port) => !/metrics|prometheus/.test(text(at(port, "name")) ?? "")),
+        items(at(value, "ports"))
+            .map((port) => at(port, "name"))
+            .some((name) => name !== UNKNOWN && !/metrics|prometheus/.test(text(name) ?? "")),
     );
 }
 
-/** Whoever has the old pod end before the new one begins says that two must never run: more of them would do harm. */
+/** The strategy Recreate declares that two pods must never run at once. Also true while the strategy is unknown. */
 export function mustBeAlone({ resource }: Workload): boolean {
-    return at(resource.properties, "spec", "strategy", "type") === "Recreate";
+    const strategy = at(resource.properties, "spec", "strategy", "type");
+    return strategy === "Recreate" || strategy === UNKNOWN;
 }
 
 /** How findings call a container. */

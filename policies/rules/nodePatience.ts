@@ -1,4 +1,4 @@
-import { bringsText, hostTexts } from "../graph/commands";
+import { bringsText, bringsUnknownText, hostTexts } from "../graph/commands";
 import { connectionTimeout, nodeGracePeriod } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
@@ -17,7 +17,8 @@ export const nodePatience = stackRule({
     settings: {},
     concerns: bringsText,
     check: (resources) => {
-        const held = connectionTimeout(resources.flatMap(hostTexts));
+        const held = connectionTimeout(resources.flatMap(hostTexts), resources.some(bringsUnknownText));
+        if (held === undefined) return [];
         return resources.flatMap((resource) => {
             const short = hostTexts(resource)
                 .map(nodeGracePeriod)

@@ -3,6 +3,7 @@ import {
     type Container,
     containerName,
     containersOf,
+    hasUnknownContainers,
     isReplicated,
     preStopSeconds,
     servingContainers,
@@ -34,10 +35,12 @@ export const preStop = resourceRule({
     check: (resource, { seconds }) => {
         const workload = workloadOf(resource);
         if (workload === undefined) return [];
-        const applicationWaits = containersOf(workload.podSpec).some(
-            (container) =>
-                !container.isSidecar && hasPreStop(container) && (preStopSeconds(container) ?? seconds) >= seconds,
-        );
+        const applicationWaits =
+            hasUnknownContainers(workload.podSpec) ||
+            containersOf(workload.podSpec).some(
+                (container) =>
+                    !container.isSidecar && hasPreStop(container) && (preStopSeconds(container) ?? seconds) >= seconds,
+            );
         return servingContainers(workload.podSpec).flatMap((container) => {
             const name = containerName(workload, container);
             if (container.isSidecar && applicationWaits) return [];

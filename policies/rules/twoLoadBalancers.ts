@@ -4,8 +4,8 @@ import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
 
 /**
- * Says nothing about a stack without a balancer of its own: the API may stand behind somebody else's. Nor while texts are
- * unknown, which may bring the second one. A node's own balancer serves nobody else and is none of the two.
+ * Says nothing about a stack without a balancer of its own: the API may stand behind somebody else's. Nor while another host
+ * gets an unknown text, which may bring the second one. A node's own balancer serves nobody else and is none of the two.
  */
 export const twoLoadBalancers = stackRule({
     name: "two-load-balancers",
@@ -26,7 +26,8 @@ export const twoLoadBalancers = stackRule({
             .map(({ source }) => source.resource);
         const hosts = new Set(sources.map(hostOf));
         const [first] = sources;
-        if (first === undefined || hosts.size >= minimum || resources.some(bringsUnknownText)) return [];
+        const possible = new Set([...hosts, ...resources.filter(bringsUnknownText).map(hostOf)]);
+        if (first === undefined || possible.size >= minimum) return [];
         return [
             {
                 resource: first,

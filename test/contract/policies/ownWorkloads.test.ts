@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
-import type * as pulumi from "@pulumi/pulumi";
+import { unknownCheckingProxy } from "@pulumi/policy";
+import * as pulumi from "@pulumi/pulumi";
 import { HaIngress } from "../../../components/workload/haIngress";
 import { HaStatefulWorkload } from "../../../components/workload/haStatefulWorkload";
 import { HaWorkload } from "../../../components/workload/haWorkload";
 import { VeleroBackups } from "../../../components/workload/veleroBackups";
+import { plainProperties } from "../../../policies/engine/plainProperties";
 import { RULES } from "../../../policies/rules/rules";
 import { findingsOf } from "../../../policies/rules/rule";
 import { backupsArgs, ingressArgs, statefulArgs, workloadArgs } from "../../unit/components/workload/sampleArgs";
 import { RecordedProgram } from "../components/support/recordedProgram";
+import { registrations } from "../components/support/registrations";
 import { graphResources } from "./graphResources";
 
 /** All of quorate's components for workloads in one stack, with only what must be said. */
@@ -27,5 +30,28 @@ describe("policy rules on quorate's own workloads", () => {
             findingsOf(rule, resources).map(({ message }) => `${rule.name}: ${message}`),
         );
         assert.deepEqual(found, []);
+    });
+
+    it("find only what is wrong in a preview with unknown namespaces and images", async () => {
+        const unknown = pulumi.output(pulumi.unknown) as never;
+        const given = { namespace: unknown, image: unknown };
+        const program = () => [
+            new HaWorkload("shop", { ...workloadArgs(), ...given, ingress: { host: unknown } }),
+            new HaWorkload("cart", { ...workloadArgs(), ...given, drain: { preStop: "1s" } }),
+            new HaStatefulWorkload("store", { ...statefulArgs(), ...given, replicas: unknown }),
+            new HaIngress("proxy", { ...ingressArgs(), image: unknown, ports: unknown }),
+            new VeleroBackups("velero", { ...backupsArgs(), image: unknown, store: unknown }),
+        ];
+        const { objects } = await registrations(program, { preview: true });
+        const resources = await Promise.all(
+            objects.map(async ({ type, name, inputs }) => {
+                const properties = await plainProperties(unknownCheckingProxy(inputs));
+                return { urn: name, type, name, properties, protect: false, deleteBeforeReplace: false };
+            }),
+        );
+        assert.deepEqual(
+            RULES.flatMap((rule) => findingsOf(rule, resources).map(({ message }) => message)),
+            ["Deployment cart, container cart: preStop waits 1 s; write 5 s or more"],
+        );
     });
 });

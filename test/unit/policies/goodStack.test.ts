@@ -3,7 +3,19 @@ import type { GraphResource } from "../../../policies/graph/resource";
 import { UNKNOWN, type Value, isRecord } from "../../../policies/graph/value";
 import { RULES } from "../../../policies/rules/rules";
 import { findingsOf } from "../../../policies/rules/rule";
-import { goodStack } from "./sample";
+import {
+    autoscaler,
+    budget,
+    command,
+    container,
+    deployment,
+    goodStack,
+    haproxy,
+    ingress,
+    kubeadm,
+    podSpec,
+    service,
+} from "./sample";
 
 /** The same value once for each of its parts, with that part unknown. */
 function withUnknownParts(value: Value): readonly Value[] {
@@ -23,8 +35,7 @@ function withUnknownParts(value: Value): readonly Value[] {
 }
 
 /** The stack once for each part of each resource, with that part unknown. */
-function stacksWithUnknownParts(): readonly (readonly GraphResource[])[] {
-    const stack = goodStack();
+function stacksWithUnknownParts(stack = goodStack()): readonly (readonly GraphResource[])[] {
     return stack.flatMap((resource, index) =>
         withUnknownParts(resource.properties).map((properties) => stack.with(index, { ...resource, properties })),
     );
@@ -55,4 +66,89 @@ describe("rules on a stack that does everything right", () => {
             }
         });
     }
+});
+
+const selecting = (operator: string, ...values: string[]) => ({
+    maxUnavailable: 1,
+    selector: { matchExpressions: [{ key: "app", operator, values }] },
+});
+const silent = { ...container, lifecycle: undefined };
+
+/** Stacks in which one value is all that prevents a finding. */
+const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
+    "load balancers on standard input": ["lb1", "lb2"].map((name) => command(name, { stdin: haproxy() })),
+    "a short grace period with fast kubelets": [
+        command("cp1", { stdin: `${kubeadm()}--node-monitor-grace-period=20s` }),
+        command("w1", { stdin: "HTTP2_READ_IDLE_TIMEOUT_SECONDS=5 HTTP2_PING_TIMEOUT_SECONDS=5" }),
+    ],
+    "a single replica that is recreated": [
+        deployment("web", { replicas: 1, strategy: { type: "Recreate" } }),
+        service("web"),
+        ingress("web"),
+    ],
+    "a port for metrics only": [
+        deployment("web", {}, { containers: [{ ...silent, readinessProbe: undefined, ports: [{ name: "metrics" }] }] }),
+        budget("web"),
+    ],
+    "a sidecar that outlives the application": [
+        deployment("web", {}, podSpec({}, { initContainers: [{ ...silent, restartPolicy: "Always" }] })),
+        budget("web"),
+    ],
+    "selectors with expressions": [
+        deployment("web"),
+        deployment("cart"),
+        budget("web", selecting("In", "web")),
+        budget("others", selecting("NotIn", "web")),
+    ],
+    "an autoscaler of another kind of workload": [
+        deployment("web"),
+        budget("web", { minAvailable: 2 }),
+        autoscaler("web", { minReplicas: 2, scaleTargetRef: { kind: "StatefulSet", name: "web" } }),
+    ],
+    "a Service for an external name": [
+        deployment("web"),
+        budget("web"),
+        { ...service("db"), properties: { spec: { type: "ExternalName", selector: { app: "db" } } } },
+    ],
+};
+
+describe("rules find nothing when any part is unknown of", () => {
+    for (const [title, good] of Object.entries(BARELY_GOOD)) {
+        it(title, () => {
+            const found = [good, ...stacksWithUnknownParts(good)].flatMap((stack) =>
+                RULES.flatMap((rule) => findingsOf(rule, stack).map(({ message }) => message)),
+            );
+            assert.deepEqual(found, []);
+        });
+    }
+});
+
+describe("rules decide what does not depend on an unknown value", () => {
+    const broken = (...stack: GraphResource[]) =>
+        RULES.filter((rule) => findingsOf(rule, stack).length > 0).map(({ name }) => name);
+
+    it("a single load balancer, when only that host gets an unknown text", () => {
+        const stack = [command("lb1", { stdin: haproxy() }), command("lb1", { create: UNKNOWN, stdin: UNKNOWN })];
+        assert.deepEqual(broken(...stack), ["two-load-balancers"]);
+    });
+
+    it("a short grace period, when known kubelets are too slow for it", () => {
+        const stdin = "--node-monitor-grace-period=9s HTTP2_READ_IDLE_TIMEOUT_SECONDS=5 HTTP2_PING_TIMEOUT_SECONDS=5";
+        assert.deepEqual(broken(command("cp1", { stdin }), command("w1", { stdin: UNKNOWN })), ["node-patience"]);
+    });
+
+    it("the text of a command whose connection and standard input are unknown", () => {
+        const properties = { connection: UNKNOWN, stdin: UNKNOWN, create: "kubeadm init; password=hunter2hunter2" };
+        assert.deepEqual(broken(command("cp1", properties)).sort(), ["etcd-protected", "no-secret-in-command-text"]);
+    });
+
+    it("a missing host key, when the address is unknown", () => {
+        assert.deepEqual(broken(command("w1", { connection: { host: UNKNOWN }, stdin: UNKNOWN })), ["host-key-pinned"]);
+    });
+
+    it("the pods of a workload whose image and namespace are unknown", () => {
+        const web = deployment("web", {}, { containers: [{ ...silent, image: UNKNOWN }] });
+        const properties = { ...(web.properties as object), metadata: { name: "web", namespace: UNKNOWN } };
+        assert.deepEqual(broken({ ...web, properties }).sort(), ["budget-present", "pre-stop", "spread-over-nodes"]);
+    });
 });
