@@ -54,6 +54,9 @@ const applicationSchema = z.strictObject({
     port: portSchema.meta({ description: "Port that the application serves HTTP on." }),
     readinessPath: httpPathSchema.meta({ description: "HTTP path that returns 2xx while a pod can serve." }),
     replicas: z.number().int().min(2).default(3).meta({ description: "Number of replicas; 2 or more." }),
+    maxUnavailable: z.number().int().min(1).optional().meta({
+        description: "Replicas that can be on the workers of one batch; fewer than `replicas`. Defaults to 1.",
+    }),
     resources: resourcesSchema,
     user: z.number().int().optional().meta({
         description: "User ID to run as. Defaults to the image's user, which must then be numeric and not 0.",

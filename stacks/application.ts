@@ -9,6 +9,7 @@ export function applicationArgs(application: ApplicationConfig, className: strin
         image,
         args,
         replicas,
+        ...(application.maxUnavailable !== undefined && { maxUnavailable: application.maxUnavailable }),
         ports: [{ name: "http", containerPort: port }],
         probes: { readiness: { path: readinessPath } },
         resources,
