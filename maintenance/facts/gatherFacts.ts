@@ -13,6 +13,7 @@ import { balancerOn } from "../adapters/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
 import { answered, ask, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
+import { hostQueries } from "./hostQueries";
 import type { ObservationPorts } from "./observationPorts";
 import { apiFrontendPort, apiServerPort, unitsOf } from "./topology";
 
@@ -22,7 +23,7 @@ export interface GatherOptions {
     readonly clock: Clock;
 }
 
-/** Queries everything concurrently: all that is unreachable costs one timeout together. */
+/** Queries everything concurrently, and workers a few at a time: a few unreachable hosts cost one timeout together. */
 export async function gatherFacts(
     inventory: ClusterInventory,
     ports: ObservationPorts,
@@ -32,15 +33,18 @@ export async function gatherFacts(
     const members = inventoryMembers(inventory);
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     const bridged = inventory.network.mode === "none" ? [] : inventoryNodes(inventory);
+    const query = hostQueries(inventory, timeout);
+    const askHosts = <T>(hosts: readonly InventoryHost[], question: (host: InventoryHost) => Promise<T>) =>
+        byHost(hosts, (host) => query(host, () => question(host)));
     const apiServers = apiServerFacts(inventory, ports, timeout);
     const fromApi = <T>(read: (server: string) => Promise<T>) => askApi(inventory, apiServers, timeout, read);
-    const servers = askEach(balancers, timeout, (host) => balancerServersOn(inventory, ports, host));
+    const servers = askHosts(balancers, (host) => balancerServersOn(inventory, ports, host));
     const ownServers = askOwnBalancer(inventory, ports, timeout);
-    const services = askEach(inventory.hosts, timeout, (host) =>
+    const services = askHosts(inventory.hosts, (host) =>
         ports.systemd.services(host, unitsOf(inventory, host), controlPlanes.includes(host)),
     );
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
-    const releases = askEach([...new Set([...inventoryNodes(inventory), ...members])], timeout, (host) =>
+    const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], (host) =>
         ports.hosts.releaseState(host),
     );
     const observedAt = clock.now();
@@ -48,22 +52,20 @@ export async function gatherFacts(
     const pending = {
         units: partOf(services, "units"),
         controlPlaneServices: partOf(services, "controlPlane"),
-        certificates: askEach(certifiedHosts(inventory), timeout, (host) => ports.certificates.onHost(host)),
+        certificates: askHosts(certifiedHosts(inventory), (host) => ports.certificates.onHost(host)),
         etcd: etcdFacts(inventory, ports, timeout),
-        etcdDisks: askEach(members, timeout, (host) => ports.memberDisks.look(host)),
-        hostLocks: askEach([...new Set([...controlPlanes, ...members])], timeout, (host) => ports.hosts.lock(host)),
-        etcdData: askEach(members, timeout, (host) => ports.hosts.hasEtcdData(host)),
-        snapshots: askEach(takingSnapshots, timeout, (host) => ports.snapshots.last(host)),
-        podBridges: askEach(bridged, timeout, (host) => ports.hosts.podBridge(host)),
-        dnsFailures: askEach(bridged.length === 0 ? [] : controlPlanes, timeout, (host) =>
-            ports.hosts.dnsFailure(host),
-        ),
+        etcdDisks: askHosts(members, (host) => ports.memberDisks.look(host)),
+        hostLocks: askHosts([...new Set([...controlPlanes, ...members])], (host) => ports.hosts.lock(host)),
+        etcdData: askHosts(members, (host) => ports.hosts.hasEtcdData(host)),
+        snapshots: askHosts(takingSnapshots, (host) => ports.snapshots.last(host)),
+        podBridges: askHosts(bridged, (host) => ports.hosts.podBridge(host)),
+        dnsFailures: askHosts(bridged.length === 0 ? [] : controlPlanes, (host) => ports.hosts.dnsFailure(host)),
         activeReleases: partOf(releases, "active"),
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
-        packages: askEach(inventory.hosts, timeout, (host) => ports.hosts.packageState(host)),
+        packages: askHosts(inventory.hosts, (host) => ports.hosts.packageState(host)),
         apiServers,
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
-        balancerAddresses: askEach(balancers, timeout, (host) => ports.loadBalancers.addresses(host)),
+        balancerAddresses: askHosts(balancers, (host) => ports.loadBalancers.addresses(host)),
         kubernetes: fromApi((server) => ports.kubernetes.facts(server)),
         health: fromApi((server) => ports.kubernetes.health(server, inventory.healthChecks)),
         lease: fromApi((server) => ports.api.lease(server)),
@@ -75,13 +77,19 @@ export async function gatherFacts(
 
 type Resolved<T> = { readonly [Key in keyof T]: Awaited<T[Key]> };
 
-async function askEach<T>(
+function askEach<T>(
     hosts: readonly InventoryHost[],
     timeout: Duration,
     question: (host: InventoryHost) => Promise<T>,
 ): Promise<ByHost<T>> {
-    const answers = hosts.map(async (host) => [host.name, await ask(() => question(host), timeout)] as const);
-    return Object.fromEntries(await Promise.all(answers));
+    return byHost(hosts, (host) => ask(() => question(host), timeout));
+}
+
+async function byHost<T>(
+    hosts: readonly InventoryHost[],
+    answer: (host: InventoryHost) => Promise<Answer<T>>,
+): Promise<ByHost<T>> {
+    return Object.fromEntries(await Promise.all(hosts.map(async (host) => [host.name, await answer(host)] as const)));
 }
 
 async function partOf<T, Key extends keyof T>(answers: Promise<ByHost<T>>, key: Key): Promise<ByHost<T[Key]>> {

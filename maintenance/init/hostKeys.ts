@@ -1,6 +1,7 @@
 import { groupBy } from "../../model/groupBy";
 import { fingerprint } from "../../model/hostKey";
 import { RefusedError } from "../base/refusedError";
+import { handshakeLimit } from "../base/staggered";
 import type { NamedHost } from "./answers";
 import { acquaintance } from "./knownHosts";
 
@@ -61,13 +62,14 @@ export async function withKeys(
     { scan, knownHosts }: KeySources,
 ): Promise<readonly KeyedHost[]> {
     const findings: Finding[] = [];
+    const inTurn = handshakeLimit();
     const keyed = await Promise.all(
         hosts.map(async (host) => {
             const { name, address } = host;
             const found = (shows: string, next: string) =>
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
             try {
-                const hostKey = await scan(address, port);
+                const hostKey = await inTurn(() => scan(address, port));
                 const judged = acquaintance(knownHosts, address, port, hostKey);
                 if (judged === "changed") found("an SSH key that differs from the one in known_hosts", IF_CHANGED);
                 if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);

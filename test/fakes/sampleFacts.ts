@@ -111,6 +111,8 @@ export function sampleLease(change: Partial<LeaseRecord> = {}): LeaseRecord {
     };
 }
 
+const podSubnet = (index: number): string => `10.${244 + Math.floor(index / 256)}.${index % 256}`;
+
 /** What the sample cluster answers while all is well. */
 export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     const each = <T>(role: string | undefined, value: (name: string) => T): Record<string, Answer<T>> =>
@@ -150,7 +152,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         dnsFailures: Object.fromEntries(
             nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),
         ),
-        podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`10.244.${index}.1`])])),
+        podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`${podSubnet(index)}.1`])])),
         lease: answered(undefined),
         health: answered([]),
         sandboxFailures: answered([]),
@@ -198,7 +200,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             })),
             withoutFlannel: [],
             excluded: [],
-            podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `10.244.${index}.0/24`])),
+            podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `${podSubnet(index)}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,
                 holder: "cp2_0b9f",

@@ -28,6 +28,7 @@ import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
 import { parsePackageState } from "./packageOutput";
 import { parseTraces } from "./restoreOutput";
+import { sharedPerHost } from "./sharedPerHost";
 
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */
@@ -61,10 +62,9 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
     return {
-        async bootId(host) {
-            const text = await run(host, "cat /proc/sys/kernel/random/boot_id", "reading its boot id", BOOT_ID_TIMEOUT);
-            return text.trim();
-        },
+        bootId: sharedPerHost(async (host) =>
+            (await run(host, "cat /proc/sys/kernel/random/boot_id", "reading its boot id", BOOT_ID_TIMEOUT)).trim(),
+        ),
         async rebootRequired(host) {
             const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot", PACKAGES)).trim();
             return answer === "unknown" ? undefined : answer === "yes";

@@ -1,4 +1,5 @@
 import { CoreV1Api, type V1Node, type V1Taint } from "@kubernetes/client-node";
+import pLimit from "p-limit";
 import { EXCLUSION, type NodeControl, type NodeView, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
@@ -51,6 +52,8 @@ const EMPTY: Load = { requested: NOTHING, pods: 0 };
 const UNKNOWN: Load = { requested: { cpu: Infinity, memory: Infinity }, pods: Infinity };
 /** kubelet's default for `maxPods`. */
 const USUAL_PODS = 110;
+/** Nodes that are patched concurrently. */
+const PARALLEL = 20;
 
 /** How a patch is sent that names only what changes. */
 export const MERGE_PATCH = { contentType: "application/merge-patch+json", isAdmitted: true };
@@ -84,7 +87,8 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
         cordon: (name, runId, options) => patch(name, (node) => cordonPatch(node, runId, options?.exclude ?? false)),
         uncordon: (name, runId) => patchIfThere(name, (node) => uncordonPatch(node, runId)),
         async setAvoided(names, avoided) {
-            const patches = names.map((name) => patchIfThere(name, (node) => taintPatch(node, avoided)));
+            const limit = pLimit(PARALLEL);
+            const patches = names.map((name) => limit(() => patchIfThere(name, (node) => taintPatch(node, avoided))));
             // None may still be on its way when a failure is told: it could come after the one that takes it back.
             await Promise.allSettled(patches);
             await Promise.all(patches);

@@ -6,6 +6,7 @@ import { Duration } from "../../../model/duration";
 import { errorsOf, MARK_ERRORS, readAnswer, remoteCommand, remoteInput } from "../../../steps/remoteCommand";
 import { lookFirst } from "../../base/fence";
 import { patientTimeout } from "../../base/patientTimeout";
+import { handshakeLimit, type Limit } from "../../base/staggered";
 import {
     BrokenConnectionError,
     RemoteError,
@@ -55,6 +56,7 @@ export function openSsh(options: SshOptions): Remote & Tunnels {
 
 class SshRemote implements Remote, Tunnels {
     private readonly connections = new Map<string, Promise<Connection>>();
+    private readonly handshakes = handshakeLimit();
     private readonly dialTimeout: Duration;
 
     constructor(private readonly options: SshOptions) {
@@ -107,16 +109,17 @@ class SshRemote implements Remote, Tunnels {
         return minTimeout.isLongerThan(timeout) ? minTimeout : timeout;
     }
 
-    private connection(host: RemoteHost, transport?: Transport): Promise<Connection> {
+    private connection(host: RemoteHost, transport?: Transport, inTurn: Limit = this.handshakes): Promise<Connection> {
         const known = this.connections.get(keyOf(host));
         if (known) return known;
-        const pending: Promise<Connection> = dial(host, this.options.identity, this.dialTimeout, transport).then(
-            (client) => {
-                const forget = () => this.forget(host, pending);
-                client.on("error", forget).on("end", forget).on("close", forget);
-                return { client, limit: pLimit(MAX_CHANNELS) };
-            },
-        );
+        const dialed = inTurn(() => dial(host, this.options.identity, this.dialTimeout, transport));
+        const pending: Promise<Connection> = dialed.then((client) => {
+            // A bastion's connection has a listener for each host that is being dialed.
+            client.setMaxListeners(0);
+            const forget = () => this.forget(host, pending);
+            client.on("error", forget).on("end", forget).on("close", forget);
+            return { client, limit: pLimit(MAX_CHANNELS) };
+        });
         this.connections.set(keyOf(host), pending);
         pending.catch(() => this.forget(host, pending));
         return pending;
@@ -131,7 +134,8 @@ class SshRemote implements Remote, Tunnels {
     /** A bastion that does not answer says nothing about the hosts behind it, so it never makes them unreachable. */
     private async bastionClient(bastion: RemoteHost): Promise<Client> {
         try {
-            return (await this.connection(bastion)).client;
+            // Not in turn: the handshakes that have the slots are waiting for this one.
+            return (await this.connection(bastion, undefined, (work) => work())).client;
         } catch (error) {
             if (error instanceof UnreachableError)
                 throw new BrokenConnectionError(bastion.name, `${error.what}; no host is reachable`);
