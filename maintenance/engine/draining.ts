@@ -103,7 +103,7 @@ export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "a
         });
     },
     // Pods have moved since the plan was made.
-    async nextBatch({ inventory, ports, runId }, left) {
+    async nextBatch({ inventory, plan, ports, runId }, left) {
         const wanted = { drained: left, sentinelOf: [], underWay: [] };
         const surveyed = { ...ports, ...ports.survey?.() };
         const facts = await gatherTakeOutFacts(inventory, surveyed, wanted)
@@ -111,7 +111,8 @@ export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "a
             .catch(() => undefined);
         // A single host may go whenever its gate passes.
         if (facts === undefined) return left.slice(0, 1);
-        return batches(left, facts, { maxParallelWorkers: left.length, runId })[0] ?? [];
+        const isInPlace = !drainedHosts(plan).some((name) => left.includes(name));
+        return batches(left, facts, { maxParallelWorkers: left.length, runId, isInPlace })[0] ?? [];
     },
 };
 

@@ -208,14 +208,13 @@ function ordered(
         ).flatMap((step) =>
             among.filter(({ host }) => step.hosts.includes(host.name)).map(({ sequence }) => ({ ...step, sequence })),
         );
-    const drained = turns.filter(({ sequence }) => sequence === "worker").map(({ host }) => host.name);
-    const workers = [
-        ...stepsOf(
-            "worker",
-            turns.filter(({ sequence }) => sequence !== "worker"),
-        ),
-        ...batches(drained, facts, options).map((hosts) => ({ role: "worker" as const, hosts, sequence: "worker" })),
-    ];
+    const workers = (["in-place", "worker"] as const).flatMap((sequence) => {
+        const names = turns.flatMap((turn) =>
+            turn.host.role === "worker" && turn.sequence === sequence ? [turn.host.name] : [],
+        );
+        const limits = { ...options, isInPlace: sequence === "in-place" };
+        return batches(names, facts, limits).map((hosts) => ({ role: "worker" as const, hosts, sequence }));
+    });
     const controlPlanes = [
         ...stepsOf("control-plane", turns),
         ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),

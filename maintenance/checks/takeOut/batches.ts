@@ -1,14 +1,24 @@
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { TOGETHER } from "../checks";
+import { capacity } from "./capacity";
+
+/** What limits a batch besides the facts. */
+export interface BatchOptions {
+    readonly maxParallelWorkers: number;
+    readonly runId: string;
+    /** No pod moves, so no capacity is needed. PDBs still count: a kubelet that restarts may report its pods as unready for a moment. */
+    readonly isInPlace?: boolean;
+}
 
 /** Workers in groups that may go at the same time, in the given order. Pure. */
 export function batches(
     workers: readonly string[],
     facts: TakeOutFacts,
-    { maxParallelWorkers, runId }: { readonly maxParallelWorkers: number; readonly runId: string },
+    { maxParallelWorkers, runId, isInPlace = false }: BatchOptions,
 ): string[][] {
+    const checks = TOGETHER.filter((check) => !isInPlace || check !== capacity);
     const fits = (going: readonly string[]) =>
-        TOGETHER.every(({ findings }) => findings({ ...facts, runId, going }).length === 0);
+        checks.every(({ findings }) => findings({ ...facts, runId, going }).length === 0);
     const groups: string[][] = [];
     for (const worker of workers) {
         const group = groups.at(-1);
