@@ -7,7 +7,8 @@ describe_nodes() {
 }
 described=/run/quorate-nodes
 all_registered() { describe_nodes >"$described"; }
-wait_for 180 "the nodes ${names[*]} to register" all_registered
+# kubectl sends one request for each node.
+wait_for $((180 + ${#names[@]})) "all nodes to register" all_registered
 
 # An answer that got lost on its way leaves nothing to take away the second time.
 without_taint() {
@@ -25,6 +26,6 @@ while IFS='|' read -r name before present; do
     done
 done <"$described"
 rm -f "$described"
-wait_for 60 "the nodes to take their labels" kubectl --request-timeout=30s apply --server-side --force-conflicts --field-manager=quorate -f "$labels_file"
+wait_for $((60 + ${#names[@]})) "the nodes to take their labels" kubectl --request-timeout=30s apply --server-side --force-conflicts --field-manager=quorate -f "$labels_file"
 declares objects "$labels_file"
 declares taints "$taints_file"

@@ -25,11 +25,10 @@ balanced() {
     done
 }
 
-# was_in_service NODE: whether the last `pulumi up` has recorded this machine, and not as out of service. As a setting, that would
+# was_in_service NODE RECORD: whether the last `pulumi up` has recorded this machine, and not as out of service. As a setting, that would
 # change this step in the `up` after each join.
 was_in_service() {
-    local record entry type key address instance
-    record=$(in_system get configmap "$inventory_record" -o 'jsonpath={.data.inventory}' 2>/dev/null | tr -d ' \n')
+    local record=$2 entry type key address instance
     read -r _ type key address instance < <(printf '%s\n' "${machines[@]}" | awk -v name="$1" '$1 == name')
     entry=$(sed 's/"ingress":/\n/g' <<<"$record" | grep -F "{\"name\":\"$1\",\"address\":\"$address\",") || return
     [[ -z $instance || $entry != *'"instanceId":'* || $entry == *"\"instanceId\":\"$instance\""* ]] || return
@@ -39,10 +38,12 @@ was_in_service() {
 
 # The nodes that are not Ready and are not waited for: all but control planes that stay, and workers that join or return.
 excused_nodes() {
-    local unready node
+    local unready node record
     unready=$(unready_nodes "") || return
+    [ -n "$unready" ] || return 0
+    record=$(in_system get configmap "$inventory_record" -o 'jsonpath={.data.inventory}' 2>/dev/null | tr -d ' \n') || record=
     for node in $unready; do
-        if [[ " ${names[*]} " != *" $node "* ]] || { [[ " ${servers[*]} " != *" $node "* ]] && was_in_service "$node"; }; then echo "$node"; fi
+        if [[ " ${names[*]} " != *" $node "* ]] || { [[ " ${servers[*]} " != *" $node "* ]] && was_in_service "$node" "$record"; }; then echo "$node"; fi
     done
 }
 
@@ -79,6 +80,17 @@ deployed() {
             END { exit waiting || lines < 3 }'
 }
 
+# A DaemonSet's rollout takes as long as the cluster is large, so its timeout starts again whenever more pods are updated or available
+# than ever before. The file holds that count, or "done".
+progress=/run/quorate-rollout
+deployed_or_advanced() {
+    local count
+    if deployed; then echo "done" >"$progress"; return; fi
+    count=$(in_system get daemonsets -o 'jsonpath={range .items[*]}{.status.updatedNumberScheduled} {.status.numberAvailable}{"\n"}{end}' |
+        awk '{ sum += $1 + $2 } END { print sum + 0 }') || return
+    ((count > $(<"$progress"))) && echo "$count" >"$progress"
+}
+
 # The API server reaches metrics-server, which has scraped the kubelets; unless the site has no image for it.
 serves_metrics() {
     local found
@@ -91,7 +103,9 @@ wait_for 60 "every API server to be up behind every load balancer" balanced
 # Without a pod network of ours nodes become Ready only when the user's own is installed.
 if [ "$pod_network" = true ]; then
     wait_for 240 "all nodes to be Ready" nodes_ready
-    wait_for 240 "CoreDNS and the DaemonSets to be rolled out" deployed
+    echo 0 >"$progress"
+    until [ "$(<"$progress")" = "done" ]; do wait_for 240 "CoreDNS and the DaemonSets to be rolled out" deployed_or_advanced; done
+    rm "$progress"
     wait_for 60 "cluster DNS at $dns_address to answer" dns_answers
     [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 120 "the metrics API to respond" serves_metrics
     for node in $(excused_nodes); do
