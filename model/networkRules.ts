@@ -137,13 +137,18 @@ export const NODE_PREFIX = 24;
 /** It counts at most 2^16 nodes; kubeadm refuses what is bigger (cmd/kubeadm, ValidatePodSubnetNodeMask). */
 const WIDEST_PODS = 8;
 
+/** The prefix length of the smallest pod network that has a subnet for each of so many nodes. */
+export function podPrefixFor(nodes: number): number {
+    return NODE_PREFIX - Math.ceil(Math.log2(Math.max(nodes, 1)));
+}
+
 /** Every node gets addresses for its pods. A pod network of one's own may give out others. */
 export function roomForNodes({ network: { pods, mode }, hosts }: ClusterConfig): ConfigProblem[] {
     const wrong = (message: string) => [problem("network.pods", `${pods} ${message}`)];
     if (pods.prefix < WIDEST_PODS)
         return wrong(`is larger than Kubernetes can allocate; write a /${WIDEST_PODS} or smaller`);
     const nodes = nodeHosts({ hosts }).length;
-    const needed = NODE_PREFIX - Math.ceil(Math.log2(Math.max(nodes, 1)));
+    const needed = podPrefixFor(nodes);
     if (pods.prefix > NODE_PREFIX) {
         return wrong(`is smaller than the /${NODE_PREFIX} that each node needs; write a /${needed} or bigger`);
     }
@@ -151,7 +156,8 @@ export function roomForNodes({ network: { pods, mode }, hosts }: ClusterConfig):
     if (mode === "none" || nodes <= room) return [];
     return wrong(
         `has capacity for ${room} node${room === 1 ? "" : "s"}, at a /${NODE_PREFIX} each, but there are ` +
-            `${nodes}; write a /${needed} or bigger`,
+            `${nodes}; write a /${needed} or bigger; in an existing cluster, where it cannot change, remove ` +
+            `${nodes - room} node${nodes - room === 1 ? "" : "s"}`,
     );
 }
 

@@ -1,5 +1,6 @@
 import * as ipaddr from "ipaddr.js";
 import type { ClusterConfigInput, Role } from "../../model/clusterConfig";
+import { isNode } from "../../model/hosts";
 import { networksBeside } from "./networks";
 
 /** The version that the lab tests. */
@@ -74,7 +75,7 @@ export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => stri
         hosts: hosts.map((host) => ({ ...host, hostKey: hostKeyOf(host) })),
         ssh: { user: answers.sshUser, port: Number(answers.sshPort) },
         endpoint: { address: answers.endpoint, ...balancersOf(answers, has("load-balancer")) },
-        network: networksBeside(answers.network),
+        network: networksBeside(answers.network, hosts.filter(isNode).length),
         artifacts: { source: "release" },
         ...(!has("worker") && { schedulePodsOnControlPlanes: true }),
     };

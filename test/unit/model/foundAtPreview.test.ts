@@ -148,6 +148,18 @@ describe("the size of networks", () => {
             /10\.244\.0\.0\/24 has capacity for 1 node, at a \/24 each, but there are 6; write a \/21 or bigger/,
         ],
         ["a /22 of pods for six nodes", nodes(6, "10.244.0.0/22"), "network.pods", /has capacity for 4 nodes/],
+        [
+            "too few pod subnets, with a way out for a cluster whose pod network is fixed",
+            nodes(6, "10.244.0.0/22"),
+            "network.pods",
+            /in an existing cluster, where it cannot change, remove 2 nodes/,
+        ],
+        [
+            "another size of the nodes' subnets, which would change how many fit",
+            (input) => (input.controllerManager = { extraArgs: { "node-cidr-mask-size-ipv4": 22 } }),
+            "controllerManager.extraArgs.node-cidr-mask-size-ipv4",
+            /is managed by quorate/,
+        ],
         ["fewer pods than a node takes", nodes(6, "10.244.0.0/25", "none"), "network.pods", /25 .* write .* bigger/],
         ["more pods than kubeadm takes", nodes(6, "32.0.0.0/7"), "network.pods", /\/7 .*write a \/8 or smaller/],
         ["services without a tenth address", services("10.96.0.0/30"), "network.services", /tenth.*write a \/28 or/],
