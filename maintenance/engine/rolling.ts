@@ -6,6 +6,7 @@ import type { Io } from "../base/io";
 import { runLocally } from "../base/localCommand";
 import { LockHeldError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
+import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
@@ -31,6 +32,7 @@ import {
     withoutWorkers,
 } from "./outOfService";
 import { type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
+import { skippedLines, stepLines } from "./planLines";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -65,7 +67,7 @@ export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): 
         summary(outcome) {
             const { finished, left } = action.words;
             if (outcome.kind !== "finished")
-                return `${outcome.why}; nothing is left half done; ${left}: ${[...new Set(outcome.left.map(subjectOf))].join(", ")}; \`${RESUME}\` continues`;
+                return `${outcome.why}; nothing is left half done; ${left}: ${shortList([...new Set(outcome.left.map(subjectOf))])}; \`${RESUME}\` continues`;
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
             return `${finished}${skipped}${outcome.unwell && unhealthy}`;
@@ -262,21 +264,17 @@ export function oneByOne(
 
 /** The plan as text, without a final newline. */
 export function planText({ steps, skipped, surged = [] }: RunPlan, { sequences, words }: RollingAction): string {
-    const skippedLines = skipped.map(({ host, why }) => `Skipped: ${host} (${why})`);
-    if (steps.length === 0) return [words.nothing, ...skippedLines].join("\n");
-    const width = String(steps.length).length;
+    if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
     const phases = [...new Set(steps.map(({ role }) => role))].map((role) => {
         const all = allSteps(sequenceFor(sequences, { role, hosts: [] }));
         return `  ${role}: ${all.map((together) => together.map(({ name }) => name).join(" + ")).join(", ")}`;
     });
     return [
         `${words.would}, one step at a time:`,
-        ...steps.map(
-            ({ role, hosts }, index) => `  ${String(index + 1).padStart(width)}. ${hosts.join(", ")} (${role})`,
-        ),
+        ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
         "Each host:",
         ...phases,
         ...surged.map((deployment) => `New pod first: ${deployment}`),
-        ...skippedLines,
+        ...skippedLines(skipped),
     ].join("\n");
 }

@@ -1,3 +1,4 @@
+import { shortList } from "../base/shortList";
 import { WARN_DAYS } from "../cluster/certificates";
 import { mebibytes } from "../../model/mebibytes";
 import { RENEWERS } from "./certificateTable";
@@ -187,7 +188,7 @@ function foundVersions(versions: StatusReport["versions"], paint: Paint): string
         .map((found) => {
             const having = versions.filter((version) => version.found === found);
             if (having[0]?.matches) return `${found} on ${having.length} hosts`;
-            return paint.bad(`${found} on ${having.map(({ host }) => host).join(", ")}`);
+            return paint.bad(`${found} on ${shortList(having.map(({ host }) => host))}`);
         })
         .join("; ");
 }

@@ -1,4 +1,6 @@
 import { groupBy } from "../../model/groupBy";
+import { MAX_LISTED, shortList } from "../base/shortList";
+import { withoutHealthyWorkers } from "./healthyWorkers";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import type { ReportedFinding, StatusReport } from "./statusShape";
@@ -6,11 +8,15 @@ import { SECTIONS } from "./statusSections";
 
 /** The report for people: tables, then findings, then one line with the verdict. Ends without a newline. */
 export function statusTable(report: StatusReport, paint: Paint): string {
-    const sections = SECTIONS.map((section) => ({ section, rows: section.rows(report, paint) }))
-        .filter(({ rows }) => rows.length > 0)
-        .map(
-            ({ section, rows }) => `${paint.title(section.title)}\n${plainTable(section.columns(report), rows, paint)}`,
-        );
+    const shown = withoutHealthyWorkers(report);
+    const sections = SECTIONS.flatMap((section) => {
+        const all = section.rows(report, paint);
+        if (all.length === 0) return [];
+        const rows = section.rows(shown, paint);
+        const omitted = all.length - rows.length;
+        const note = omitted === 0 ? [] : [`  ${paint.faint(`${count(omitted, "row")} of healthy workers omitted`)}`];
+        return [paint.title(section.title), plainTable(section.columns(shown), rows, paint), ...note].join("\n");
+    });
     return [...sections, ...findingLines(report, paint), verdict(report, paint)].join("\n\n");
 }
 
@@ -18,7 +24,7 @@ function findingLines({ findings }: StatusReport, paint: Paint): string[] {
     if (findings.length === 0) return [];
     const keyOf = ({ check, subject }: NonNullable<ReportedFinding["causedBy"]>) => `${check} ${subject}`;
     const byCause = groupBy(findings, ({ causedBy }) => causedBy && keyOf(causedBy));
-    const lines = (byCause.get(null) ?? []).flatMap((finding) => {
+    const lines = merged(byCause.get(null) ?? [], (finding) => byCause.has(keyOf(finding))).flatMap((finding) => {
         const related = byCause.get(keyOf(finding)) ?? [];
         // Of findings with the same check and subject, the first is the cause.
         byCause.delete(keyOf(finding));
@@ -28,11 +34,29 @@ function findingLines({ findings }: StatusReport, paint: Paint): string[] {
     return [`${paint.title("Findings")}\n${lines.join("\n")}`];
 }
 
+/** Replaces many findings that differ only in their subjects by one. A cause stays, because its related findings are listed below it. */
+function merged(
+    findings: readonly ReportedFinding[],
+    isCause: (finding: ReportedFinding) => boolean,
+): ReportedFinding[] {
+    const rest = ({ subject, message }: ReportedFinding) => message.slice(subject.length);
+    const alike = groupBy(
+        findings.filter((finding) => !isCause(finding)),
+        rest,
+    );
+    return findings.flatMap((finding) => {
+        const same = isCause(finding) ? [] : (alike.get(rest(finding)) ?? []);
+        if (same.length <= MAX_LISTED) return [finding];
+        const subjects = shortList(same.map(({ subject }) => subject));
+        return finding === same[0] ? [{ ...finding, message: `${subjects}${rest(finding)}` }] : [];
+    });
+}
+
 /** One line for each check: its first finding, and how many more there are on which subjects. */
 function folded(findings: readonly ReportedFinding[]): string[] {
     return [...groupBy(findings, ({ check }) => check).values()].flatMap(([first, ...others]) => {
         if (first === undefined) return [];
-        const subjects = [...new Set(others.map(({ subject }) => subject))].join(", ");
+        const subjects = shortList([...new Set(others.map(({ subject }) => subject))]);
         return `${first.subject}: ${first.found}${others.length === 0 ? "" : ` (${others.length} more: ${subjects})`}`;
     });
 }

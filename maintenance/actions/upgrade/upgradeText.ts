@@ -1,5 +1,7 @@
 import { groupBy } from "../../../model/groupBy";
+import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
+import { stepLines } from "../../engine/planLines";
 import type { RollingAction } from "../../engine/rolling";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
@@ -25,7 +27,6 @@ const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [
 /** The plan as text, without a final newline. Hosts with the same changes share their lines. */
 export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: UpgradePlan): string {
     if (steps.length === 0) return WORDS.nothing;
-    const width = String(steps.length).length;
     const changes = groupBy(hosts, (host) => {
         const lines = [
             ...host.changes.map(changeText),
@@ -38,8 +39,8 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     });
     return [
         `${WORDS.would}, one step at a time:`,
-        ...steps.map((step, index) => `  ${String(index + 1).padStart(width)}. ${stepText(step)}`),
-        ...[...changes].map(([lines, same]) => `${same.map(({ host }) => host).join(", ")}:\n${lines}`),
+        ...stepLines(steps, stepText),
+        ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
