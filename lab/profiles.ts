@@ -1,6 +1,6 @@
 import type { ClusterConfigInput } from "../model/clusterConfig";
 import { type Choice, choose, chosen } from "./choice";
-import { defaultHostNames } from "./topology";
+import { defaultHostNames, labHosts } from "./topology";
 
 /** One way to lay out a cluster on the lab's hosts. */
 export interface Profile {
@@ -10,6 +10,8 @@ export interface Profile {
     readonly hosts: readonly string[];
     /** What its configuration has otherwise than the default profile's. */
     readonly configure?: (cluster: ClusterConfigInput) => ClusterConfigInput;
+    /** Of the reference application's PodDisruptionBudget, which limits batches; 1 by default. */
+    readonly maxUnavailable?: number;
     /** Whether it also runs the workloads of `lab/stateful`. */
     readonly stateful?: boolean;
 }
@@ -45,6 +47,25 @@ export const profiles = {
         about: "the default hosts, with Pound on the load balancers",
         hosts: defaultHostNames,
         configure: (cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, kind: "pound" } }),
+    },
+    large: {
+        about: "the default hosts and 21 more workers, without metrics-server and NetworkPolicy",
+        hosts: labHosts.filter(({ role, spare }) => role === "worker" || !spare).map(({ name }) => name),
+        maxUnavailable: 3,
+        configure: (cluster) => ({
+            ...cluster,
+            metricsServer: false,
+            security: { networkPolicy: false },
+            // Every kubelet sees the machine's disk, of which these hosts take 11 GiB. By default it evicts pods and deletes images,
+            // which the lab cannot pull again, when less than 15% is free.
+            kubelet: {
+                ...cluster.kubelet,
+                extraConfig: {
+                    evictionHard: { "nodefs.available": "1Gi", "imagefs.available": "1Gi" },
+                    imageGCHighThresholdPercent: 100,
+                },
+            },
+        }),
     },
     stateful: {
         about: "the default hosts, with CloudNativePG on local volumes, MetalLB and two broken workloads",

@@ -53,6 +53,8 @@ export const labHosts: readonly LabHost[] = [
     ...[15, 16, 17].map((lastByte, index) => member("etcd", true)(`e${index + 1}`, lastByte)),
     member("worker", true)("w4", 34),
     member("worker", true)("w5", 35),
+    // From 106, because Services and tests use addresses from 40.
+    ...Array.from({ length: 19 }, (_, index) => member("worker", true)(`w${index + 6}`, index + 106)),
 ];
 
 /** Names of the hosts that `npm run lab` starts. */

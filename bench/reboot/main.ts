@@ -8,6 +8,7 @@ import { Duration } from "../../model/duration";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { recordRounds } from "../rounds";
+import { compareBatches } from "./batches";
 import { measure } from "./benchmark";
 import type { Figures } from "./figures";
 import { renderReport } from "./report";
@@ -17,6 +18,7 @@ interface Options {
     readonly rounds: number;
     readonly ways?: readonly WayName[];
     readonly workers?: boolean;
+    readonly batches?: number;
     readonly pause: Duration;
     readonly json?: string;
 }
@@ -30,6 +32,10 @@ In the profile stateful, all ways reboot the same nodes under writes, and the lo
 
 /** What is measured is reported, also when a later way fails or the person interrupts. */
 async function bench({ rounds, pause, json, ...options }: Options): Promise<void> {
+    if (options.batches !== undefined) {
+        process.stdout.write(`${await compareBatches(options.batches, rounds)}\n`);
+        return;
+    }
     const profile = await labProfile();
     const ways = options.ways ?? (profile.stateful ? (["c", "d"] as const) : wayNames);
     const hosts = commonHosts(profile, options.workers ?? false);
@@ -89,6 +95,14 @@ function main(): Promise<number> {
         .option("--rounds <number>", "how often each way is measured", roundCount, 1)
         .option("--ways <list>", "which ways (default: all, or c,d in the profile stateful)", chosenWays)
         .option("--workers", "reboot only the workers")
+        .addOption(
+            new Option(
+                "--batches <size>",
+                "instead, compare quorate's reboot of the workers in batches with one at a time",
+            )
+                .argParser(roundCount)
+                .conflicts(["ways", "json"]),
+        )
         .addOption(
             new Option("--pause <duration>", "between two hosts in (a) and (b); the article's is 300s")
                 .argParser(duration)

@@ -1,6 +1,7 @@
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../model/workloadsConfig";
 import { imageReference } from "../artifacts/imageCatalogue";
+import type { Profile } from "../profiles";
 import { labNetwork } from "../topology";
 import { stackName } from "./pulumi";
 
@@ -17,7 +18,10 @@ export function probeOptions(rate: number): string[] {
  * What stands on the lab's cluster, the value of `quorate:workloads`: Skipper as ingress on the control planes, and a web
  * application whose `/hostname` names the pod that answers.
  */
-export function labWorkloadsConfig({ endpoint }: Pick<ClusterConfigInput, "endpoint">): WorkloadsConfigInput {
+export function labWorkloadsConfig(
+    { endpoint }: Pick<ClusterConfigInput, "endpoint">,
+    { maxUnavailable }: Pick<Profile, "maxUnavailable"> = {},
+): WorkloadsConfigInput {
     const port = endpoint.ingress?.[0]?.targetPort;
     return {
         cluster: stackName(),
@@ -30,6 +34,7 @@ export function labWorkloadsConfig({ endpoint }: Pick<ClusterConfigInput, "endpo
                 port: 8080,
                 readinessPath: "/healthz",
                 replicas: 5,
+                ...(maxUnavailable !== undefined && { maxUnavailable }),
                 resources: { requests: { cpu: "20m", memory: "16Mi" }, limits: { memory: "128Mi" } },
                 user: 65534,
                 host: applicationHost,

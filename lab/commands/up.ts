@@ -70,7 +70,7 @@ async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progr
         await labProfile(),
         await labReleaseName(),
     );
-    const workloads = labWorkloadsConfig(config);
+    const workloads = labWorkloadsConfig(config, await labProfile());
     if (hostsAreFresh) await forgetApplied();
     const hash = await programHash(config);
     if (await isApplied("cluster", hash)) {

@@ -3,9 +3,16 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
+import { labClusterConfig } from "../../../lab/cluster/stackConfig";
+import { labWorkloadsConfig } from "../../../lab/cluster/workloadsConfig";
+import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { LabError } from "../../../lab/errors";
 import { chooseProfile, labProfile, profiles } from "../../../lab/profiles";
-import { findHost } from "../../../lab/topology";
+import { findHost, labHosts } from "../../../lab/topology";
+import { parseClusterConfig } from "../../../model/clusterConfig";
+import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
+import { applicationArgs } from "../../../stacks/application";
+import { testKey } from "../../fakes/sshServer";
 
 describe("the profile of a lab", () => {
     const before = process.env["QUORATE_LAB_STATE"];
@@ -43,6 +50,14 @@ describe("the profile of a lab", () => {
         await chooseProfile("five");
         await assert.rejects(chooseProfile("default"), /has the profile five; npm run lab -- down/);
         assert.equal(await labProfile(), profiles.five);
+    });
+
+    it("has 24 workers in `large`, and a PDB that lets them go in batches", () => {
+        const hosts = labHosts.map((host) => ({ ...host, hostKey: testKey().publicLine }));
+        const cluster = labClusterConfig(hosts, "0".repeat(64), true, profiles.large);
+        assert.equal(parseClusterConfig(cluster).hosts.filter(({ role }) => role === "worker").length, 24);
+        const [web] = parseWorkloadsConfig(labWorkloadsConfig(cluster, profiles.large)).applications;
+        assert.equal(parseWorkload("web", applicationArgs(web!, "skipper")).maxUnavailable, 3);
     });
 
     it("has hosts that exist", () => {

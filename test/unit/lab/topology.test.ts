@@ -31,8 +31,8 @@ describe("lab topology", () => {
 
     it("names all hosts when asked for one that does not exist, as a usage error", () => {
         assert.throws(
-            () => findHost("w9"),
-            (error: LabError) => error.exitStatus === 2 && /w9.*lb1.*cp5.*w5/.test(error.message),
+            () => findHost("w99"),
+            (error: LabError) => error.exitStatus === 2 && /w99.*lb1.*cp5.*w5/.test(error.message),
         );
     });
 });
