@@ -12,6 +12,7 @@ import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 import { reachable } from "../command/quorateCommand";
 import { rendered, secretFor, secretIfAnyIs } from "../command/rendered";
+import { untraced } from "../command/untraced";
 
 /** About four minutes of a host that is still booting (TRAPS 61). */
 const FIRST_DIAL_ATTEMPTS = 60;
@@ -87,7 +88,8 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
             return JSON.stringify({ ...request, instanceId: host.instanceId });
         }),
     );
-    return new local.Command(
+    return untraced(
+        local.Command,
         name,
         {
             create: ACCEPT,

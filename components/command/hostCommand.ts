@@ -8,6 +8,7 @@ import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand"
 import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
 import { connectionTo } from "./connection";
 import { rendered, secretFor, secretIfAnyIs, type WithInputs } from "./rendered";
+import { untraced } from "./untraced";
 
 /** What every step on any host of a cluster needs to know. */
 export interface ClusterAccess extends WithInputs {
@@ -66,7 +67,8 @@ export function hostCommand(
     );
     const attempts = args.dialAttempts ?? DIAL_ATTEMPTS;
     const connection = rendered(access, () => connectionTo(host, access.ssh, access.privateKey, attempts));
-    return new remote.Command(
+    return untraced(
+        remote.Command,
         name,
         {
             connection: secretFor(access, [host], connection),

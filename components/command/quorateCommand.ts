@@ -4,6 +4,7 @@ import type { HostConfig } from "../../model/clusterConfig";
 import { sshLogin } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
 import { rendered, secretFor } from "./rendered";
+import { untraced } from "./untraced";
 
 /**
  * `quorate leave`, found by the package's name from the folder of the Pulumi program, where the plugin runs local commands.
@@ -45,7 +46,8 @@ export function quorateCommand(
             }),
         ),
     );
-    return new local.Command(
+    return untraced(
+        local.Command,
         name,
         { [on]: LEAVE, stdin: secretFor(access, hosts, stdin), addPreviousOutputInEnv: false, logging: "stderr" },
         options,
