@@ -145,6 +145,22 @@ describe("HaCluster with settings", function () {
         }
     });
 
+    it("warns of Pulumi's secret cache in a large cluster, unless it is disabled", async () => {
+        const workers = Array.from({ length: 40 }, (_, index) => hostInput("worker", `x${index}`, 100 + index));
+        async function warnings(disabled) {
+            const lines = [];
+            const { warn } = console;
+            console.warn = (line) => lines.push(line);
+            process.env["PULUMI_DISABLE_SECRET_CACHE"] = disabled;
+            const read = () => clusterArgs(inputWith((input) => input.hosts.push(...workers)));
+            await RecordedProgram.of(read, { preview: true }).finally(() => (console.warn = warn));
+            delete process.env["PULUMI_DISABLE_SECRET_CACHE"];
+            return lines.join();
+        }
+        assert.match(await warnings(""), /48 hosts.*set PULUMI_DISABLE_SECRET_CACHE=true/);
+        assert.doesNotMatch(await warnings("true"), /secret cache/);
+    });
+
     describe("that are secrets", () => {
         it("keeps them out of the state's clear text", async () => {
             const name = "hidden.example.org";
