@@ -103,11 +103,13 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         },
         below,
     );
-    const needed = hostsWithRole(config, "worker").some((host) => joining.has(host.name));
+    const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
+    const needed = newWorkers.length > 0;
     const token = joinToken(
         `${name}-join-token`,
         { host: first, access, needed },
-        { ...below, dependsOn: controlPlane.formed },
+        // On their hosts, so that --target-dependents of a worker's machine includes it.
+        { ...below, dependsOn: [controlPlane.formed, ...newWorkers.flatMap(({ name }) => accepted(name) ?? [])] },
     );
     const joinSecret = pulumi
         .all([answer(token), controlPlane.authority])
@@ -181,7 +183,8 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     return {
         inventory: inventory.apply((made) => ({ ...made, turn })),
         kubeconfig: controlPlane.kubeconfig,
-        clusterIdentifier: foundingId,
+        // A provider that has it is deleted, with its objects, before the hosts are reset.
+        clusterIdentifier: pulumi.all([foundingId, departures.whole.urn]).apply(([id]) => id),
     };
 }
 

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterInventory } from "../../model/inventory";
-import { withoutSecrets } from "../inputs";
+import { findInputs, resolveInputs, withoutSecrets } from "../inputs";
 import { programError } from "../programError";
 import { type ClusterOutputs, clusterResources } from "./clusterResources";
-import { announced, comparedWith, type HaClusterArgs, withLogin } from "./settings/clusterArgs";
+import { announced, comparedWith, type HaClusterArgs, readAgain, withLogin } from "./settings/clusterArgs";
 import { readClusterSettings } from "./settings/config";
 import { type HaClusterSettings, refuseOutputsInGraph, resolveSettings } from "./settings/haClusterSettings";
 import { anyRecord, componentRecord, requireOneCluster } from "./settings/records";
@@ -48,9 +48,14 @@ export class HaCluster extends pulumi.ComponentResource {
     /** `dependsOn` waits for it before it lists the children. The base constructor calls it, before `created` is set. */
     protected override async initialize(): Promise<void> {
         await Promise.resolve();
-        // After a refusal nothing is registered, so the recorded outputs stay.
-        this.registerOutputs({ ...(await this.created) });
+        const outputs = { ...(await this.created) };
+        const isKnown = (await resolveInputs(findInputs(outputs))).every((output) => output.isKnown);
+        // They are unknown after a step was skipped, as with --continue-on-error. The recorded ones then stay, as after a refusal.
+        if (isKnown || pulumi.runtime.isDryRun()) super.registerOutputs(outputs);
     }
+
+    /** Does nothing: a call from the base class or a subclass would replace the recorded outputs. */
+    protected override registerOutputs(_?: pulumi.Input<pulumi.Inputs>): void {}
 }
 
 function isRead(args: HaClusterSettings | HaClusterArgs): args is HaClusterArgs {
@@ -65,7 +70,7 @@ async function checkedArgs(
     if (args !== undefined && isRead(args)) {
         // `clusterArgs` has found no record if the program does not export `inventory`.
         const record = args.recorded === undefined ? await componentRecord(component) : undefined;
-        return record?.inventory === undefined ? args : comparedWith(record, args);
+        return record?.inventory === undefined ? args : readAgain(record, args);
     }
     const record = await anyRecord(component);
     const settings =

@@ -11,7 +11,7 @@ import { renderEtcdInstall, renderInstall } from "../../steps/release/installScr
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 import { reachable } from "../command/quorateCommand";
-import { rendered, secretFor, secretIfAnyIs } from "../command/rendered";
+import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs } from "../command/rendered";
 import { untraced } from "../command/untraced";
 
 /** About four minutes of a host that is still booting (TRAPS 61). */
@@ -98,6 +98,6 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
             addPreviousOutputInEnv: false,
             logging: "stderr",
         },
-        { ...options, ...(hasRun && { ignoreChanges: ["environment"] }) },
+        { ...options, ...secretOutputsIfAnyIs(access), ...(hasRun && { ignoreChanges: ["environment"] }) },
     );
 }

@@ -7,7 +7,7 @@ import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
 import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
 import { connectionTo } from "./connection";
-import { rendered, secretFor, secretIfAnyIs, type WithInputs } from "./rendered";
+import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs, type WithInputs } from "./rendered";
 import { untraced } from "./untraced";
 
 /** What every step on any host of a cluster needs to know. */
@@ -81,6 +81,7 @@ export function hostCommand(
             ...options,
             ...(args.hasRun ? { ignoreChanges: ["stdin"] } : {}),
             ...(args.secretOutput ? { additionalSecretOutputs: ["stdout"] } : {}),
+            ...secretOutputsIfAnyIs(access),
         },
     );
 }

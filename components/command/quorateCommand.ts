@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostConfig } from "../../model/clusterConfig";
 import { sshLogin } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
-import { rendered, secretFor } from "./rendered";
+import { rendered, secretFor, secretOutputsIfAnyIs } from "./rendered";
 import { untraced } from "./untraced";
 
 /**
@@ -50,7 +50,7 @@ export function quorateCommand(
         local.Command,
         name,
         { [on]: LEAVE, stdin: secretFor(access, hosts, stdin), addPreviousOutputInEnv: false, logging: "stderr" },
-        options,
+        { ...options, ...secretOutputsIfAnyIs(access) },
     );
 }
 

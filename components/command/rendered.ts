@@ -24,9 +24,12 @@ export function placeholders(index: number): Readonly<Record<string, string>> {
     };
 }
 
-/** Whether the settings are complete, apart from placeholders. If not, they only tell which resources there are. */
+/**
+ * Whether the settings are complete, apart from a preview's placeholders. If not, they only tell which resources there are. In an
+ * update, a value is unknown if its resource was skipped.
+ */
 export function canRender({ inputs = [] }: WithInputs): boolean {
-    return inputs.every(({ isKnown, host }) => isKnown || host !== undefined);
+    return inputs.every(({ isKnown, host }) => isKnown || (host !== undefined && pulumi.runtime.isDryRun()));
 }
 
 /**
@@ -45,6 +48,11 @@ export function rendered<T>(settings: WithInputs, render: () => T | pulumi.Outpu
 /** A secret if any setting is one: a step may have it quoted, encoded or hashed, so no search would find it. */
 export function secretIfAnyIs<T>({ inputs = [] }: WithInputs, value: pulumi.Output<T>): pulumi.Output<T> {
     return inputs.some(({ isSecret }) => isSecret) ? (pulumi.secret(value) as pulumi.Output<T>) : value;
+}
+
+/** The same for what a command prints. */
+export function secretOutputsIfAnyIs({ inputs = [] }: WithInputs): pulumi.CustomResourceOptions {
+    return inputs.some(({ isSecret }) => isSecret) ? { additionalSecretOutputs: ["stdout", "stderr"] } : {};
 }
 
 /** A secret that depends on the machines of these hosts and on the other settings, so that Pulumi deletes those later. */

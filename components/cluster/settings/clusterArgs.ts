@@ -13,7 +13,7 @@ import type { ClusterAccess } from "../../command/hostCommand";
 import { canRender } from "../../command/rendered";
 import { masked } from "../../inputs";
 import { isCliLoginRefused, requireCliLogin } from "./cliLogin";
-import { type ClusterSettings, readClusterSettings } from "./config";
+import { type ClusterSettings, type GivenSettings, readClusterSettings } from "./config";
 import { kubeconfigEdition } from "./kubeconfigEdition";
 import { machineProblems } from "./machineProblems";
 import { identityHolder, joiningHosts, refuseUnsafeChanges, serviceNotices, stagingNotice } from "./recorded";
@@ -50,7 +50,18 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const record = await stackRecord();
     const settings = readClusterSettings(record.inventory, { cluster });
     requireOneCluster("cluster", settings.config.name);
+    sources.set(settings.config, { cluster });
     return announced(await withLogin(comparedWith(record, settings)));
+}
+
+/** What `clusterArgs` has read each configuration from. */
+const sources = new WeakMap<ClusterConfig, GivenSettings>();
+
+/** The result of `clusterArgs` for a cluster that it took for a new one, whose defaults differ. @throws ConfigError as it does */
+export async function readAgain(record: RecordedOutputs, args: HaClusterArgs): Promise<HaClusterArgs> {
+    const source = sources.get(args.config);
+    const { config } = source === undefined ? args : readClusterSettings(record.inventory, source);
+    return announced(await withLogin(comparedWith(record, { ...args, config })));
 }
 
 /** @throws ConfigError for changes that `pulumi up` must not make to the recorded cluster */
@@ -84,7 +95,10 @@ export async function withLogin(args: HaClusterArgs): Promise<HaClusterArgs> {
         await pulumi.log.warn(ONLY_PLUGIN_LOGS_IN);
         return { ...args, access: { ...access, inlineScripts: true } };
     }
-    if (!pulumi.runtime.isDryRun()) await requireCliLogin({ ssh, hosts: config.hosts.filter(isInService) }, agent);
+    // Machines that the program creates may still be booting. Their first step waits, and makes the same login.
+    const mayBoot = access.inputs?.some(({ host }) => host !== undefined) === true;
+    if (!pulumi.runtime.isDryRun() && !mayBoot)
+        await requireCliLogin({ ssh, hosts: config.hosts.filter(isInService) }, agent);
     return args;
 }
 

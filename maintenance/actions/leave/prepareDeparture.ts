@@ -77,12 +77,19 @@ export async function prepareDeparture(
     };
 }
 
-/** Without the node of the same name that the host's successor has registered. */
-function ownNodes({ successor }: HostLeaveRequest, { nodes }: ClusterPorts): Pick<NodeReadings, "node"> {
+/** Without the node of the same name that the host's successor has registered. @throws RefusedError for a third machine's */
+function ownNodes({ host, successor }: HostLeaveRequest, { nodes }: ClusterPorts): Pick<NodeReadings, "node"> {
     return {
         async node(name) {
             const node = await nodes.node(name);
-            return successor !== undefined && node?.address === successor.address ? undefined : node;
+            if (successor === undefined || node?.address === undefined) return node;
+            if (node.address === successor.address) return undefined;
+            if (node.address === host.address) return node;
+            throw new RefusedError(
+                `replacement of ${name}`,
+                [`its node is at ${node.address}, where a machine joined in a \`pulumi up\` that did not finish`],
+                `finish that update with the address ${node.address} first; if that machine is gone, run \`kubectl delete node ${name}\``,
+            );
         },
     };
 }

@@ -132,6 +132,14 @@ describe("HaCluster with settings", function () {
         assert.ok(program.inTurn("w3-verify-node", "after"));
     });
 
+    it("keeps the recorded versions with clusterArgs although the program exports no inventory", async () => {
+        const recorded = { ...RECORDED, release: { ...RECORDED.release, coredns: "1.13.1" } };
+        pulumi.runtime.setAllConfig({ "quorate:sshPrivateKey": sshPrivateKey });
+        const { cluster } = await run(() => clusterArgs(sampleInput()), { recorded });
+        pulumi.runtime.setAllConfig({});
+        assert.equal((await settled(cluster.inventory)).release.coredns, "1.13.1");
+    });
+
     it("reruns a host's steps for another instance ID", async () => {
         const withId = (instanceId) => () => ({
             ...inputWith((input) => (input.hosts[5].instanceId = instanceId)),
@@ -172,6 +180,8 @@ describe("HaCluster with settings", function () {
             assert.ok(JSON.stringify(commands(program).map(({ inputs }) => inputs)).includes(name));
             for (const { inputs } of commands(program)) assert.ok(!publicText(inputs).includes(name));
             assert.equal(await pulumi.isSecret(cluster.inventory), true);
+            for (const step of ["sample-verify", "w1-accept", "sample-turn"])
+                assert.deepEqual(program.get(step).options.additionalSecretOutputs, ["stdout", "stderr"], step);
         });
 
         it("leaves other steps readable for the SSH key, a registry's password and a component's file", async () => {

@@ -28,11 +28,16 @@ class PulumiProject {
         pulumi: string,
         files: Readonly<Record<string, string>>,
         variables: NodeJS.ProcessEnv,
+        instantCommands: boolean,
     ): Promise<PulumiProject> {
         buildStandIns();
         const project = new PulumiProject(await mkdtemp(join(tmpdir(), "quorate-pulumi-")));
-        const engine = await installEngine({ pulumiBinary: pulumi, directory: join(project.directory, "engine") });
-        project.replaceByReal(engine.PULUMI_HOME);
+        const engine = await installEngine({
+            pulumiBinary: pulumi,
+            directory: join(project.directory, "engine"),
+            instantCommands,
+        });
+        if (!instantCommands) project.replaceByReal(engine.PULUMI_HOME);
         await mkdir(project.backend);
         project.environment = {
             ...process.env,
@@ -150,10 +155,12 @@ class PulumiProject {
 /**
  * A project for all tests of a suite, with a stack `dev` and more variables for `pulumi` where it needs them. The tests
  * are skipped, with the reason, where no `pulumi` can be had.
+ * @param instantCommands no command runs, and each responds at once
  */
 export function pulumiProject(
     files: Readonly<Record<string, string>>,
     variables: NodeJS.ProcessEnv = {},
+    instantCommands = false,
 ): () => PulumiProject {
     let project: PulumiProject | undefined;
     before(async function () {
@@ -163,7 +170,7 @@ export function pulumiProject(
             console.log(`    skipped: ${pulumi.missing}`);
             return this.skip();
         }
-        project = await PulumiProject.create(pulumi.path, files, variables);
+        project = await PulumiProject.create(pulumi.path, files, variables, instantCommands);
         await project.succeed("stack", "init", "dev");
     });
     after(() => project?.remove());

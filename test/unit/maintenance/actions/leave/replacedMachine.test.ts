@@ -75,6 +75,13 @@ describe("a host whose name passes to a machine with another address", () => {
         }
     });
 
+    it("is refused if an unfinished update has joined a third machine under that name", async () => {
+        const cluster = new LeaveCluster();
+        cluster.nodeAddresses.set("w3", "10.89.0.98");
+        cluster.installed.delete("w3");
+        await assert.rejects(leaving(cluster, "w3", { successor: fresh }), /its node is at 10\.89\.0\.98/);
+    });
+
     it("is refused if it is the same machine, whether or not it still has its previous address", async () => {
         for (const name of ["w3", "cp3", "lb2"])
             await assert.rejects(leaving(new LeaveCluster(), name, { successor: joined }), /cannot change its address/);
