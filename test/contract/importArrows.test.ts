@@ -28,7 +28,7 @@ describe("an import", () => {
         ["components/cluster/host.ts", "../command/hostCommand"],
         ["steps/artifacts/catalogue.ts", "./releases.json"],
         ["stacks/cluster.ts", "../components/cluster/haCluster"],
-        ["stacks/config.ts", "../steps/artifacts/catalogue"],
+        ["stacks/cluster.ts", "../steps/artifacts/catalogue"],
         ["maintenance/cli/main.ts", "../../model/inventory"],
         ["maintenance/adapters/ssh/ssh.ts", "../../../steps/remoteCommand"],
         ["maintenance/adapters/pulumi/stackOutputs.ts", "@pulumi/pulumi/automation"],
@@ -45,14 +45,14 @@ describe("an import", () => {
         ["model/version.ts", "../maintenance/cli/main", /model may import itself\./],
         ["steps/remoteCommand.ts", "../components/cluster/host", /steps may import itself, model\./],
         ["steps/artifacts/catalogue.ts", "@pulumi/pulumi", /Only components and stacks make Pulumi's resources/],
-        ["components/cluster/host.ts", "../../components/cluster/settings/config", /components may import itself, model, steps\./],
+        ["components/cluster/host.ts", "../../stacks/cluster", /components may import itself, model, steps\./],
         ["components/cluster/host.ts", "../../maintenance/cli/main", /components may import itself, model, steps\./],
         ["components/cluster/host.ts", "../../lab/topology", /components may import itself, model, steps\./],
         ["components/cluster/host.ts", "../../test/fakes/fakeClock", /components may import itself, model, steps\./],
         ["stacks/cluster.ts", "../maintenance/cli/main", /stacks may import itself, model, steps, components\./],
         ["stacks/cluster.ts", "../lab/topology", /stacks may import itself, model, steps, components\./],
         ["maintenance/cli/main.ts", "../../components/cluster/host", /maintenance may import itself, model, steps\./],
-        ["maintenance/cli/main.ts", "../../components/cluster/settings/config", /maintenance may import itself, model, steps\./],
+        ["maintenance/cli/main.ts", "../../stacks/cluster", /maintenance may import itself, model, steps\./],
         [
             "maintenance/cli/main.ts",
             "@pulumi/pulumi",
@@ -75,7 +75,7 @@ describe("an import", () => {
         ["maintenance/engine/run.ts", "../actions/actions", /maintenance\/engine may import itself, /],
         ["maintenance/actions/recover/recover.ts", "../restore/phases", /An action imports no other action/],
         ["maintenance/actions/certs/certs.ts", "../../cli/main", /maintenance\/actions may import itself, /],
-        ["lab/main.ts", "../components/cluster/settings/config", /lab may import itself, model, steps\./],
+        ["lab/main.ts", "../stacks/cluster", /lab may import itself, model, steps\./],
         ["lab/main.ts", "../components/cluster/host", /lab may import itself, model, steps\./],
         ["lab/main.ts", "../maintenance/cli/main", /lab may import itself, model, steps\./],
     ] as const) {
@@ -88,7 +88,7 @@ describe("an import", () => {
 
     it("is checked however it is written", async () => {
         const filePath = "model/version.ts";
-        for (const code of ['export * from "../components/cluster/settings/config";', 'await import("../stacks/config");']) {
+        for (const code of ['export * from "../stacks/cluster";', 'await import("../stacks/cluster");']) {
             const [result] = await eslint.lintText(code, { filePath });
             assert.equal(result?.messages.length, 1, code);
         }
