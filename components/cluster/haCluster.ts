@@ -29,11 +29,10 @@ export class HaCluster extends pulumi.ComponentResource {
 
     /**
      * @param args by default the stack's `quorate:cluster`
-     * @throws ConfigError for a second cluster, and for an Output where a plain value is needed
+     * @throws RunError for a second cluster, and for an Output where a plain value is needed
      */
     constructor(name: string, args?: HaClusterSettings | HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
-        requireOneCluster("HaCluster", name);
-        if (args !== undefined && !isRead(args)) refuseOutputsInGraph(args);
+        refuseAtOnce(name, args);
         super("quorate:index:HaCluster", name, {}, options);
         this.created = checkedArgs(this, name, args)
             .then((checked) => clusterResources(name, checked, this))
@@ -56,6 +55,15 @@ export class HaCluster extends pulumi.ComponentResource {
 
     /** Does nothing: a call from the base class or a subclass would replace the recorded outputs. */
     protected override registerOutputs(_?: pulumi.Input<pulumi.Inputs>): void {}
+}
+
+function refuseAtOnce(name: string, args: HaClusterSettings | HaClusterArgs | undefined): void {
+    try {
+        requireOneCluster("HaCluster", name);
+        if (args !== undefined && !isRead(args)) refuseOutputsInGraph(args);
+    } catch (error) {
+        throw programError(error);
+    }
 }
 
 function isRead(args: HaClusterSettings | HaClusterArgs): args is HaClusterArgs {

@@ -10,6 +10,7 @@ import {
     withoutSecrets,
     withValues,
 } from "../inputs";
+import { programError } from "../programError";
 import { type ArgsReader, awareOf, problemsIn, withStandIns } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
@@ -67,7 +68,7 @@ export function objectsFor<Args, Parsed, Objects>(
             );
             return withOutputs(objects, variants);
         } catch (error) {
-            throw withoutSecrets(error, inputs);
+            throw programError(withoutSecrets(error, inputs));
         }
     });
     // Pulumi reports the unhandled rejection, and the properties never resolve. Each rejected property would add

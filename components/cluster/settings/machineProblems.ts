@@ -25,7 +25,7 @@ export interface MachineSettings {
 const ALLOW_REPLACE = "QUORATE_ALLOW_REPLACE";
 
 const ONE_AT_A_TIME =
-    "Change one machine at a time (`pulumi up --target URN --target-dependents`), also if its address, " +
+    "Change one machine at a time (`pulumi up --target MACHINE_URN --target-dependents`), also if its address, " +
     "host key or instance ID is only unknown in the preview";
 
 /** Changes of machines that a running cluster would not survive. No message has a new address or key: it may be a placeholder. */
@@ -65,11 +65,17 @@ function lostState(config: MachineSettings, recorded: ClusterInventory, replaced
 function lostService(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
     const moved = replaced.filter((each) => hasNewAddress(each) && isInService(each.successor));
     const serving = inService(recorded);
+    const backends = [...serving.loadBalancers, serving.balancerHook].flatMap((balancer) => balancer?.backends ?? []);
+    const hasIngress = backends.some(({ purpose }) => purpose === "ingress");
     // An only worker or ingress host cannot be replaced in smaller steps. An only load balancer could not pass the VIP on.
     const groups = [
         { hosts: inventoryBalancers(serving), tolerated: 0, loss: "no load balancer would hold the VIP" },
         { hosts: inventoryHosts(serving, "worker"), tolerated: 1, loss: "no worker would take their pods" },
-        { hosts: serving.hosts.filter(({ ingress }) => ingress), tolerated: 1, loss: "no host would serve ingress" },
+        {
+            hosts: serving.hosts.filter(({ ingress }) => hasIngress && ingress),
+            tolerated: 1,
+            loss: "no host would serve ingress",
+        },
     ];
     return groups.flatMap(({ hosts, tolerated, loss }) => {
         const names = namesAmong(hosts, moved);

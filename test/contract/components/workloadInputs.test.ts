@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HaIngress } from "../../../components/workload/haIngress";
 import { HaWorkload } from "../../../components/workload/haWorkload";
 import { VeleroBackups } from "../../../components/workload/veleroBackups";
-import { ConfigError, keyPath } from "../../../model/configError";
+import { keyPath } from "../../../model/configError";
 import {
     backupsArgs,
     type Changeable,
@@ -152,7 +152,7 @@ describe("a workload component with Outputs", () => {
         const { objects, errors } = await registrations(program, { preview });
         assert.deepEqual(objects, []);
         assert.equal(errors.length, 1, errors.join("\n"));
-        assert.ok(errors[0] instanceof ConfigError, String(errors[0]));
+        assert.ok(pulumi.RunError.isInstance(errors[0]), "Pulumi prints any other error with a stack trace");
         return inspect(errors[0]);
     }
 
@@ -204,8 +204,7 @@ describe("a workload component with Outputs", () => {
 
     it("reports wrong Outputs when they resolve, before any object is created", async () => {
         const wrong = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(1) });
-        const message =
-            /^\[?ConfigError: HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: 1 rep/;
+        const message = /HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: 1 rep/;
         assert.match(await refusal(() => shop(wrong())), message);
         assert.match(await refusal(() => shop({ ...wrong(), namespace: unknown() }), true), message);
     });
