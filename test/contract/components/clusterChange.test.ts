@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { readInput } from "../../../steps/remoteCommand";
 import { hostInput } from "../../unit/model/sampleConfig";
-import { RECORDED, REMOTE, record, settledCluster, usual } from "./support/recordedCluster";
+import { RECORDED, REMOTE, record, settledCluster } from "./support/recordedCluster";
 import { type Recorded, type RecordedProgram, isSecret, plain } from "./support/recordedProgram";
 
 describe("a changed configuration", () => {

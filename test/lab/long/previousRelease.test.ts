@@ -67,11 +67,13 @@ function updatesFrom(suite: Suite, commit: string): void {
                     ?.trim()
                     .replace(/\s*\n\s*/g, ", ")}`,
             );
+            assert.deepEqual(await processes(), before);
             const workloads = await lab.pulumiWorkloads("up", "--yes", "--skip-preview");
             assert.equal(workloads.status, 0, workloads.stderr + workloads.stdout);
         };
         await whileProbing(lab, "pulumi up", upBothStacks, [...APPLICATION, ...methods]);
-        assert.deepEqual(await processes(), before);
+        // The workloads stack of 957e9c5a gets a new Skipper flag, in a rolling update.
+        if (commit !== "957e9c5a") assert.deepEqual(await processes(), before);
         const preview = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(preview.status, 0, preview.stderr + preview.stdout);
         await healthy(lab);
