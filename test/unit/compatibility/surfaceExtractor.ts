@@ -197,7 +197,7 @@ function addExports(surface: Surface, source: Source, entries: readonly (readonl
                 const argument = checker.getTypeOfSymbol(parameter);
                 const given = argument.getNonNullableType();
                 const word = named.get(given) ?? checker.typeToString(given);
-                add(inputs, `${name} <${index + 1}>`, word, ...(given === argument ? [] : [OPTIONAL]));
+                add(inputs, `${name} <${index + 1}>`, ...word.split(" | "), ...(given === argument ? [] : [OPTIONAL]));
             }
         }
         for (const field of symbol.flags & ts.SymbolFlags.Class ? type.getProperties() : []) {
@@ -251,9 +251,10 @@ function addNames(items: Items, source: Source): void {
             !/^(get|require)(Object|Secret|Config)?$/.test(expression.name.text)
         )
             continue;
-        if (!expression.getSourceFile().fileName.includes("/stacks/")) continue;
+        if (!/\/(stacks|components)\//.test(expression.getSourceFile().fileName)) continue;
         const receiver = source.checker.getTypeAtLocation(expression.expression).getSymbol()?.name;
-        if (receiver === "Config" || expression.name.text === "getConfig") addAll("stack reads key", first);
+        if (receiver !== "Config" && expression.name.text !== "getConfig") continue;
+        for (const key of first ? [first, ...argumentsFor(source, first)] : []) addAll("stack reads key", key);
     }
 }
 

@@ -10,7 +10,7 @@ function read(secretFiles: unknown, settings = {}) {
     const text = typeof secretFiles === "string" ? secretFiles : JSON.stringify(secretFiles);
     pulumi.runtime.setAllConfig({ "quorate:secretFiles": text });
     const input = inputWith((cluster) => Object.assign(cluster, settings));
-    return readClusterSettings(clusterInventory(configWith(), "sha256:0a"), input).config;
+    return readClusterSettings(clusterInventory(configWith(), "sha256:0a"), { cluster: input }).config;
 }
 
 describe("quorate:secretFiles", () => {
