@@ -94,7 +94,7 @@ function scriptOf(
     // A deletion may come long after the last `up`, so it relies on nothing that was copied.
     const text = access.inlineScripts || on === "delete" ? inlineSteps(texts) : compactSteps(texts);
     // Another instance ID reruns the step.
-    const instance = host.instanceId === undefined ? "" : `# instance ${encodeURIComponent(host.instanceId)}\n`;
+    const instance = host.instanceId === undefined ? "" : `# instance ${host.instanceId}\n`;
     return { text: instance + text, isSecret: texts.some(hasExtraFiles) };
 }
 

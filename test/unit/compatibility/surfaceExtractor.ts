@@ -65,7 +65,7 @@ export function extractSurface(root: string): Surface {
     const surface = Object.fromEntries(Object.keys(PARTS).map((part) => [part, new Map()])) as Surface;
     const load = createRequire(path.join(root, "package.json"));
     const manifest = load("./package.json") as Manifest;
-    const source = new Source(root, ["stacks", "maintenance", "policies"]);
+    const source = new Source(root, ["stacks", "components/cluster/settings", "maintenance", "policies"]);
     const sourceOf = (built = "") => path.join(root, built.replace("dist/", "").replace(/\.js$/, ".ts"));
 
     const io = { environment: {}, stdout: process.stdout, stderr: process.stderr };
