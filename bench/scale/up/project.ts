@@ -6,7 +6,7 @@ import type { EngineEnvironment } from "../../../lab/engine/install";
 import { LabError } from "../../../lab/errors";
 import { finish } from "../../../lab/process";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
-import { DISABLE_SECRET_CACHE, folderBackend } from "../../../model/stateBackend";
+import { folderBackend } from "../../../model/stateBackend";
 import { testKey } from "../../../test/fakes/sshServer";
 
 const STACK = "scale";
@@ -55,7 +55,6 @@ export class Project {
             ...this.engine,
             PULUMI_BACKEND_URL: folderBackend(join(this.directory, "state")),
             PULUMI_CONFIG_PASSPHRASE: STACK,
-            [DISABLE_SECRET_CACHE]: "true",
             PULUMI_SKIP_CHECKPOINTS: undefined,
             PULUMI_STACK: undefined,
             SSH_AUTH_SOCK: undefined,

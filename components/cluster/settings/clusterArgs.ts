@@ -6,7 +6,6 @@ import { ConfigError } from "../../../model/configError";
 import { hostsWithRole, isInService } from "../../../model/hosts";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { SnapshotSecrets } from "../../../model/snapshotSecrets";
-import { DISABLE_SECRET_CACHE, HOSTS_WITH_SECRET_CACHE } from "../../../model/stateBackend";
 import { securityWarnings } from "../../../steps/artifacts/securityFixes";
 import { formedCluster } from "../../../steps/machines";
 import type { ClusterAccess } from "../../command/hostCommand";
@@ -17,7 +16,7 @@ import { type ClusterSettings, type GivenSettings, readClusterSettings } from ".
 import { kubeconfigEdition } from "./kubeconfigEdition";
 import { machineProblems } from "./machineProblems";
 import { identityHolder, joiningHosts, refuseUnsafeChanges, serviceNotices, stagingNotice } from "./recorded";
-import { organization, type RecordedOutputs, requireOneCluster, stackRecord } from "./records";
+import { type RecordedOutputs, requireOneCluster, stackRecord } from "./records";
 
 /** A cluster's settings after they were read and checked: the result of `clusterArgs`. */
 export interface HaClusterArgs {
@@ -110,18 +109,7 @@ export async function announced(args: HaClusterArgs): Promise<HaClusterArgs> {
         ...[...clusterWarnings(config), ...securityWarnings(config)].map(({ path, message }) => `${path}: ${message}`),
         ...[stagingNotice(config, recorded) ?? []].flat(),
         ...serviceNotices(config, recorded),
-        ...memoryNotices(config),
     ];
     for (const line of lines) await pulumi.log.warn(masked(line, access.inputs ?? []));
     return args;
-}
-
-function memoryNotices({ hosts }: ClusterConfig): string[] {
-    // Pulumi Cloud names a real organization.
-    const isSelfManaged = organization() === "organization";
-    const isDisabled = /^(true|1)$/i.test(process.env[DISABLE_SECRET_CACHE] ?? "");
-    if (hosts.length <= HOSTS_WITH_SECRET_CACHE || !isSelfManaged || isDisabled) return [];
-    return [
-        `with ${hosts.length} hosts, Pulumi's secret cache can take gigabytes of memory; set ${DISABLE_SECRET_CACHE}=true`,
-    ];
 }

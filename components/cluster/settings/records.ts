@@ -71,8 +71,8 @@ function stackOutputs(): Promise<Outputs> {
     return (thisRun().outputs ??= read());
 }
 
-/** `organization` on a self-managed backend, and under mocks that name none. */
-export function organization(): string {
+/** Mocks need not name one. */
+function organization(): string {
     try {
         return pulumi.getOrganization();
     } catch {

@@ -152,22 +152,6 @@ describe("HaCluster with settings", function () {
         }
     });
 
-    it("warns of Pulumi's secret cache in a large cluster, unless it is disabled", async () => {
-        const workers = Array.from({ length: 40 }, (_, index) => hostInput("worker", `x${index}`, 100 + index));
-        async function warnings(disabled) {
-            const lines = [];
-            const { warn } = console;
-            console.warn = (line) => lines.push(line);
-            process.env["PULUMI_DISABLE_SECRET_CACHE"] = disabled;
-            const read = () => clusterArgs(inputWith((input) => input.hosts.push(...workers)));
-            await RecordedProgram.of(read, { preview: true }).finally(() => (console.warn = warn));
-            delete process.env["PULUMI_DISABLE_SECRET_CACHE"];
-            return lines.join();
-        }
-        assert.match(await warnings(""), /48 hosts.*set PULUMI_DISABLE_SECRET_CACHE=true/);
-        assert.doesNotMatch(await warnings("true"), /secret cache/);
-    });
-
     describe("that are secrets", () => {
         it("keeps them out of the state's clear text", async () => {
             const name = "hidden.example.org";
@@ -180,7 +164,11 @@ describe("HaCluster with settings", function () {
             for (const { inputs } of commands(program)) assert.ok(!publicText(inputs).includes(name));
             assert.equal(await pulumi.isSecret(cluster.inventory), true);
             for (const step of ["sample-verify", "w1-accept", "sample-turn"])
-                assert.deepEqual(program.get(step).options.additionalSecretOutputs.slice(0, 2), ["stdout", "stderr"], step);
+                assert.deepEqual(
+                    program.get(step).options.additionalSecretOutputs.slice(0, 2),
+                    ["stdout", "stderr"],
+                    step,
+                );
         });
 
         it("leaves other steps readable for the SSH key, a registry's password and a component's file", async () => {
