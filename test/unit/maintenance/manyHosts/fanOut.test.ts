@@ -78,25 +78,24 @@ describe("SSH to many hosts", () => {
 
     it("starts 32 handshakes at a time", async () => {
         const server = await startSilentServer();
-        const remote = open({ dialTimeout: Duration.milliseconds(50) });
-        const dialed = new Set<number>();
+        let dials = 0;
+        const identity = {
+            get privateKey() {
+                dials += 1;
+                return clientKey.privateKey;
+            },
+        };
+        const remote = open({ identity, dialTimeout: Duration.milliseconds(50) });
         const commands = Array.from({ length: 40 }, (_, index) => {
-            const ssh = {
-                user: `u${index}`,
-                port: server.port,
-                get hostKey() {
-                    dialed.add(index);
-                    return clientKey.publicLine;
-                },
-            };
+            const ssh = { user: `u${index}`, port: server.port, hostKey: clientKey.publicLine };
             return remote.exec({ name: `w${index}`, address: "127.0.0.1", ssh }, "id");
         });
         // After all promise callbacks, and before any timeout.
         await Promise.resolve().then(() => new Promise((resolve) => process.nextTick(resolve)));
-        const first = dialed.size;
+        const first = dials;
         await Promise.allSettled(commands);
         server.close();
-        assert.deepEqual([first, dialed.size], [32, 40]);
+        assert.deepEqual([first, dials], [32, 40]);
     });
 });
 
