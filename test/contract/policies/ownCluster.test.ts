@@ -12,7 +12,7 @@ import { RULES } from "../../../policies/rules/rules";
 import { findingsOf } from "../../../policies/rules/rule";
 import { framed } from "../../fakes/remoteHost";
 import { configWith, onControlPlanes, withExternalEtcd } from "../../unit/model/sampleConfig";
-import { RecordedProgram } from "../components/support/recordedProgram";
+import { RecordedProgram, settled } from "../components/support/recordedProgram";
 import { graphResources } from "./graphResources";
 
 const outputs = {
@@ -35,10 +35,11 @@ async function cluster(change?: (input: ClusterConfigInput) => void): Promise<re
                 privateKey: pulumi.secret("-----BEGIN OPENSSH PRIVATE KEY-----"),
             };
             const joining = new Set(config.hosts.map((host) => host.name));
-            return void new HaCluster(config.name, { config, access, first, joining }, recording);
+            return settled(new HaCluster(config.name, { config, access, first, joining }, recording).clusterIdentifier);
         },
         { outputs },
     );
+    assert.ok(program.resources.has("cp1-member"));
     return graphResources(program);
 }
 
