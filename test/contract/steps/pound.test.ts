@@ -12,12 +12,19 @@ import { skipWithoutRoot } from "./startedForEachTest";
 describe("Pound before the API", function () {
     this.timeout(60_000);
     let balancer: PoundBalancer;
-    let node: Certificate;
+    let admin: Certificate, node: Certificate, other: Certificate, strangers: Certificate, server: Certificate;
     before(async function () {
         skipWithoutRoot(this);
         const programs = await balancerPrograms();
-        balancer = await PoundBalancer.start(programs);
-        node = balancer.certificates.sign("node", "ca", "/O=system:nodes/CN=system:node:w1", "clientAuth");
+        balancer = await PoundBalancer.start(programs, (certificates) => {
+            const subject = '/O=system:masters/O=a, b "c" = d\\\\e/O=Büro/OU=none/CN=kubernetes-admin';
+            admin = certificates.sign("admin", "ca", subject, "clientAuth");
+            node = certificates.sign("node", "ca", "/O=system:nodes/CN=system:node:w1", "clientAuth");
+            other = certificates.sign("other", "ca", "/O=system:masters/CN=admin", "clientAuth");
+            certificates.authority("stranger", "kubernetes");
+            strangers = certificates.sign("x", "stranger", "/O=system:masters/CN=x", "clientAuth");
+            server = certificates.sign("y", "ca", "/CN=y", "serverAuth");
+        });
     });
     after(() => (balancer as PoundBalancer | undefined)?.stop());
 
@@ -35,8 +42,6 @@ describe("Pound before the API", function () {
     }
 
     it("tells the API server the user and every group of a certificate, as they are written", async () => {
-        const subject = '/O=system:masters/O=a, b "c" = d\\\\e/O=Büro/OU=none/CN=kubernetes-admin';
-        const admin = balancer.certificates.sign("admin", "ca", subject, "clientAuth");
         const seen = await balancer.ask({}, admin);
         assert.equal(seen.user, "kubernetes-admin");
         assert.deepEqual(seen.groups, ["system:masters", 'a, b "c" = d\\e', "Büro"]);
@@ -84,7 +89,7 @@ describe("Pound before the API", function () {
     });
 
     it("takes nobody's certificate from a header, however it is written", async () => {
-        const text = balancer.certificates.sign("other", "ca", "/O=system:masters/CN=admin", "clientAuth").cert;
+        const text = other.cert;
         const value = text.replaceAll("\n", "");
         const names = ["X-SSL-Certificate:", "x-ssl-certificate :", "X-SSL-Certificate\t:", " X-SSL-Certificate:"];
         const folded = ["X-A: b\r\n X-SSL-Certificate:", "X-A: b\nX-SSL-Certificate:", "X-A: b\rX-SSL-Certificate:"];
@@ -98,9 +103,6 @@ describe("Pound before the API", function () {
     });
 
     it("refuses certificates of another authority, and those that are for servers", async () => {
-        balancer.certificates.authority("stranger", "kubernetes");
-        const strangers = balancer.certificates.sign("x", "stranger", "/O=system:masters/CN=x", "clientAuth");
-        const server = balancer.certificates.sign("y", "ca", "/CN=y", "serverAuth");
         for (const client of [strangers, server]) await assert.rejects(balancer.ask({}, client));
     });
 

@@ -58,8 +58,9 @@ export class PoundBalancer {
             { name: "secure", port: 8443 },
         ];
     });
-    readonly certificates = new UserCertificates(this.folder);
+    private readonly certificates = new UserCertificates(this.folder);
     readonly authority = this.certificates.authority("ca", "kubernetes").cert;
+    private readonly client = this.certificates.sign("first", "ca", "/CN=first", "clientAuth");
     /** Names of API servers that say they are not ready. */
     readonly leaving = new Set<string>();
 
@@ -67,8 +68,13 @@ export class PoundBalancer {
         this.certificates.authority("front-proxy-ca", "front-proxy-ca");
     }
 
-    static async start(programs: BalancerPrograms): Promise<PoundBalancer> {
+    /** @param sign makes the test's certificates. Later, openssl would block this process, and its API servers would fail their checks */
+    static async start(
+        programs: BalancerPrograms,
+        sign: (certificates: UserCertificates) => void,
+    ): Promise<PoundBalancer> {
         const balancer = new PoundBalancer(programs);
+        sign(balancer.certificates);
         balancer.writeFiles();
         await balancer.serve();
         balancer.run("haproxy", "-db", "-f", balancer.at("/etc/haproxy/haproxy.cfg"));
@@ -216,9 +222,8 @@ export class PoundBalancer {
 
     private async answers(): Promise<void> {
         const deadline = Date.now() + START_MS;
-        const client = this.certificates.sign("first", "ca", "/CN=first", "clientAuth");
         for (;;) {
-            const failed = await this.ask({}, client).then(
+            const failed = await this.ask({}, this.client).then(
                 () => undefined,
                 (error: unknown) => String(error),
             );
