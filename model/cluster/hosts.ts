@@ -26,7 +26,7 @@ export const hostSchema = z.strictObject({
         .string()
         .max(253)
         // Such text is the same in JSON, and one word for a host script.
-        .regex(/^[!#-[\]-~]+$/, "must be printable ASCII without spaces, double quotes or backslashes")
+        .regex(/^[\w.:/@=+,-]+$/, "may have only letters, digits and the characters _ . : / @ = + , -")
         .optional()
         .meta({
             description:

@@ -16,5 +16,5 @@ done
 if [ ${#new[@]} -gt 0 ]; then
     sync -d "${new[@]}"
     mv -f "${new[@]}" $directory/
-    sync $directory
+    sync -d $directory
 fi

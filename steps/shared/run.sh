@@ -1,6 +1,6 @@
 # Runs the steps in `script` (steps/remoteCommand.ts) one at a time, and exits; steps/shared/sharedScripts.ts has the format. Each
 # step finds its own complete text in `script`. Nothing runs unless all shared scripts are there.
-mapfile -t quorate_lines < <(printf '%s' "$script")
+mapfile -t quorate_lines < <(printf '%s' "${script-}")
 quorate_steps=()
 for quorate_line in "${quorate_lines[@]}"; do
     case $quorate_line in

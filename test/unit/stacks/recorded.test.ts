@@ -3,7 +3,12 @@ import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { type ClusterConfigInput, parseClusterConfig } from "../../../model/clusterConfig";
 import { withRecordedVersions } from "../../../components/cluster/settings/config";
-import { identityHolder, joiningHosts, refuseUnsafeChanges, stagingNotice } from "../../../components/cluster/settings/recorded";
+import {
+    identityHolder,
+    joiningHosts,
+    refuseUnsafeChanges,
+    stagingNotice,
+} from "../../../components/cluster/settings/recorded";
 import {
     OTHER_HOST_KEY,
     configWith,

@@ -55,7 +55,6 @@ import * as database from "../../../steps/restore/databaseScripts";
 import * as fromOther from "../../../steps/restore/otherClusterScripts";
 import * as restore from "../../../steps/restore/restoreScripts";
 import { renderSnapshotCredentials } from "../../../steps/snapshot/snapshotScripts";
-import { delivery, inlineSteps } from "../../../steps/shared/sharedScripts";
 import * as teardown from "../../../steps/teardown/teardownScripts";
 import { showServicesScript } from "../../../steps/host/showServices";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
@@ -252,8 +251,6 @@ export const SENT: readonly string[] = [
     ]),
     recover.SHOW_ASKED_MEMBERS,
     recover.askMembersScript(["https://10.89.0.15:2379"]),
-    delivery().script,
-    `script=\n${inlineSteps([])}`,
     teardown.SHOW_TRACES,
     teardown.resetScript(["sample", "0f1e"]),
     teardown.STOP_KUBELET,

@@ -6,7 +6,7 @@ import { renderVerify } from "../../../../steps/cluster/verifyScript";
 import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
-const whole = renderVerify(configWith((input) => (input.hosts.at(-1).instanceId = "{vm-2}")));
+const whole = renderVerify(configWith((input) => (input.hosts.at(-1).instanceId = "pve/vm-2")));
 /** The step's functions, and of its questions the one about what is rolled out. */
 const [functions] = whole.body.split("\nwait_for 120 ");
 const step = { ...whole, body: `${functions ?? ""}\ndeployed`, bringsLibrary: true };
@@ -100,8 +100,8 @@ describe("the verification of what is rolled out", () => {
         [true, "w3", "worker that is new", (input) => input.hosts.pop()],
         [true, "w3", "worker that was reinstalled", (input) => (input.hosts.at(-1).hostKey = OTHER_HOST_KEY)],
         [true, "w3", "worker that has a new address", (input) => (input.hosts.at(-1).address = "10.89.0.99")],
-        [true, "w3", "worker that is a new instance", (input) => (input.hosts.at(-1).instanceId = "{vm-1}")],
-        [false, "w3", "worker that is the same instance", (input) => (input.hosts.at(-1).instanceId = "{vm-2}")],
+        [true, "w3", "worker that is a new instance", (input) => (input.hosts.at(-1).instanceId = "pve/vm-1")],
+        [false, "w3", "worker that is the same instance", (input) => (input.hosts.at(-1).instanceId = "pve/vm-2")],
         [true, "w3", "worker that returns", (input) => (input.hosts.at(-1).outOfService = true)],
     ] as const)
         it(`${waits ? "waits" : "does not wait"} for a NotReady ${which}`, () => {
