@@ -3,6 +3,7 @@ import { Cidr } from "./address";
 import { ROLES } from "./cluster/hosts";
 import { SECURITY_PRESETS } from "./cluster/security";
 import { ConfigError, keyPath } from "./configError";
+import { hostLayoutSchema } from "./hostLayout";
 import { isNode } from "./hosts";
 import { releaseSchema } from "./release";
 import { storedResourceCheck } from "./resourceChecks";
@@ -50,6 +51,8 @@ const host = z.object({
     pool: storedName.optional(),
     /** True for hosts that carry the ingress proxy and stand in the balancers' ingress backends. */
     ingress: z.boolean(),
+    /** Only for hosts that another installer has set up; read it with `layoutOf`. */
+    layout: hostLayoutSchema.optional(),
 });
 
 const server = z.object({ name: storedName, address: storedAddress, port: storedPort });
@@ -88,6 +91,8 @@ const member = z.object({ name: storedName, host: storedName, clientUrl: memberU
 const schema = z.object({
     schemaVersion: z.literal(INVENTORY_SCHEMA_VERSION).default(INVENTORY_SCHEMA_VERSION),
     clusterName: storedName,
+    /** The tool that created the cluster and owns its hosts' configuration; missing if that is quorate. */
+    installer: z.enum(["kubeadm", "kubespray"]).optional(),
     /** As declared: hosts run other ones until `quorate upgrade` has activated them. */
     versions: z.object({ kubernetes: version, etcd: version, containerd: version }),
     /** The whole declared release; missing until a `pulumi up` has recorded on each host which one it runs. */
@@ -129,6 +134,8 @@ const schema = z.object({
         mode: z.enum(["host-gw", "vxlan", "none"]),
         /** False if the cluster was created without kube-proxy. */
         kubeProxy: z.boolean().optional(),
+        /** The cluster DNS Service in kube-system; missing for `kube-dns` at the Service network's tenth address. */
+        dnsService: z.object({ name: storedName, address: storedAddress }).optional(),
     }),
     /** Hash of the cluster CA's public key, in kubeadm's notation `sha256:...`; empty after an `up --target` without it. */
     caHash: storedText("a hash as in sha256:...", (text) => /^(sha256:[0-9a-f]+)?$/.test(text)),
