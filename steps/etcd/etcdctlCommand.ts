@@ -1,24 +1,47 @@
+import { layoutOf, type HostLayout } from "../../model/hostLayout";
+import { loadScript } from "../hostScript";
+import { OWN_SERVERS } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 
-/** Where a stacked member made by kubeadm always listens, with the certificates kubeadm makes for probes. */
+/** Where a member always listens, whether quorate, kubeadm or Kubespray has set it up. */
 export const LOCAL_ENDPOINT = "https://127.0.0.1:2379";
-const PKI = "/etc/kubernetes/pki/etcd";
 /** After which etcdctl gives up, unless it is told otherwise. */
 export const COMMAND_SECONDS = 3;
 
-/** The command line that asks members, the host's own when left out, and gives up after so many seconds. */
+/** The function `find_etcd_tool`; needs `OWN_SERVERS`. */
+export const FIND_ETCD_TOOL = loadScript(__dirname, "findTool.sh");
+
+/** A host with an etcd member. It has a layout if another installer has set it up. */
+export interface EtcdHost {
+    readonly name: string;
+    readonly layout?: HostLayout | undefined;
+}
+
+/** The lines that must precede {@link etcdctl} in a script. Empty for quorate's own hosts, which have the binary. */
+export function findEtcdctl({ layout }: EtcdHost): string {
+    return layout === undefined ? "" : `${OWN_SERVERS}${FIND_ETCD_TOOL}find_etcd_tool etcdctl || exit\n`;
+}
+
+/** The command line on a host that queries members, the host's own when left out, and gives up after so many seconds. */
 export function etcdctl(
+    host: EtcdHost,
     command: string,
     endpoints: readonly string[] = [LOCAL_ENDPOINT],
     seconds = COMMAND_SECONDS,
 ): string {
+    const { etcdCaFile, etcdCertFile, etcdKeyFile } = layoutOf(host);
     const flags = [
         `--endpoints=${shellQuote(endpoints.join(","))}`,
-        `--cacert=${PKI}/ca.crt`,
-        `--cert=${PKI}/healthcheck-client.crt`,
-        `--key=${PKI}/healthcheck-client.key`,
+        `--cacert=${shellQuote(etcdCaFile)}`,
+        `--cert=${shellQuote(etcdCertFile)}`,
+        `--key=${shellQuote(etcdKeyFile)}`,
         "--dial-timeout=2s",
         `--command-timeout=${seconds}s`,
     ];
     return `etcdctl ${flags.join(" ")} ${command}`;
+}
+
+/** The same as a complete script, which finds the binary first. */
+export function etcdctlScript(...call: Parameters<typeof etcdctl>): string {
+    return findEtcdctl(call[0]) + etcdctl(...call);
 }

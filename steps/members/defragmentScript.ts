@@ -18,6 +18,6 @@ export function defragmentScript(node: string): string {
         restart_seconds: 45,
         stall_seconds: 600,
     };
-    const defragment = `defragment() { exec ${etcdctl("defrag", undefined, DEFRAGMENT_DEADLINE.wholeSeconds)}; }`;
+    const defragment = `defragment() { exec ${etcdctl({ name: node }, "defrag", undefined, DEFRAGMENT_DEADLINE.wholeSeconds)}; }`;
     return maintenanceScript("etcd-defragment", settings, defragment, loadScript(__dirname, "defragment.sh"));
 }

@@ -145,7 +145,7 @@ export function read<T extends z.ZodType>(schema: T, text: string, what: string)
         return schema.parse(JSON.parse(quoted));
     } catch {
         throw new Error(
-            `etcdctl ${what} answered ${JSON.stringify(text.slice(0, 200))}; expected its JSON output of etcd 3.6`,
+            `etcdctl ${what} answered ${JSON.stringify(text.slice(0, 200))}; expected its JSON output of etcd 3.5 or later`,
         );
     }
 }

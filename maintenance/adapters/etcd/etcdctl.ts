@@ -10,7 +10,7 @@ import {
     type EtcdMember,
     type EtcdStatus,
 } from "./etcdOutput";
-import { COMMAND_SECONDS, etcdctl, LOCAL_ENDPOINT } from "../../../steps/etcd/etcdctlCommand";
+import { COMMAND_SECONDS, etcdctl, etcdctlScript, findEtcdctl, LOCAL_ENDPOINT } from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";
 import { systemClock, type Clock } from "../../base/clock";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
@@ -47,16 +47,19 @@ export interface MoveLeaderOptions {
     readonly writers: readonly RemoteHost[];
 }
 
+const LIST = "member list -w json";
+
 /** etcdctl bounds itself; this bounds a host that hangs. */
 const EXEC_TIMEOUT = Duration.seconds(COMMAND_SECONDS + 3);
 
-/** etcdctl on the hosts, over SSH, with the health check's client certificate. */
+/** etcdctl on the hosts, over SSH, with the client certificate of each host's layout. */
 export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
     const ask = (on: RemoteHost, command: string) =>
-        execOk(remote, on, etcdctl(command), { timeout: EXEC_TIMEOUT, what: `etcdctl ${command}` });
+        execOk(remote, on, etcdctlScript(on, command), { timeout: EXEC_TIMEOUT, what: `etcdctl ${command}` });
     return {
-        members: async (on, { consistent }) =>
-            parseMemberList(await ask(on, `member list -w json --consistency=${consistent ? "l" : "s"}`)),
+        async members(on, { consistent }) {
+            return parseMemberList((consistent ? undefined : await listLocally(remote, on)) ?? (await ask(on, LIST)));
+        },
         status: async (on) => parseEndpointStatus(await ask(on, "endpoint status -w json")),
         alarms: async (on) => parseAlarms(await ask(on, "alarm list -w json")),
         disarm: async (on) => {
@@ -65,8 +68,8 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
         health: async (on) => parseEndpointHealth(await askHealth(remote, on, [LOCAL_ENDPOINT])),
         healthAt: async (on, clientUrls) => parseHealthByEndpoint(await askHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
-            const command = etcdctl(`move-leader ${shellQuote(to)}`, clientUrls);
-            await whileWritersPause(remote, clock, { on, command, timeout: EXEC_TIMEOUT, writers });
+            const command = etcdctl(on, `move-leader ${shellQuote(to)}`, clientUrls);
+            await whileWritersPause(remote, clock, { on, setup: findEtcdctl(on), command, timeout: EXEC_TIMEOUT, writers });
         },
         removeMember: (on, id) => removeMember(remote, on, id),
         addLearner: async (on, { name, peerUrl }) => {
@@ -78,15 +81,24 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
     };
 }
 
+/** Undefined with etcdctl 3.5, which can list members only through consensus. */
+async function listLocally(remote: Remote, on: RemoteHost): Promise<string | undefined> {
+    const script = etcdctlScript(on, `${LIST} --consistency=s`);
+    const { code, stdout, stderr } = await remote.exec(on, script, { timeout: EXEC_TIMEOUT });
+    if (code === 0) return stdout;
+    if (stderr.includes("unknown flag")) return undefined;
+    throw new RemoteError(on.name, `etcdctl member list failed with exit status ${code}`, code, tail(stderr));
+}
+
 /** An unhealthy member makes etcdctl exit with 1 and still print its answer. */
 async function askHealth(remote: Remote, on: RemoteHost, clientUrls: readonly string[]): Promise<string> {
-    const result = await remote.exec(on, etcdctl("endpoint health -w json", clientUrls), { timeout: EXEC_TIMEOUT });
+    const result = await remote.exec(on, etcdctlScript(on, "endpoint health -w json", clientUrls), { timeout: EXEC_TIMEOUT });
     if (result.stdout.startsWith("[")) return result.stdout;
     throw new RemoteError(on.name, "etcdctl endpoint health has no answer", result.code, tail(result.stderr));
 }
 
 async function removeMember(remote: Remote, on: RemoteHost, id: string): Promise<void> {
-    const result = await remote.exec(on, etcdctl(`member remove ${shellQuote(id)}`), { timeout: EXEC_TIMEOUT });
+    const result = await remote.exec(on, etcdctlScript(on, `member remove ${shellQuote(id)}`), { timeout: EXEC_TIMEOUT });
     if (result.code === 0 || /member not found/i.test(result.stderr)) return;
     throw new RemoteError(on.name, `etcdctl member remove ${id} failed`, result.code, tail(result.stderr));
 }

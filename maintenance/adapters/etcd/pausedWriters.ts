@@ -28,6 +28,8 @@ interface Found {
 export interface Transfer {
     /** Where its command runs. */
     readonly on: RemoteHost;
+    /** Shell that precedes the command. */
+    readonly setup: string;
     readonly command: string;
     /** How long the command may take once it has started. */
     readonly timeout: Duration;
@@ -43,9 +45,9 @@ export interface Transfer {
  * The host does not start the transfer once the pause is over. Retries schedule both ahead, so that slow SSH does not use up the pause.
  */
 export async function whileWritersPause(remote: Remote, clock: Clock, transfer: Transfer): Promise<void> {
-    const { on, command, timeout } = transfer;
+    const { on, setup, command, timeout } = transfer;
     const run = (script: string, lead = 0) =>
-        execOk(remote, on, script, { timeout: timeout.plus(Duration.milliseconds(lead)), what: "etcdctl move-leader" });
+        execOk(remote, on, setup + script, { timeout: timeout.plus(Duration.milliseconds(lead)), what: "etcdctl move-leader" });
     // A slow host must not delay the API servers that are already paused.
     const hosts = [on, ...transfer.writers.filter(({ name }) => name !== on.name)];
     const found = await Promise.all(hosts.map((host) => find(remote, clock, host)));

@@ -7,7 +7,7 @@ import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
 import { parseFill, parseFirstValue, parseHash } from "./etcdUpkeepOutput";
-import { etcdctl } from "../../../steps/etcd/etcdctlCommand";
+import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { openEtcd } from "./etcdctl";
 import { leaseTime } from "./leaseTime";
 
@@ -26,10 +26,10 @@ const LEASE = "/registry/leases/kube-system/kube-controller-manager";
 
 /** etcd's members, each asked on its own host, over SSH. */
 export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): EtcdUpkeep {
-    const exec = (host: string, command: string, time = SHORT) =>
-        remote.exec(inventoryHost(inventory, host), etcdctl(command, undefined, time.wholeSeconds), {
-            timeout: time.plus(MARGIN),
-        });
+    const exec = (host: string, command: string, time = SHORT) => {
+        const on = inventoryHost(inventory, host);
+        return remote.exec(on, etcdctlScript(on, command, undefined, time.wholeSeconds), { timeout: time.plus(MARGIN) });
+    };
     const ask = async (host: string, command: string) => succeeded(host, command, await exec(host, command));
     /** The lease as it was at a revision, 0 for now; undefined when it is not there, or forgotten. */
     const leaseAt = async (host: string, revision: number): Promise<Renewal | undefined> => {

@@ -63,6 +63,8 @@ import * as address from "../../../steps/virtualAddress/addressScripts";
 import { renderWorkerJoin } from "../../../steps/workers/joinScript";
 import { renderJoinToken, renderWithdrawTokens } from "../../../steps/workers/joinTokenScripts";
 import { populatedPools } from "../../../steps/workers/pools";
+import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
+import { kubeadmInventory } from "../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../fakes/sampleCluster";
 import { configWith, withExternalEtcd } from "../model/sampleConfig";
 import { snapshotStep } from "./snapshot/program";
@@ -151,6 +153,7 @@ const moving = {
 const [sampleMember] = sampleInventory().etcd.members;
 assert.ok(sampleMember);
 
+const kubeadm = kubeadmInventory();
 const controlPlane = sampleInventory().hosts.find(({ name }) => name === "cp1")!;
 const to = declaredRelease(configWith());
 const change = { runId: "1", from: { ...to, kubernetes: "1.35.4" }, to, restarts: release.SERVICES };
@@ -185,6 +188,7 @@ export const SENT: readonly string[] = [
         balancer.keepForBalancerScript(certificate, "-----BEGIN CERTIFICATE-----"),
     ]),
     balancer.installBalancerScript(sampleInventory().endpoint),
+    etcdctlScript(kubeadm.hosts[0]!, "alarm list"),
     SHOW_DISK,
     SHOW_FILL,
     defragmentScript("cp1"),

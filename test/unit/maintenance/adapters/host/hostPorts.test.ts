@@ -27,8 +27,16 @@ describe("etcd over SSH", () => {
             hosts.asked[0]?.command,
             "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt " +
                 "--cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key " +
-                "--dial-timeout=2s --command-timeout=3s member list -w json --consistency=l",
+                "--dial-timeout=2s --command-timeout=3s member list -w json",
         );
+    });
+
+    it("lists members with etcdctl 3.5, which has no flag for the consistency", async () => {
+        const hosts = remote({
+            "--consistency": { code: 1, stderr: "Error: unknown flag: --consistency" },
+            "member list": { stdout: `{"members":[{"ID":10,"name":"cp1"}]}` },
+        });
+        assert.equal((await openEtcd(hosts).members(cp1, { consistent: false }))[0]?.id, "a");
     });
 
     it("reads the health that comes with exit status 1", async () => {
