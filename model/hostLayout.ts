@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { storedPort, storedText } from "./storedValues";
+import { storedEtcdUrl, storedPort, storedText } from "./storedValues";
 
 // These values are read from hosts that others have set up, and reach commands that root runs.
 const path = storedText("an absolute path of letters, digits and ._@+-", (text) => /^(\/[\w@+][\w.@+-]*)+$/.test(text));
@@ -15,6 +15,8 @@ export const hostLayoutSchema = z.strictObject({
     encryptionFile: path.optional(),
     /** The unit of an etcd member that another installer runs with systemd instead of as a static pod. */
     etcdUnit: unit.optional(),
+    /** Where clients on this host reach its member. The external etcd of kubeadm's guide does not listen on loopback. */
+    etcdEndpoint: storedEtcdUrl.default("https://127.0.0.1:2379"),
     etcdDataDirectory: path.default("/var/lib/etcd"),
     etcdCaFile: path.default("/etc/kubernetes/pki/etcd/ca.crt"),
     /** The client certificate for `etcdctl`. */

@@ -232,6 +232,11 @@ export function initialCluster({ etcd }: Pick<ClusterInventory, "etcd">): string
     return etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
 }
 
+/** The name of the cluster DNS Service in kube-system. */
+export function dnsServiceName({ network }: Pick<ClusterInventory, "network">): string {
+    return network.dnsService?.name ?? "kube-dns";
+}
+
 /** Whether a host has an API server. */
 export function hasApiServer({ hosts }: Pick<ClusterInventory, "hosts">, name: string): boolean {
     return hosts.some((host) => host.name === name && host.role === "control-plane");

@@ -28,6 +28,12 @@ export const storedName = matching("a name", /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])
 export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);
+/** With an IPv4 address or a DNS name, and a port. */
+export const storedEtcdUrl = storedText("a URL of etcd", (text) => {
+    const [, host = "", port] = /^https:\/\/([\w.-]+):(\d{1,5})$/.exec(text) ?? [];
+    const hostSchema = /^[\d.]*$/.test(host) ? storedAddress : storedDomain;
+    return hostSchema.safeParse(host).success && storedPort.safeParse(Number(port)).success;
+});
 /** A DNS name, or an IPv4 or IPv6 address. */
 export const storedMachine = matching("the name or address of a host", /^[\w:][\w.:-]*$/);
 /** Includes directory accounts such as `CORP\ann`. It goes to the SSH client, never to a shell. */

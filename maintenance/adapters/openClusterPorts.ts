@@ -1,4 +1,5 @@
 import { inventoryHosts, type ClusterInventory } from "../../model/inventory";
+import { layoutOf } from "../../model/hostLayout";
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
@@ -28,9 +29,6 @@ export interface OpenClusterPortsOptions extends ClusterPortsOptions {
     /** Told what makes a step less than seamless without being an error. */
     readonly warn?: (line: string) => void;
 }
-
-/** Where an API server made by kubeadm listens. */
-const API_PORT = 6443;
 
 /** The real thing: SSH to the hosts, and the Kubernetes API at whichever server answers. */
 export function openClusterPorts(
@@ -72,5 +70,5 @@ export function openClusterPorts(
 export function apiServers({ server, forwards }: ClusterAccess, inventory: ClusterInventory): string[] {
     if (forwards !== undefined) return [...forwards];
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    return [server, ...controlPlanes.map(({ address }) => `https://${address}:${API_PORT}`)];
+    return [server, ...controlPlanes.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`)];
 }

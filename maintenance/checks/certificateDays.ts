@@ -60,8 +60,10 @@ function unread({ facts }: Observation, host: string): Finding[] {
 }
 
 function soonEnding(observation: Observation, host: string): Finding[] {
+    // On a stock kubeadm node, kubelet's self-signed certificate expires after a year, and no client verifies it.
+    const isUnverified = (path: string) => observation.inventory.installer !== undefined && path.endsWith("/kubelet.crt");
     return certificatesOf(observation, host)
-        .filter(({ daysLeft }) => daysLeft < WARN_DAYS)
+        .filter(({ path, daysLeft }) => daysLeft < WARN_DAYS && !isUnverified(path))
         .map(({ path, daysLeft, notAfter }) => {
             const expired = notAfter.getTime() <= observation.facts.observedAt.getTime();
             const day = notAfter.toISOString().slice(0, 10);

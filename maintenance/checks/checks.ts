@@ -41,6 +41,7 @@ import {
 } from "./takeOut/evictions";
 import { degradedData, knownFaults, waitsCanEnd } from "./takeOut/faults";
 import { ingressProof, oneIngress } from "./takeOut/ingress";
+import { otherRebooters, toleratedRebooters } from "./takeOut/rebooters";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
 import { singlePods } from "./takeOut/singlePods";
 import { unawaitedPods } from "./takeOut/unawaitedPods";
@@ -102,7 +103,7 @@ export const HEALTH: readonly Check<SharedFacts>[] = [
 ];
 
 /** What must hold each time before hosts go, also for one that is on its way out already. */
-export const GATE: readonly Check<SharedFacts>[] = [...HEALTH, cordons, oneIngress];
+export const GATE: readonly Check<SharedFacts>[] = [...HEALTH, cordons, otherRebooters, oneIngress];
 
 /** What pods need to move at all. */
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
@@ -127,6 +128,7 @@ export const TOGETHER: readonly Check<TakeOutFacts>[] = [oneIngress, oneStateful
 
 /** What the run does all the same, and somebody should know before. */
 export const WARNINGS: readonly Check<TakeOutFacts>[] = [
+    toleratedRebooters,
     knownFaults,
     evictionsAfterCordon,
     boundPods,

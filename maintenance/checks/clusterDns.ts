@@ -1,3 +1,4 @@
+import { dnsServiceName } from "../../model/inventory";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { problem, type Check } from "./check";
@@ -7,7 +8,7 @@ export const clusterDns: Check<Observation> = {
     name: "cluster-dns",
     title: "the cluster's DNS resolves names",
 
-    findings({ facts }) {
+    findings({ inventory, facts }) {
         const failures = Object.values(facts.dnsFailures).flatMap((answer) => valueOf(answer) ?? []);
         // Without the API, CoreDNS is not the cause; one control plane that cannot reach it is not the cluster.
         if (!facts.kubernetes.answered || failures.length === 0 || failures.includes("")) return [];
@@ -15,7 +16,7 @@ export const clusterDns: Check<Observation> = {
             problem({
                 subject: "DNS",
                 found: `no control plane can resolve a Service's name: ${failures[0]}`,
-                expected: "a reply from the Service kube-system/kube-dns",
+                expected: `a reply from the Service kube-system/${dnsServiceName(inventory)}`,
                 next: "find the cause with `quorate doctor`",
             }),
         ];

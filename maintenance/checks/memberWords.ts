@@ -1,5 +1,5 @@
-import { ETCD_UNIT } from "../../steps/etcd/etcdUnit";
-import type { EtcdTopology } from "../../steps/members/memberProcess";
+import { type ClusterInventory, inventoryMembers } from "../../model/inventory";
+import { memberUnit } from "../../steps/host/hostUnits";
 import { isHealthyVoter, isCorrupt, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
 
 /** How to replace a host's member. `quorate etcd replace` needs all other members healthy, and a quorum of them. */
@@ -19,16 +19,22 @@ export function corruptMemberAdvice(host: string, view: EtcdView): string {
     return unknown ? `run \`quorate etcd remove ${unknown.id}\`` : replaceMember(host, view.members, " --even-healthy");
 }
 
+type Members = Pick<ClusterInventory, "hosts" | "etcd">;
+
+const unitOf = (inventory: Members) => memberUnit(inventory, inventoryMembers(inventory)[0] ?? {});
+
 /** How a person reads what a member has to say: `read ...`. */
-export function readMemberLog({ etcd }: EtcdTopology): string {
-    return etcd.topology === "external"
-        ? `read \`journalctl -u ${ETCD_UNIT}\` on the host`
+export function readMemberLog(inventory: Members): string {
+    const unit = unitOf(inventory);
+    return unit !== undefined
+        ? `read \`journalctl -u ${unit}\` on the host`
         : "read the log of the etcd static pod in /var/log/pods on the host";
 }
 
 /** How a person has members run again that are down: `start ...`. */
-export function startMembers({ etcd }: EtcdTopology): string {
-    return etcd.topology === "external"
-        ? `start ${ETCD_UNIT} on the etcd hosts`
+export function startMembers(inventory: Members): string {
+    const unit = unitOf(inventory);
+    return unit !== undefined
+        ? `start ${unit} on the etcd hosts`
         : "start the etcd static pods on the control planes";
 }

@@ -5,6 +5,7 @@ import { problem, stays, type Check, type Finding, type Going } from "./check";
 import { groupedOnce } from "./groupedOnce";
 import { lastResult } from "./lastResult";
 
+const READ_LOG = "read `journalctl -u kubelet` on the host";
 const nodesByName = groupedOnce(({ name }: NodeFacts) => name);
 
 /**
@@ -26,7 +27,7 @@ export const goingNodes: Check<TakeOutFacts> = {
     findings(view) {
         const named = nodesByName(view.nodes);
         return view.going.flatMap((host) =>
-            (named.get(host) ?? []).flatMap((node) => notReady(node, view.bootIds[host])),
+            (named.get(host) ?? []).flatMap((node) => notReady(node, view.nodes, view.bootIds[host])),
         );
     },
 };
@@ -58,7 +59,7 @@ const unfitNodes = lastResult(
         inventoryNodes({ hosts }).flatMap(({ name }) => {
             const node = nodesByName(live).get(name)?.[0];
             if (node === undefined) return [{ finding: missing(name), cordoned: false }];
-            return notReady(node, bootIds[name]).map((finding) => ({ finding, cordoned: node.cordoned }));
+            return notReady(node, live, bootIds[name]).map((finding) => ({ finding, cordoned: node.cordoned }));
         }),
 );
 
@@ -72,16 +73,22 @@ function missing(name: string): Finding {
 }
 
 /** A host that crashes and is up again within 40 s shows its Ready of before the boot until its kubelet reports (TRAPS 42). */
-function notReady({ name, ready, notReadyReason, bootId = "" }: NodeFacts, ownBootId = bootId): Finding[] {
-    if (ready && (bootId === "" || bootId === ownBootId)) return [];
-    return [
-        problem({
-            subject: name,
-            found: ready
-                ? "its kubelet has not reported since the host's boot"
-                : `the node is not Ready (${notReadyReason})`,
-            expected: "Ready",
-            next: "read `journalctl -u kubelet` on the host",
-        }),
-    ];
+function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: string | undefined): Finding[] {
+    if (node.ready) return otherBoot(node, live, hostBootId);
+    const found = `the node is not Ready (${node.notReadyReason})`;
+    return [problem({ subject: node.name, found, expected: "Ready", next: READ_LOG })];
+}
+
+/** The machine that SSH reaches is not in the boot that the node reports: it has just booted, or it is another machine. */
+export function otherBoot(
+    { name, bootId = "" }: NodeFacts,
+    live: readonly NodeFacts[],
+    hostBootId = bootId,
+): Finding[] {
+    if (bootId === "" || bootId === hostBootId) return [];
+    const reached = live.find((node) => node.bootId === hostBootId);
+    const [found, next] = reached
+        ? [`SSH reached the node ${reached.name} instead`, `correct the SSH destination of ${name}`]
+        : ["its kubelet has not reported since the host's boot", `${READ_LOG}, and check that SSH reaches the right host`];
+    return [problem({ subject: name, found, expected: "Ready, with the host's boot ID", next })];
 }

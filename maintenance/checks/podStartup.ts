@@ -1,6 +1,8 @@
 import { Cidr } from "../../model/address";
 import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
+import { layoutOf } from "../../model/hostLayout";
+import type { ClusterInventory } from "../../model/inventory";
 import { cutTo } from "../base/textWidth";
 import { valueOf } from "../facts/answer";
 import type { ClusterFacts, Observation } from "../facts/clusterFacts";
@@ -17,9 +19,9 @@ export const podStartup: Check<Observation> = {
     name: "pod-startup",
     title: "pods can start on every node",
 
-    findings({ facts }) {
+    findings({ inventory, facts }) {
         const broken = brokenNetworks(facts);
-        const stuck = stuckPods(facts).filter(({ subject }) => !broken.some((other) => other.subject === subject));
+        const stuck = stuckPods(inventory, facts).filter(({ subject }) => !broken.some((other) => other.subject === subject));
         return [...broken, ...stuck];
     },
 };
@@ -42,7 +44,7 @@ function brokenNetworks({ podBridges, kubernetes }: ClusterFacts): Finding[] {
     });
 }
 
-function stuckPods({ sandboxFailures, kubernetes, observedAt }: ClusterFacts): Finding[] {
+function stuckPods({ hosts }: ClusterInventory, { sandboxFailures, kubernetes, observedAt }: ClusterFacts): Finding[] {
     if (!sandboxFailures.answered) {
         const found = `cannot check whether pods start (${sandboxFailures.why})`;
         const next = "check that the kubeconfig may list pods and events";
@@ -57,11 +59,12 @@ function stuckPods({ sandboxFailures, kubernetes, observedAt }: ClusterFacts): F
         if (first === undefined) return [];
         const pods = others.length === 0 ? `${first.pod} is` : `${first.pod} and ${others.length} more are`;
         const reason = cutTo(first.message.replace(/\s+/g, " "), MESSAGE_COLUMNS);
+        const { runtimeUnit } = layoutOf(hosts.find(({ name }) => name === node) ?? {});
         return problem({
             subject: node,
             found: `pods cannot start: ${pods} stuck in ContainerCreating (${reason})`,
             expected: `a pod sandbox within ${STUCK_AFTER}`,
-            next: "check the node's CNI plugin, and read `journalctl -u containerd` on the host",
+            next: `check the node's CNI plugin, and read \`journalctl -u ${runtimeUnit}\` on the host`,
         });
     });
 }

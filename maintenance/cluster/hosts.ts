@@ -37,11 +37,16 @@ export interface PackageState {
 
 /** What hosts tell of themselves. */
 export interface HostReadings {
-    /** @throws UnreachableError while the host does not answer */
+    /**
+     * @throws UnreachableError while the host does not answer
+     * @throws RemoteError for a host that is not a node, if the machine that SSH reaches does not have its address
+     */
     bootId(host: string): Promise<string>;
     /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;
+    /** What another installer's host lacks for a safe reboot, such as a kubelet that starts at boot; each with its fix. */
+    rebootObstacles(host: string): Promise<readonly string[]>;
     /** The step of `pulumi up` that is at work on the host now; empty when none is. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */

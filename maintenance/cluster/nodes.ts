@@ -53,6 +53,13 @@ export interface OwnDaemonSet {
     readonly generation: number;
 }
 
+/** Another tool that drains and reboots nodes: kured's DaemonSet, or a Plan of system-upgrade-controller. */
+export interface Rebooter {
+    readonly kind: "kured" | "system-upgrade-controller";
+    readonly namespace: string;
+    readonly name: string;
+}
+
 /** What the API tells of nodes. */
 export interface NodeReadings {
     /** @param options whether the requests of all pods are asked for as well, which costs by far the most; they are when it is left out */
@@ -64,6 +71,8 @@ export interface NodeReadings {
      * @param claims `namespace/name`
      */
     volumesAttached(name: string, claims: readonly string[]): Promise<readonly string[]>;
+    /** The other tools that may reboot a node now. */
+    rebooters(): Promise<readonly Rebooter[]>;
     /** What runs on the node by itself now. */
     ownWork(name: string): Promise<OwnWork>;
     /**

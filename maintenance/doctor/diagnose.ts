@@ -10,7 +10,7 @@ import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
 import { nodeShutdownCause } from "./nodeShutdown";
 import { type PodCause, podCause } from "./podRules";
-import { DNS_SERVICE, dnsCause, podsOf, serviceCause } from "./serviceRules";
+import { dnsCause, dnsSubject, podsOf, serviceCause } from "./serviceRules";
 
 /** What the operator asks about. */
 export interface Focus {
@@ -51,7 +51,7 @@ export async function diagnose(
     const services = await Promise.all(
         cluster.services.map(async (service) => {
             const subject = subjectOf("service", service);
-            if (!isWanted(subject) || (dns && subject === DNS_SERVICE)) return [];
+            if (!isWanted(subject) || (dns && subject === dnsSubject(cluster))) return [];
             const cause = await serviceCause(service, cluster, probes, scope !== undefined);
             return cause && (scope || !isIgnored(service, cause)) ? [{ subject, ...cause, affects: [] }] : [];
         }),
@@ -61,7 +61,7 @@ export async function diagnose(
         ...hosts.filter(({ subject, rule }) => scope?.includes(subject) ?? rule !== OUT_OF_SERVICE.rule),
         ...platform,
         ...pods.filter(isSystem),
-        ...(dns ? [{ subject: DNS_SERVICE, ...dns, affects: [] }] : []),
+        ...(dns ? [{ subject: dnsSubject(cluster), ...dns, affects: [] }] : []),
         ...pods.filter((pod) => !isSystem(pod)),
         ...uncreatedPods(cluster).filter(
             ({ subject }) => !focus || (focus.kind === "service" && isBeside(subject, scope)),
@@ -100,7 +100,7 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
         throw refuse(
             `exists in ${matches.map(({ metadata }) => metadata?.namespace).join(", ")}; choose with --namespace`,
         );
-    if (matches.length === 0 && `service ${namespace ?? "kube-system"}/${name}` !== DNS_SERVICE)
+    if (matches.length === 0 && `service ${namespace ?? "kube-system"}/${name}` !== dnsSubject(cluster))
         throw refuse(
             `does not exist${namespace ? ` in ${namespace}` : ""}; run \`quorate doctor\` to examine everything`,
         );

@@ -12,12 +12,12 @@ import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
 import { connectScript, examineScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
+import { unitsOf } from "../../steps/host/hostUnits";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
-import { unitsOf } from "../facts/topology";
 
 /** What a host has printed, by the keys of steps/doctor/examine.sh. */
 export interface HostState {
@@ -121,7 +121,8 @@ function timeOf({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): nu
 }
 
 async function examineHost(inventory: ClusterInventory, remote: Remote, host: InventoryHost): Promise<HostState> {
-    const script = examineScript(inventory, { isNode: isNode(host), units: unitsOf(inventory, host) });
+    const units = unitsOf(inventory, host);
+    const script = examineScript(inventory, { isNode: isNode(host), units, layout: host.layout });
     const output = await execOk(remote, host, script, { timeout: HOST_TIMEOUT, what: "examining it" });
     const before = Date.now();
     const time = Number(await execOk(remote, host, SHOW_CLOCK, { what: "reading its clock" })) * 1000;

@@ -1,8 +1,10 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { Cidr } from "../../model/address";
 import { UNINITIALIZED_TAINT } from "../../model/cluster/nodeSettings";
+import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
+import { runtimeQuery } from "../../steps/doctor/doctorScripts";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { lacksFlannel } from "../adapters/kubernetes/kubernetes";
 import { isReady } from "../adapters/kubernetes/podView";
@@ -128,6 +130,11 @@ function unresponsive(key: string, unit: string, query: string): Rule {
               };
 }
 
+const runtimeUnresponsive: Rule = (patient) => {
+    const layout = layoutOf(patient.host);
+    return unresponsive("runtime", layout.runtimeUnit, runtimeQuery(layout).join(" "))(patient);
+};
+
 const apiUnreachable: Rule = ({ host, lines, cluster }) => {
     if (lines("api").length === 0 || cluster.apiError !== "") return undefined;
     return {
@@ -247,7 +254,7 @@ const RULES: readonly Rule[] = [
     diskFull,
     hungMount,
     unitDown,
-    unresponsive("runtime", "containerd", "ctr version"),
+    runtimeUnresponsive,
     unresponsive("kubelet", "kubelet", "/healthz"),
     apiUnreachable,
     clockSkew,

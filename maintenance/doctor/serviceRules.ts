@@ -1,4 +1,5 @@
 import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
+import { dnsServiceName } from "../../model/inventory";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
 import { type Cause, IGNORE_ANNOTATION, kubectl, subjectOf } from "./diagnosis";
@@ -110,15 +111,16 @@ function policyCause(service: V1Service, pods: readonly V1Pod[], { networkPolici
 
 /** Why no node resolves a name. Unready CoreDNS pods have diagnoses of their own. Pure. */
 export function dnsCause(cluster: Examination): Cause | undefined {
-    const service = cluster.services.find((each) => subjectOf("service", each) === DNS_SERVICE);
+    const service = cluster.services.find((each) => subjectOf("service", each) === dnsSubject(cluster));
+    const name = `kube-system/${dnsServiceName(cluster.inventory)}`;
     const next = "run `quorate diff`, then `quorate reconcile`";
     if (cluster.apiError !== "") return undefined;
     if (service === undefined) {
-        const evidence = ["the Service kube-system/kube-dns does not exist"];
+        const evidence = [`the Service ${name} does not exist`];
         return { rule: "dns-service-missing", cause: "the DNS Service was deleted", evidence, next };
     }
     if (podsOf(service, cluster.pods).every(({ metadata }) => metadata?.deletionTimestamp)) {
-        const evidence = ["the Service kube-system/kube-dns selects no pod"];
+        const evidence = [`the Service ${name} selects no pod`];
         return { rule: "dns-no-pods", cause: "CoreDNS is not running", evidence, next };
     }
     if (!dnsFailsEverywhere(cluster)) return undefined;
@@ -138,4 +140,6 @@ export function dnsCause(cluster: Examination): Cause | undefined {
 }
 
 /** The subject of {@link dnsCause}. */
-export const DNS_SERVICE = "service kube-system/kube-dns";
+export function dnsSubject({ inventory }: Examination): string {
+    return `service kube-system/${dnsServiceName(inventory)}`;
+}

@@ -7,6 +7,7 @@ import {
     type ClusterInventory,
     type InventoryHost,
 } from "../../model/inventory";
+import { unitsOf } from "../../steps/host/hostUnits";
 import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
 import { balancerOn } from "../adapters/haproxy/loadBalancer";
@@ -15,7 +16,7 @@ import { answered, ask, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
 import type { ObservationPorts } from "./observationPorts";
-import { apiFrontendPort, apiServerPort, unitsOf } from "./topology";
+import { apiFrontendPort, apiServerPort } from "./topology";
 
 export interface GatherOptions {
     /** The longest wait for one answer. */

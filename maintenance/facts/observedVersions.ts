@@ -14,19 +14,23 @@ export interface ObservedVersion {
 /** Versions of all components that could be asked; notation is no difference: `v1.36.3` matches `1.36.3`. */
 export function observedVersions({ inventory, facts }: Observation): ObservedVersion[] {
     const expected = inventory.versions;
+    // Another installer may change any version at any time.
+    const isDeclared = inventory.installer === undefined;
     return inventory.hosts.flatMap(({ name: host }) => {
         const node = valueOf(facts.kubernetes)?.nodes.find(({ name }) => name === host);
+        const [, containerd] = /^containerd:\/\/(.*)/.exec(node?.containerRuntimeVersion ?? "") ?? [];
+        const runtime = isDeclared ? (containerd ?? node?.containerRuntimeVersion) : containerd;
         const found = [
             ["kube-apiserver", expected.kubernetes, valueOf(facts.apiServers.versions[host])],
             ["kubelet", expected.kubernetes, node?.kubeletVersion],
             ["etcd", expected.etcd, valueOf(facts.etcd.status[host])?.version],
-            ["containerd", expected.containerd, node?.containerRuntimeVersion.replace(/^containerd:\/\//, "")],
+            ["containerd", expected.containerd, runtime],
         ] as const;
-        return found.flatMap(([component, declared, version]) =>
-            version === undefined
-                ? []
-                : { host, component, expected: declared, found: version, matches: sameVersion(declared, version) },
-        );
+        return found.flatMap(([component, declared, version]) => {
+            if (version === undefined) return [];
+            const wanted = isDeclared ? declared : version;
+            return { host, component, expected: wanted, found: version, matches: sameVersion(wanted, version) };
+        });
     });
 }
 

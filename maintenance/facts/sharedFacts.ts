@@ -31,6 +31,7 @@ export interface SharedFacts extends Pick<
     | "apiServers"
     | "balancers"
     | "addressOwners"
+    | "rebooters"
     | "baseline"
     | "health"
 > {

@@ -1,30 +1,13 @@
-import { isNode } from "../../model/hosts";
-import { balancerUnits, inventoryMembers, type ClusterInventory, type InventoryHost } from "../../model/inventory";
-import { ETCD_UNIT } from "../../steps/etcd/etcdUnit";
-import { LOCAL_BALANCER_UNIT } from "../../steps/localBalancer/localBalancerUnit";
+import { layoutOf } from "../../model/hostLayout";
+import type { ClusterInventory } from "../../model/inventory";
 
-/** Where kubeadm makes API servers listen. */
-const KUBEADM_PORT = 6443;
-
-/** systemd units that must be active on a host, by what it runs. */
-export function unitsOf(inventory: ClusterInventory, host: InventoryHost): readonly string[] {
-    const runs = (others: readonly InventoryHost[]) => others.some(({ name }) => name === host.name);
-    return [
-        ...balancerUnits(inventory.loadBalancers.find((balancer) => balancer.host === host.name)),
-        ...(inventory.etcd.topology === "external" && runs(inventoryMembers(inventory)) ? [ETCD_UNIT] : []),
-        ...(isNode(host) ? ["containerd", "kubelet"] : []),
-        ...(isNode(host) && inventory.endpoint.localBalancerPort !== undefined ? [LOCAL_BALANCER_UNIT] : []),
-    ];
-}
-
-/** Port of a control plane's own API server: what the balancers dial, or kubeadm's default behind an external one. */
+/** Port of a control plane's own API server: what the balancers dial, or that of its layout behind an external one. */
 export function apiServerPort(inventory: ClusterInventory, controlPlane: string): number {
     const servers = inventory.loadBalancers
         .flatMap(({ backends }) => backends)
         .filter(({ purpose }) => purpose === "api");
-    return (
-        servers.flatMap((backend) => backend.servers).find(({ name }) => name === controlPlane)?.port ?? KUBEADM_PORT
-    );
+    const dialed = servers.flatMap((backend) => backend.servers).find(({ name }) => name === controlPlane);
+    return dialed?.port ?? layoutOf(inventory.hosts.find(({ name }) => name === controlPlane) ?? {}).apiPort;
 }
 
 /** Port of the API frontend on one load balancer. */

@@ -1,4 +1,5 @@
 import { Duration } from "../../model/duration";
+import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import { loadScript } from "../hostScript";
 import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
@@ -24,13 +25,42 @@ export const API_SERVER_START_DEADLINE = Duration.seconds(START_SECONDS).plus(MA
 export const KUBELET_RETURN = "quorate-kubelet-return";
 const KUBELET_RETURN_SECONDS = 600;
 
+/** A control plane. It has a layout if another installer has set it up. */
+export interface ApiServerHost {
+    readonly address: string;
+    readonly layout?: HostLayout | undefined;
+}
+
+const OWN_HOST: ApiServerHost = { address: "127.0.0.1" };
+const READYZ = loadScript(__dirname, "readyz.sh");
+
+/** Another installer's API server may be bound to its address, and refuse anonymous requests. Any authenticated client may read /readyz. */
+function readyzSettings(host: ApiServerHost) {
+    const { address, layout } = host;
+    return {
+        readyz_url: `https://${layout === undefined ? OWN_HOST.address : address}:${layoutOf(host).apiPort}/readyz`,
+        client: layout === undefined ? "" : `${layout.pkiDirectory}/apiserver-kubelet-client`,
+    };
+}
+
+/** The HTTP statuses of /readyz that mean ready. On quorate's own hosts, a refusal of the anonymous request counts too. */
+export function readyStatuses({ layout }: ApiServerHost): readonly string[] {
+    return layout === undefined ? ["200", "401", "403"] : ["200"];
+}
+
+/** Prints the response of the host's API server to /readyz, and its HTTP status as the last line. Fails without a response. */
+export function readyzScript(host: ApiServerHost): string {
+    return maintenanceScript("readyz", readyzSettings(host), READYZ, "readyz 4");
+}
+
 /**
  * Stops kubelet and the API server until the next boot. May be run again after an interruption.
  * @param ingressPods uids of pods that balancers send nothing to any more; they end as well
  * @param isImmediate kills the API server in its shutdown delay, for when all of them stop
  */
-export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false): string {
+export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false, host = OWN_HOST): string {
     const settings = {
+        ...readyzSettings(host),
         start_unit: START_API_SERVER_UNIT,
         kubelet_return: KUBELET_RETURN,
         return_seconds: KUBELET_RETURN_SECONDS,
@@ -44,14 +74,22 @@ export function stopApiServerScript(ingressPods: readonly string[], isImmediate 
         RETRY,
         OWN_SERVERS,
         END_SERVERS,
+        READYZ,
         loadScript(__dirname, "stopApiServer.sh"),
     );
 }
 
 /** Takes that back. May be run again after an interruption. */
-export const START_API_SERVER = maintenanceScript(
-    "start-api-server",
-    { stop_unit: STOP_API_SERVER_UNIT, kubelet_return: KUBELET_RETURN, seconds: START_SECONDS },
-    RETRY,
-    loadScript(__dirname, "startApiServer.sh"),
-);
+export function startApiServerScript(host: ApiServerHost): string {
+    const settings = {
+        ...readyzSettings(host),
+        ready_statuses: readyStatuses(host).join(" "),
+        stop_unit: STOP_API_SERVER_UNIT,
+        kubelet_return: KUBELET_RETURN,
+        seconds: START_SECONDS,
+    };
+    return maintenanceScript("start-api-server", settings, RETRY, READYZ, loadScript(__dirname, "startApiServer.sh"));
+}
+
+/** The same for any of quorate's own hosts. */
+export const START_API_SERVER = startApiServerScript(OWN_HOST);

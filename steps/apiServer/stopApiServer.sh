@@ -1,6 +1,6 @@
 # Ends the API server as its kubelet would end it, with SIGTERM and the whole shutdown delay (TRAPS 66), but changes nothing on disk
 # for it: while kubelet is stopped nobody starts the static pod again, and every boot starts both. Kubelet comes back by itself,
-# should nobody reboot the host. Needs endServers.sh.
+# should nobody reboot the host. Needs endServers.sh and readyz.sh.
 timeout 120 systemctl stop "$start_unit.service" 2>/dev/null
 timeout 120 systemctl stop "$kubelet_return.timer" 2>/dev/null
 systemd-run --quiet --collect --unit="$kubelet_return" --on-active="$return_seconds" --timer-property=AccuracySec=1s systemctl start kubelet || exit 1
@@ -16,7 +16,7 @@ for uid in "${ingress_pods[@]}"; do
 done
 
 # Without etcd it answers nobody, and waits for etcd in vain before it ends.
-[[ $(curl --silent --insecure --max-time 5 https://127.0.0.1:6443/readyz) != *"[-]etcd"* ]] || seconds=$orphan_seconds
+[[ $(readyz 5 2>/dev/null) != *"[-]etcd"* ]] || seconds=$orphan_seconds
 
 # The first two while they can still give up their leases.
 own_servers 'kube-scheduler|kube-controller-manager' | xargs -r kill -TERM

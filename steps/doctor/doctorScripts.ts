@@ -1,5 +1,6 @@
 import path from "node:path";
 import { Cidr } from "../../model/address";
+import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { dnsQuestion } from "../cluster/verifyScript";
 import { ACTIVE_FAULT } from "../drill/faultScripts";
@@ -9,9 +10,15 @@ import { dnsAddress } from "../network/coredns";
 
 const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];
 
+interface ExaminedHost {
+    readonly isNode: boolean;
+    readonly units: readonly string[];
+    readonly layout?: HostLayout | undefined;
+}
+
 function dnsSettings({ network }: ClusterInventory) {
     return {
-        dns_address: dnsAddress({ network: { services: Cidr.parse(network.services) } }),
+        dns_address: network.dnsService?.address ?? dnsAddress({ network: { services: Cidr.parse(network.services) } }),
         dns_question: dnsQuestion(`kubernetes.default.svc.${network.domain}`),
     };
 }
@@ -21,14 +28,20 @@ export function dnsScript(inventory: ClusterInventory): string {
     return maintenanceScript("query-dns", dnsSettings(inventory), ...DNS, "resolves || true");
 }
 
+/** The command that checks whether a host's container runtime responds. */
+export function runtimeQuery({ runtimeUnit }: HostLayout): readonly string[] {
+    return [runtimeUnit === "containerd" ? "ctr" : "crictl", "version"];
+}
+
 /** Prints a host's state; see examine.sh. */
 export function examineScript(
     inventory: ClusterInventory,
-    { isNode, units }: { readonly isNode: boolean; readonly units: readonly string[] },
+    { isNode, units, layout = layoutOf({}) }: ExaminedHost,
 ): string {
     const settings = { ...dnsSettings(inventory), is_node: isNode, units };
     const activeFault = `active_fault() { ${ACTIVE_FAULT}; }`;
-    return maintenanceScript("examine", settings, RETRY, ...DNS, activeFault, loadScript(__dirname, "examine.sh"));
+    const paths = { runtime_query: runtimeQuery(layout), etcd_data: layout.etcdDataDirectory };
+    return maintenanceScript("examine", { ...settings, ...paths }, RETRY, ...DNS, activeFault, loadScript(__dirname, "examine.sh"));
 }
 
 /** Prints the seconds since 1970, with a fraction. bash 4 has no EPOCHREALTIME. */

@@ -31,7 +31,7 @@ reaches_api() {
 # The slow queries run concurrently; each line is written whole.
 hung_mounts | say hung-mount &
 if [ "$is_node" = true ]; then
-    failure timeout 4 ctr version | say runtime &
+    ! command -v "${runtime_query[0]}" >/dev/null || failure timeout 4 "${runtime_query[@]}" | say runtime &
     failure curl --fail --silent --show-error --max-time 4 http://127.0.0.1:10248/healthz | say kubelet &
     failure reaches_api | say api &
     failure resolves | say dns &
@@ -49,7 +49,7 @@ for unit in "${units[@]}"; do
     timeout 5 journalctl --unit "$unit" --since -15min --lines 200 --output cat --no-pager --quiet | say "journal $unit"
 done
 timeout 5 journalctl --dmesg --since -15min --lines 200 --output cat --no-pager --quiet | say kernel
-for path in / /var/lib/{kubelet,containerd,etcd}; do
+for path in / /var/lib/{kubelet,containerd,containers} "$etcd_data"; do
     [ ! -d "$path" ] || echo "$path $(timeout 5 df --output=pcent,ipcent "$path" | tail -n 1)" | say disk
 done
 wait

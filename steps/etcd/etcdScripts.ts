@@ -1,6 +1,10 @@
 import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
+import type { EtcdHost } from "./etcdctlCommand";
+
+const DISK = loadScript(__dirname, "disk.sh");
 
 /** For one answer of a member with millions of keys. */
 const SECONDS = 120;
@@ -9,7 +13,9 @@ const SECONDS = 120;
 export const SHOW_FILL = maintenanceScript("etcd-fill", { seconds: SECONDS }, loadScript(__dirname, "fill.sh"));
 
 /** Prints how full and how fast the disk of etcd's data is. */
-export const SHOW_DISK = maintenanceScript("etcd-disk", { data: "/var/lib/etcd" }, loadScript(__dirname, "disk.sh"));
+export function showDiskScript(host: EtcdHost): string {
+    return maintenanceScript("etcd-disk", { data: layoutOf(host).etcdDataDirectory }, DISK);
+}
 
 /** Until that is told: one answer for all keys, and short ones for each kind. */
 export const FILL_DEADLINE = Duration.seconds(SECONDS).times(2);

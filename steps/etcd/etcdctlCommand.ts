@@ -3,8 +3,6 @@ import { loadScript } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 
-/** Where a member always listens, whether quorate, kubeadm or Kubespray has set it up. */
-export const LOCAL_ENDPOINT = "https://127.0.0.1:2379";
 /** After which etcdctl gives up, unless it is told otherwise. */
 export const COMMAND_SECONDS = 3;
 
@@ -26,7 +24,7 @@ export function findEtcdctl({ layout }: EtcdHost): string {
 export function etcdctl(
     host: EtcdHost,
     command: string,
-    endpoints: readonly string[] = [LOCAL_ENDPOINT],
+    endpoints: readonly string[] = [layoutOf(host).etcdEndpoint],
     seconds = COMMAND_SECONDS,
 ): string {
     const { etcdCaFile, etcdCertFile, etcdKeyFile } = layoutOf(host);

@@ -10,4 +10,10 @@ if [ "$(timeout 10 systemctl --version | awk 'NR == 1 { print $2 + 0 }')" -ge 25
     inhibitors=$(timeout 5 systemd-inhibit --list --no-legend --no-pager 2>/dev/null | awk '$NF == "block" && /[ :]shutdown[ :]/ { $1 = $1; print }')
     [ -z "$inhibitors" ] || { echo "inhibited ${inhibitors//$'\n'/; }"; exit 0; }
 fi
+# Another installer's etcd unit may stop after the network, and API servers would then wait on its dead connections.
+if [ -n "$etcd_unit" ]; then
+    systemd-run --quiet --collect --no-block --unit=$unit \
+        sh -c "timeout 30 systemctl stop $etcd_unit; timeout 60 systemctl reboot || timeout 60 systemctl start $etcd_unit"
+    exit
+fi
 systemd-run --quiet --collect --no-block --unit=$unit systemctl reboot

@@ -1,3 +1,5 @@
+import { isNode } from "../../model/hosts";
+import type { InventoryHost } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { HOST_LOCK, maintenanceScript } from "../maintenanceScript";
 import { FINISH_INSTALLATION, PACKAGE_STATE } from "../packages/packageState";
@@ -14,10 +16,30 @@ export const REBOOT_REQUIRED = maintenanceScript(
  * Orders a reboot, once. While a block inhibitor would stop it, prints `inhibited` and the inhibitors instead. Fails on a host that may
  * not boot.
  */
-export const REBOOT = maintenanceScript(
-    "reboot",
-    { finish_installation: FINISH_INSTALLATION },
-    HOST_LOCK,
-    PACKAGE_STATE,
-    loadScript(__dirname, "reboot.sh"),
-);
+export function rebootScript({ layout }: Pick<InventoryHost, "layout">): string {
+    const settings = { finish_installation: FINISH_INSTALLATION, etcd_unit: layout?.etcdUnit ?? "" };
+    return maintenanceScript("reboot", settings, HOST_LOCK, PACKAGE_STATE, loadScript(__dirname, "reboot.sh"));
+}
+
+/**
+ * Prints the boot ID. A node's is compared with the one that its kubelet reports. Any other host must have its address, or the script
+ * fails.
+ */
+export function bootIdScript(host: InventoryHost): string {
+    const show = "cat /proc/sys/kernel/random/boot_id";
+    if (isNode(host)) return show;
+    return maintenanceScript(
+        "boot-id",
+        { address: host.address },
+        'owned=$(ip -o address show to "$address") || exit',
+        '[ -n "$owned" ] || { echo "SSH reached $HOSTNAME, which does not have the address $address; correct the SSH destination" >&2; exit 1; }',
+        show,
+    );
+}
+
+/** Prints why another installer's host cannot be rebooted safely, one reason a line. @param units must start at boot */
+export function rebootObstaclesScript({ role }: InventoryHost, units: readonly string[]): string {
+    // Without the first two, the API server would not be found, and so not be stopped before the reboot.
+    const programs = [...(role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
+    return maintenanceScript("reboot-obstacles", { programs, units }, loadScript(__dirname, "obstacles.sh"));
+}

@@ -1,6 +1,6 @@
 import { answered, type Answer } from "../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterFacts";
-import { unitsOf } from "../../maintenance/facts/topology";
+import { unitsOf } from "../../steps/host/hostUnits";
 import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
 import type { EtcdMember, EtcdStatus } from "../../maintenance/adapters/etcd/etcdOutput";

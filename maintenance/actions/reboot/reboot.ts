@@ -17,6 +17,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
@@ -122,7 +123,10 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             const going = planned.kind === "plan" ? plannedHosts(planned.plan) : [];
             // A host that does not respond here is checked again when its reboot is ordered.
             const { answers } = await askEach(going, (name) => ports.hosts.packageState(name));
-            const objections = Object.entries(answers).flatMap(([name, state]) => bootObjections(name, state));
+            const objections = [
+                ...Object.entries(answers).flatMap(([name, state]) => bootObjections(name, state)),
+                ...(await rebootObstacles(inventory, ports.hosts, going)),
+            ];
             if (objections.length > 0) return { kind: "refused", objections };
             return { ...planned, baseline: facts.baseline };
         },

@@ -10,7 +10,7 @@ import {
     type EtcdMember,
     type EtcdStatus,
 } from "./etcdOutput";
-import { COMMAND_SECONDS, etcdctl, etcdctlScript, findEtcdctl, LOCAL_ENDPOINT } from "../../../steps/etcd/etcdctlCommand";
+import { COMMAND_SECONDS, etcdctl, etcdctlScript, findEtcdctl } from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";
 import { systemClock, type Clock } from "../../base/clock";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
@@ -65,11 +65,17 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
         disarm: async (on) => {
             await ask(on, "alarm disarm");
         },
-        health: async (on) => parseEndpointHealth(await askHealth(remote, on, [LOCAL_ENDPOINT])),
+        health: async (on) => parseEndpointHealth(await askHealth(remote, on)),
         healthAt: async (on, clientUrls) => parseHealthByEndpoint(await askHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
             const command = etcdctl(on, `move-leader ${shellQuote(to)}`, clientUrls);
-            await whileWritersPause(remote, clock, { on, setup: findEtcdctl(on), command, timeout: EXEC_TIMEOUT, writers });
+            await whileWritersPause(remote, clock, {
+                on,
+                setup: findEtcdctl(on),
+                command,
+                timeout: EXEC_TIMEOUT,
+                writers,
+            });
         },
         removeMember: (on, id) => removeMember(remote, on, id),
         addLearner: async (on, { name, peerUrl }) => {
@@ -91,14 +97,18 @@ async function listLocally(remote: Remote, on: RemoteHost): Promise<string | und
 }
 
 /** An unhealthy member makes etcdctl exit with 1 and still print its answer. */
-async function askHealth(remote: Remote, on: RemoteHost, clientUrls: readonly string[]): Promise<string> {
-    const result = await remote.exec(on, etcdctlScript(on, "endpoint health -w json", clientUrls), { timeout: EXEC_TIMEOUT });
+async function askHealth(remote: Remote, on: RemoteHost, clientUrls?: readonly string[]): Promise<string> {
+    const result = await remote.exec(on, etcdctlScript(on, "endpoint health -w json", clientUrls), {
+        timeout: EXEC_TIMEOUT,
+    });
     if (result.stdout.startsWith("[")) return result.stdout;
     throw new RemoteError(on.name, "etcdctl endpoint health has no answer", result.code, tail(result.stderr));
 }
 
 async function removeMember(remote: Remote, on: RemoteHost, id: string): Promise<void> {
-    const result = await remote.exec(on, etcdctlScript(on, `member remove ${shellQuote(id)}`), { timeout: EXEC_TIMEOUT });
+    const result = await remote.exec(on, etcdctlScript(on, `member remove ${shellQuote(id)}`), {
+        timeout: EXEC_TIMEOUT,
+    });
     if (result.code === 0 || /member not found/i.test(result.stderr)) return;
     throw new RemoteError(on.name, `etcdctl member remove ${id} failed`, result.code, tail(result.stderr));
 }

@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { SHOW_DISK } from "../../../steps/etcd/etcdScripts";
+import { showDiskScript } from "../../../steps/etcd/etcdScripts";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 /** The disk that a member's data lies on. */
@@ -24,11 +24,13 @@ const ENOUGH_WRITES = 1000;
 export function openMemberDisks(remote: Remote): MemberDisks {
     return {
         look: async (host) =>
-            parseDisk(await execOk(remote, host, SHOW_DISK, { timeout: TIMEOUT, what: "checking etcd's disk" })),
+            parseDisk(
+                await execOk(remote, host, showDiskScript(host), { timeout: TIMEOUT, what: "checking etcd's disk" }),
+            ),
     };
 }
 
-/** Reads the answer to `SHOW_DISK`. @throws Error for what is none */
+/** Reads the answer to `showDiskScript`. @throws Error for what is none */
 export function parseDisk(text: string): MemberDisk {
     const [room = "", before = "", after = ""] = text.split(/^look$/m);
     const [, free, total] = /^room\s+(\d+)\s+(\d+)$/m.exec(room) ?? [];

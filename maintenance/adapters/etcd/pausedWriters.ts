@@ -47,7 +47,10 @@ export interface Transfer {
 export async function whileWritersPause(remote: Remote, clock: Clock, transfer: Transfer): Promise<void> {
     const { on, setup, command, timeout } = transfer;
     const run = (script: string, lead = 0) =>
-        execOk(remote, on, setup + script, { timeout: timeout.plus(Duration.milliseconds(lead)), what: "etcdctl move-leader" });
+        execOk(remote, on, setup + script, {
+            timeout: timeout.plus(Duration.milliseconds(lead)),
+            what: "etcdctl move-leader",
+        });
     // A slow host must not delay the API servers that are already paused.
     const hosts = [on, ...transfer.writers.filter(({ name }) => name !== on.name)];
     const found = await Promise.all(hosts.map((host) => find(remote, clock, host)));

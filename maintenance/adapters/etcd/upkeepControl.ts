@@ -28,7 +28,9 @@ const LEASE = "/registry/leases/kube-system/kube-controller-manager";
 export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): EtcdUpkeep {
     const exec = (host: string, command: string, time = SHORT) => {
         const on = inventoryHost(inventory, host);
-        return remote.exec(on, etcdctlScript(on, command, undefined, time.wholeSeconds), { timeout: time.plus(MARGIN) });
+        return remote.exec(on, etcdctlScript(on, command, undefined, time.wholeSeconds), {
+            timeout: time.plus(MARGIN),
+        });
     };
     const ask = async (host: string, command: string) => succeeded(host, command, await exec(host, command));
     /** The lease as it was at a revision, 0 for now; undefined when it is not there, or forgotten. */

@@ -3,14 +3,20 @@ import type { ClusterInventory } from "../../../model/inventory";
 import {
     API_SERVER_START_DEADLINE,
     API_SERVER_STOP_DEADLINE,
-    START_API_SERVER,
     START_API_SERVER_UNIT,
+    startApiServerScript,
     STOP_API_SERVER_UNIT,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
+import { unitsOf } from "../../../steps/host/hostUnits";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
-import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
+import {
+    bootIdScript,
+    REBOOT_REQUIRED,
+    rebootObstaclesScript,
+    rebootScript,
+} from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
 import { unservedByBalancer } from "../haproxy/balancerService";
@@ -41,9 +47,8 @@ const STOP: Omit<DetachedStep, "script"> = {
     deadline: API_SERVER_STOP_DEADLINE,
 };
 
-const START: DetachedStep = {
+const START: Omit<DetachedStep, "script"> = {
     unit: START_API_SERVER_UNIT,
-    script: START_API_SERVER,
     what: "starting the API server",
     deadline: API_SERVER_START_DEADLINE,
 };
@@ -60,28 +65,37 @@ export interface HostControlOptions {
 export function openHostControl(remote: Remote, { inventory, route, api }: HostControlOptions): HostControl {
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
+    const at = (name: string) => inventoryHost(inventory, name);
     return {
         bootId: async (host) =>
-            (await run(host, "cat /proc/sys/kernel/random/boot_id", "reading its boot id", BOOT_ID_TIMEOUT)).trim(),
+            (await run(host, bootIdScript(at(host)), "reading its boot id", BOOT_ID_TIMEOUT)).trim(),
         async rebootRequired(host) {
             const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot", PACKAGES)).trim();
             return answer === "unknown" ? undefined : answer === "yes";
         },
         packageState: async (host) =>
             parsePackageState(await run(host, SHOW_PACKAGE_STATE, "checking its packages", PACKAGES)),
+        async rebootObstacles(host) {
+            const script = rebootObstaclesScript(at(host), unitsOf(inventory, at(host)));
+            return (await run(host, script, "checking what starts at boot", PACKAGES)).split("\n").filter(Boolean);
+        },
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();
         },
         hostLock: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
         async stopApiServer(host, { withIngress, report }) {
-            const script = stopApiServerScript(withIngress ? await ingressPods(api, inventory, host) : []);
+            const pods = withIngress ? await ingressPods(api, inventory, host) : [];
+            const script = stopApiServerScript(pods, false, at(host));
             await change(host, { ...STOP, script }, report);
         },
-        startApiServer: async (host, report) => void (await change(host, START, report)),
+        async startApiServer(host, report) {
+            await change(host, { ...START, script: startApiServerScript(at(host)) }, report);
+        },
         async reboot(host) {
             try {
-                const [, inhibitors] = /^inhibited (.*)/.exec(await run(host, REBOOT, "ordering a reboot")) ?? [];
+                const output = await run(host, rebootScript(at(host)), "ordering a reboot");
+                const [, inhibitors] = /^inhibited (.*)/.exec(output) ?? [];
                 if (inhibitors !== undefined) throw new RebootInhibitedError(inhibitors);
                 return true;
             } catch (error) {

@@ -5,10 +5,12 @@ import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { lookForDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import { shellQuote } from "../../../steps/shellQuote";
 import type { PackageState } from "../../cluster/hosts";
 import type { HostReleases } from "../../cluster/releases";
 import type { RestoreClaim } from "../../cluster/restore";
 import { parseAddresses } from "../keepalived/addressOutput";
+import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
 import { parsePackageState } from "./packageOutput";
 import { parseReleases } from "./releaseOutput";
@@ -43,7 +45,11 @@ export function openHostInspection(remote: Remote, inventory: ClusterInventory):
         async hasEtcdData(host) {
             try {
                 const what = "checking etcd's data";
-                return /^data /m.test(await execOk(remote, host, lookForDataScript(inventory), { what }));
+                const { layout } = inventoryHost(inventory, host.name);
+                const script = layout
+                    ? `[ ! -e ${shellQuote(layout.etcdDataDirectory)}/member/snap/db ] || echo data exists`
+                    : lookForDataScript(inventory);
+                return /^data /m.test(await execOk(remote, host, script, { what }));
             } catch (error) {
                 if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
                 throw error;

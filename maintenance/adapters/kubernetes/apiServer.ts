@@ -1,6 +1,9 @@
 import { request } from "node:https";
 import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
+import { ApiError, openApiCaller } from "./apiCaller";
+import { readBody } from "./apiRead";
+import type { ClusterAccess } from "./kubeconfig";
 
 /** One way to an API server. */
 export interface ApiServerPath {
@@ -21,15 +24,40 @@ export interface Readiness {
     readonly certificateNotAfter: Date;
 }
 
-/** Asks API servers whether they are ready, with no credentials. */
+/** Asks API servers whether they are ready. */
 export interface ApiServers {
     /** @throws Error when there is no answer in time */
     readiness(path: ApiServerPath): Promise<Readiness>;
 }
 
-/** @param certificateAuthority the cluster's CA in PEM */
-export function openApiServers(certificateAuthority: string, timeout: Duration): ApiServers {
-    return { readiness: (path) => readiness(path, certificateAuthority, timeout) };
+/** The statuses of a server that refuses anonymous requests. */
+const REFUSALS = [401, 403];
+
+/**
+ * @param certificateAuthority the cluster's CA in PEM
+ * @param access credentials for a server that has the right certificate, and refuses anonymous requests
+ */
+export function openApiServers(certificateAuthority: string, timeout: Duration, access?: ClusterAccess): ApiServers {
+    return {
+        async readiness(path) {
+            const found = await readiness(path, certificateAuthority, timeout);
+            if (access === undefined || !REFUSALS.includes(found.status) || found.certificateProblem) return found;
+            return { ...found, ...(await authenticated(path, access, timeout)) };
+        },
+    };
+}
+
+async function authenticated({ address, port, identity }: ApiServerPath, access: ClusterAccess, timeout: Duration) {
+    // No certificate names a load balancer's own address, but each of kubeadm's has this name.
+    const name = address === identity ? undefined : "kubernetes";
+    const authenticationFor = (server: string) => access.authenticationFor(server, name);
+    const api = openApiCaller({ ...access, authenticationFor }, [`https://${address}:${port}`], timeout);
+    try {
+        return { status: 200, answer: (await readBody(api, { path: "/readyz", accept: "*/*" })).toString() };
+    } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        return { status: error.code, answer: error.reason.split("\n", 1)[0] ?? "" };
+    }
 }
 
 /**

@@ -22,6 +22,7 @@ import {
     requestsOf,
     sum,
 } from "./podView";
+import { readRebooters } from "./rebooters";
 
 /** On a node that a run has cordoned: the run's id (TRAPS 36). */
 export const CORDONED_BY = "quorate.dev/cordoned-by-run";
@@ -110,6 +111,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
         async remove(name) {
             await orUndefined(api.call(CoreV1Api, (core, options) => core.deleteNode({ name }, options)));
         },
+        rebooters: () => readRebooters(api, reads),
         volumesAttached: (name, claims) => attachedVolumes(reads, name, claims),
         ownWork: async (name) => ownWork(reads, await podsOnNodes(reads, [name])),
         absentWork: async (name, before) => absentWork(reads, await podsOnNodes(reads, [name]), before),

@@ -1,6 +1,6 @@
 import { CoreV1Api, NetworkingV1Api, type V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
 import type { Proof, Reachable } from "../../cluster/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
@@ -30,10 +30,10 @@ export async function podNetworkProof(
 ): Promise<Proof> {
     const [targets, resolver] = await Promise.all([
         before ? remainingTargets(api, host, before) : targetsFor(api, host, inventory.outOfService ?? []),
-        before?.dns === false ? undefined : dnsService(api),
+        before?.dns === false ? undefined : dnsService(inventory, api),
     ]);
     if (targets.length === 0 && resolver === undefined) {
-        if (before?.dns !== false) return { passed: false, seen: nothingToAsk(host) };
+        if (before?.dns !== false) return { passed: false, seen: nothingToAsk(inventory, host) };
         const doubt = `neither DNS nor any pod that still runs responded to ${host} before; allow nodes to query CoreDNS`;
         return { passed: true, seen: "nothing to probe", doubt };
     }
@@ -55,7 +55,7 @@ export async function reachable(
 ): Promise<Reachable> {
     const [targets, resolver] = await Promise.all([
         targetsFor(api, host, inventory.outOfService ?? []),
-        dnsService(api),
+        dnsService(inventory, api),
     ]);
     const failed = await probe(remote, inventory, host, targets, resolver);
     return {
@@ -77,10 +77,10 @@ async function probe(
     return (await execOk(remote, inventoryHost(inventory, host), script, options)).trim();
 }
 
-async function dnsService(api: ApiCaller): Promise<string | undefined> {
+async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<string | undefined> {
     const service = await orUndefined(
         api.call(CoreV1Api, (core, options) =>
-            core.readNamespacedService({ namespace: "kube-system", name: "kube-dns" }, options),
+            core.readNamespacedService({ namespace: "kube-system", name: dnsServiceName(inventory) }, options),
         ),
     );
     return service?.spec?.clusterIP;
@@ -102,10 +102,10 @@ async function remainingTargets(api: ApiCaller, host: string, before: Reachable)
     );
 }
 
-function nothingToAsk(host: string): string {
+function nothingToAsk(inventory: ClusterInventory, host: string): string {
     return (
         `nothing to probe: no node other than ${host} has a ready pod on the pod network, and there is no ` +
-        "Service kube-system/kube-dns; start one of them"
+        `Service kube-system/${dnsServiceName(inventory)}; start one of them`
     );
 }
 

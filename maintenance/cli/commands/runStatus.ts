@@ -91,7 +91,7 @@ function openPorts(
         memberDisks: openMemberDisks(remote),
         loadBalancers: openAllBalancers(remote),
         ownBalancer: openOwnBalancer(),
-        apiServers: openApiServers(access.certificateAuthority, timeout),
+        apiServers: openApiServers(access.certificateAuthority, timeout, access),
         kubernetes: openKubernetes(access, timeout, inventory.outOfService),
         snapshots: openSnapshotLooks(remote),
         hosts: openHostInspection(remote, inventory),

@@ -48,7 +48,7 @@ export async function gatherTakeOutFacts(
 ): Promise<TakeOutFacts> {
     const asked = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners] = await Promise.all([
+    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
         askEach(asked, (name) => ports.hosts.bootId(name)),
         askEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
         askEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
@@ -57,6 +57,7 @@ export async function gatherTakeOutFacts(
         ports.etcd.view().catch(errorLine),
         ports.balancers.observe(),
         ports.virtualAddress.owners(),
+        readRebooters(inventory, ports, beforePlan !== undefined),
     ]);
     const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
     const nodes = listed.filter(({ name }) => isInService(name));
@@ -84,6 +85,7 @@ export async function gatherTakeOutFacts(
             servers: view.servers.filter(({ host }) => isInService(host)),
         })),
         addressOwners,
+        rebooters,
         ...podFacts,
         singles,
         faults,
@@ -91,6 +93,12 @@ export async function gatherTakeOutFacts(
         baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
         ingressDoubt,
     };
+}
+
+/** On quorate's own clusters they are only a warning in the plan, so a failed query must not stop a run. */
+async function readRebooters({ installer }: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
+    if (installer !== undefined) return nodes.rebooters();
+    return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
 }
 
 /** A cordon of an unfinished run does not count. */

@@ -1,7 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
-import type { NodeView } from "../../cluster/nodes";
+import type { NodeView, Rebooter } from "../../cluster/nodes";
 import type { BudgetView, EvictablePod, PodFault, PodObstacle } from "../../cluster/pods";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { HealthResult } from "../../cluster/health";
@@ -34,6 +34,8 @@ export interface TakeOutFacts {
     readonly balancers: readonly BalancerView[];
     /** Load balancers that have the virtual address. */
     readonly addressOwners: readonly string[];
+    /** On quorate's own clusters, only before a plan. */
+    readonly rebooters?: readonly Rebooter[];
     /** Pods to evict from the hosts in question. */
     readonly pods: readonly EvictablePod[];
     readonly budgets: readonly BudgetView[];

@@ -11,7 +11,7 @@ import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { GATE } from "../../checks/checks";
 import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/judge";
-import { withReady } from "../../checks/nodesReady";
+import { otherBoot, withReady } from "../../checks/nodesReady";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { OwnWork } from "../../cluster/nodes";
 import { STILL_TRUE, type HostScope } from "../hostScope";
@@ -122,8 +122,17 @@ async function found(scope: HostScope, options: GateOptions) {
             going: options.staysInPlace ? [] : together,
         }),
         ...(options.afterDrain ? opened(facts, host.name) : []),
+        ...(options.curesNode ? [] : mistaken(facts, host.name)),
         ...(concurrent === undefined ? [] : [concurrent]),
     ];
+}
+
+/** The checks excuse a cordoned node, but a resumed run must not stop the API server of another machine. */
+function mistaken({ nodes, bootIds }: TakeOutFacts, host: string): string[] {
+    return nodes
+        .filter(({ name, cordoned }) => name === host && cordoned)
+        .flatMap((node) => otherBoot(node, nodes, bootIds[host]))
+        .map(({ found, next }) => `${host}: ${found}: ${next}`);
 }
 
 /** Whoever has cordoned it, this run or a person before (F55). */

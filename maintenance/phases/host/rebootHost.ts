@@ -1,10 +1,12 @@
 import { Duration } from "../../../model/duration";
+import { isNode } from "../../../model/hosts";
 import type { HostScope } from "../hostScope";
 import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
+import { awaitNothingLeft } from "../awaitNothingLeft";
 import { apiBehindBalancers, behindBalancers } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 
@@ -13,6 +15,8 @@ export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
 /** One question may go wrong. */
 const ANSWER = Duration.seconds(10);
+/** For an API server to respond, while one that hangs is given up on. */
+const VERIFICATION = Duration.seconds(25);
 /** Short, because the last health gate ages meanwhile. */
 const INHIBITORS = Duration.seconds(60);
 
@@ -84,8 +88,23 @@ async function isStillToReboot(scope: HostScope): Promise<boolean> {
 async function noteBootId(scope: HostScope): Promise<string> {
     const seen = await answer(scope);
     if ("silent" in seen) throw new Error(unasked(scope.host.name, seen.silent));
+    if (isNode(scope.host)) await verifyNode(scope, seen.bootId);
     await scope.notes.write(BOOT_ID_NOTE, seen.bootId);
     return seen.bootId;
+}
+
+/** A wrong SSH destination would reboot a machine that was not drained. @throws DeadlineError */
+function verifyNode(scope: HostScope, bootId: string): Promise<void> {
+    const { host, ports } = scope;
+    return awaitNothingLeft(scope, {
+        what: `node ${host.name} to report the boot ID of the machine that SSH reaches, so no reboot was requested`,
+        deadline: VERIFICATION,
+        async missing() {
+            const reported = (await ports.nodes.node(host.name))?.bootId;
+            if (reported === bootId) return [];
+            return [`the machine has ${bootId}, and the node ${reported || "none"}; check its SSH destination and its kubelet`];
+        },
+    });
 }
 
 /**

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { installBalancerScript } from "../../../steps/certificates/balancerScripts";
 import * as certificates from "../../../steps/certificates/certificateScripts";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
-import { REBOOT } from "../../../steps/reboot/rebootScripts";
+import { rebootScript } from "../../../steps/reboot/rebootScripts";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { bashHost } from "./bashHost";
 
 const inventory = sampleInventory();
 const CHANGES = {
-    "a reboot": REBOOT,
+    "a reboot": rebootScript({}),
     "a kubelet's new certificate": certificates.installKubeletScript("w1"),
     "a control plane's new certificates": certificates.renewControlPlaneScript(inventory),
     "a member's new certificates": certificates.renewMemberScript(inventory),
@@ -36,7 +36,7 @@ describe("the lock of a host", function () {
 
     it("keeps a step of pulumi up out of a change, and is nobody's but root's", () => {
         host().fake("systemd-run", `flock --nonblock ${host().at("/run/quorate.lock")} true || echo held`);
-        assert.equal(host().run(REBOOT).stdout, "held\n");
+        assert.equal(host().run(rebootScript({})).stdout, "held\n");
         assert.equal(host().mode("/run/quorate.lock"), "0600");
     });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
-import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
 import * as balancer from "../../../steps/certificates/balancerScripts";
@@ -23,7 +23,7 @@ import { connectScript, dnsScript, examineScript } from "../../../steps/doctor/d
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
-import { SHOW_DISK, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { SHOW_FILL, showDiskScript } from "../../../steps/etcd/etcdScripts";
 import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
@@ -45,7 +45,7 @@ import {
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
-import { REBOOT, REBOOT_REQUIRED } from "../../../steps/reboot/rebootScripts";
+import { bootIdScript, REBOOT_REQUIRED, rebootObstaclesScript, rebootScript } from "../../../steps/reboot/rebootScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
@@ -189,7 +189,7 @@ export const SENT: readonly string[] = [
     ]),
     balancer.installBalancerScript(sampleInventory().endpoint),
     etcdctlScript(kubeadm.hosts[0]!, "alarm list"),
-    SHOW_DISK,
+    showDiskScript(controlPlane),
     SHOW_FILL,
     defragmentScript("cp1"),
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),
@@ -199,7 +199,10 @@ export const SENT: readonly string[] = [
     SHOW_PACKAGE_STATE,
     SHOW_LOCK_HOLDER,
     STEP_UNDER_WAY,
-    REBOOT,
+    rebootScript(controlPlane),
+    bootIdScript(kubeadm.hosts[0]!),
+    rebootObstaclesScript(controlPlane, ["kubelet"]),
+    readyzScript(controlPlane),
     release.showRunningScript(sampleInventory(), controlPlane),
     release.inspectScript(sampleInventory(), controlPlane, to),
     release.prepareScript(sampleInventory(), controlPlane, change),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { parsePackageState } from "../../../../maintenance/adapters/host/packageOutput";
 import { SHOW_PACKAGE_STATE } from "../../../../steps/packages/packageState";
-import { REBOOT, REBOOT_REQUIRED } from "../../../../steps/reboot/rebootScripts";
+import { REBOOT_REQUIRED, rebootScript } from "../../../../steps/reboot/rebootScripts";
 import { bashHost } from "../bashHost";
 import { addProcess, runOnHost, setPackages } from "./packageHost";
 
@@ -76,12 +76,12 @@ describe("the state of a host's packages", () => {
                 .calls()
                 .filter((call) => call.startsWith("systemd-run")).length;
         setPackages(host(), { "linux-image-6.1.0-10": "half-configured", editor: "unpacked", old: "config-files" });
-        const { code, stderr } = runOnHost(host(), REBOOT);
+        const { code, stderr } = runOnHost(host(), rebootScript({}));
         assert.deepEqual([code, reboots()], [1, 0]);
         assert.match(stderr, /linux-image-6\.1\.0-10 is half-configured.*dpkg --configure -a/);
         assert.deepEqual(state().unconfigured, ["editor", "linux-image-6.1.0-10"]);
         setPackages(host(), { "linux-image-6.1.0-10": "installed", editor: "unpacked" });
-        output(REBOOT);
+        output(rebootScript({}));
         assert.equal(reboots(), 1);
     });
 

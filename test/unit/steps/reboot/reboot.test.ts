@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { REBOOT } from "../../../../steps/reboot/rebootScripts";
+import { rebootScript } from "../../../../steps/reboot/rebootScripts";
 import { bashHost } from "../bashHost";
 
 const INHIBITORS = `kubelet 0 root 412 kubelet         shutdown       Kubelet needs time to handle node shutdown delay
@@ -12,7 +12,7 @@ describe("the order to reboot", () => {
         host().fake("systemctl", `[ "$1" = --version ] && echo 'systemd ${systemd} (${systemd}.8-1)'`);
         host().fake("systemd-inhibit", `echo '${inhibitors}'`);
         host().fake("systemd-run", "echo ordered");
-        return host().run(REBOOT).stdout;
+        return host().run(rebootScript({})).stdout;
     };
 
     it("names a block inhibitor that would stop it", () =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseDisk } from "../../../../../maintenance/adapters/etcd/memberDisks";
-import { SHOW_DISK } from "../../../../../steps/etcd/etcdScripts";
+import { showDiskScript } from "../../../../../steps/etcd/etcdScripts";
 import { BashHost } from "../../../steps/bashHost";
 
 const metrics = (buckets: readonly number[], sum: number) =>
@@ -49,7 +49,7 @@ describe("the disk of an etcd member", () => {
                     "curl",
                     `awk '/^curl/ { n++ } END { sum = ${each}; printf ${lines}, sum, n }' ${host.at("/calls")}`,
                 );
-                assert.equal(parseDisk(host.run(SHOW_DISK).stdout).nowSeconds, nowSeconds);
+                assert.equal(parseDisk(host.run(showDiskScript({ name: "cp1" })).stdout).nowSeconds, nowSeconds);
                 assert.equal(host.calls().filter((call) => call.startsWith("curl")).length, reads);
             } finally {
                 host.remove();

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { openApiServers } from "../../../../../maintenance/adapters/kubernetes/apiServer";
+import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type TestApiServer } from "../../../../fakes/apiServer";
 import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
@@ -32,6 +33,21 @@ describe("asking API servers for /readyz", () => {
         assert.equal(readiness.certificateProblem, "");
         assert.deepEqual(readiness.certificateNotAfter, IN_AN_HOUR);
         assert.ok(readiness.milliseconds >= 0);
+    });
+
+    it("sends credentials only after a refusal, and only to a server with the right certificate", async () => {
+        const path = await start(authority, { "/readyz": { status: 401, body: "Unauthorized" } });
+        const text = JSON.stringify({
+            "current-context": "a",
+            contexts: [{ name: "a", context: { cluster: "a", user: "a" } }],
+            clusters: [{ name: "a", cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": btoa(authority.pem) } }],
+            users: [{ name: "a", user: { token: "secret" } }],
+        });
+        const access = readKubeconfig({ subject: "test", text });
+        await openApiServers(authority.pem, TIMEOUT, access).readiness({ ...path, identity: "10.0.0.1" });
+        assert.deepEqual(servers[0].authorizations, [undefined]);
+        assert.equal((await openApiServers(authority.pem, TIMEOUT, access).readiness(path)).status, 401);
+        assert.deepEqual(servers[0].authorizations, [undefined, undefined, "Bearer secret"]);
     });
 
     it("tells what is not ready", async () => {

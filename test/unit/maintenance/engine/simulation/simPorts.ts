@@ -191,7 +191,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         notReadyTaints: [],
         avoided: node.avoided,
         reserved: node.host.role === "control-plane",
-        bootId: isReady(world, node) ? String(node.boots) : "",
+        bootId: isUp(world, node) ? String(node.boots) : "",
         allocatable: ALLOCATABLE,
         requested: { cpu: (perNode.get(node.host.name) ?? 0) * POD_REQUESTS.cpu, memory: 0 },
         podRoom: 110 - (perNode.get(node.host.name) ?? 0),
@@ -216,6 +216,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         setAvoided: request((names: readonly string[], avoided: boolean) => {
             for (const name of names) world.hosts.get(name)!.avoided = avoided;
         }),
+        rebooters: () => Promise.resolve([]),
         removeEnded: request(() => []),
         absentWork: request(() => []),
         ownWork: request(() => ({ daemonSets: [], staticPods: [], containers: [] })),
@@ -236,6 +237,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         }),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
+        rebootObstacles: () => Promise.resolve([]),
         stepUnderWay: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),

@@ -121,4 +121,11 @@ describe("rebooting a host", () => {
             /w1 still has boot ID b-1, 60s after the reboot was requested/,
         );
     });
+
+    it("is not requested of a machine whose boot ID is not the node's", async () => {
+        const host = new RebootingHost("w1");
+        host.bootIds = ["other"];
+        await assert.rejects(rebootHost.run(host.scope), /the machine has other, and the node b-1/);
+        assert.deepEqual(host.done, []);
+    });
 });

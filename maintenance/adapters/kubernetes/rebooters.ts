@@ -1,0 +1,45 @@
+import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
+import type { Rebooter } from "../../cluster/nodes";
+import { ApiError, type ApiCaller, NOT_FOUND } from "./apiCaller";
+import { readJson } from "./apiRead";
+import type { ClusterReads } from "./clusterReads";
+
+const PLANS = "/apis/upgrade.cattle.io/v1/plans";
+/** Authorization comes first, so a restricted user also gets this where the resource does not exist. */
+const FORBIDDEN = 403;
+
+/** A Plan of system-upgrade-controller. */
+interface UpgradePlan {
+    readonly metadata: { readonly namespace: string; readonly name: string };
+    readonly status?: { readonly applying?: readonly string[] };
+}
+
+/** Every kured that has pods, and every Plan of system-upgrade-controller that is being applied. */
+export async function readRebooters(api: ApiCaller, reads: Pick<ClusterReads, "list">): Promise<Rebooter[]> {
+    const [daemonSets, plans] = await Promise.all([reads.list("apps/v1/daemonsets"), readPlans(api)]);
+    const applying = plans.filter(({ status }) => (status?.applying ?? []).length > 0);
+    return [
+        ...daemonSets.filter(isActiveKured).map(({ metadata }) => rebooter("kured", metadata)),
+        ...applying.map(({ metadata }) => rebooter("system-upgrade-controller", metadata)),
+    ];
+}
+
+async function readPlans(api: ApiCaller): Promise<readonly UpgradePlan[]> {
+    try {
+        return (await readJson<{ readonly items: readonly UpgradePlan[] }>(api, PLANS)).items;
+    } catch (error) {
+        if (error instanceof ApiError && [NOT_FOUND, FORBIDDEN].includes(error.code)) return [];
+        throw error;
+    }
+}
+
+function isActiveKured({ spec, status }: V1DaemonSet): boolean {
+    const isKured = ({ image = "", command = [] }: V1Container) =>
+        [image, ...command.slice(0, 1)].some((text) => /(^|\/)kured([:@][^/]*)?$/.test(text));
+    const hasPods = (status?.desiredNumberScheduled ?? 0) + (status?.numberMisscheduled ?? 0) > 0;
+    return hasPods && (spec?.template.spec?.containers ?? []).some(isKured);
+}
+
+function rebooter(kind: Rebooter["kind"], metadata: V1DaemonSet["metadata"]): Rebooter {
+    return { kind, namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" };
+}

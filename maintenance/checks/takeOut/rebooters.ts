@@ -1,0 +1,31 @@
+import type { Rebooter } from "../../cluster/nodes";
+import type { SharedFacts } from "../../facts/sharedFacts";
+import { against, type Check, type Finding } from "../check";
+
+/** Two tools with separate locks can take two control planes down at once. */
+export const otherRebooters: Check<SharedFacts> = {
+    name: "other-rebooters",
+    title: "on another installer's cluster, neither kured nor system-upgrade-controller may reboot a node",
+    findings: ({ inventory, rebooters = [] }) => (inventory.installer === undefined ? [] : rebooters.map(finding)),
+};
+
+/** The same for quorate's own clusters, where earlier versions ran next to these tools. */
+export const toleratedRebooters: Check<SharedFacts> = {
+    name: "tolerated-rebooters",
+    title: "neither kured nor system-upgrade-controller may reboot a node",
+    findings: ({ inventory, rebooters = [] }) => (inventory.installer === undefined ? rebooters.map(finding) : []),
+};
+
+function finding({ kind, namespace, name }: Rebooter): Finding {
+    if (kind === "system-upgrade-controller")
+        return against(
+            `system-upgrade-controller is applying the Plan ${namespace}/${name}`,
+            `wait until it has finished; see \`kubectl -n ${namespace} get jobs\``,
+        );
+    const patch = JSON.stringify({ spec: { template: { spec: { nodeSelector: { "quorate.dev/paused": "true" } } } } });
+    return against(
+        `kured (DaemonSet ${namespace}/${name}) may reboot another node during the run`,
+        `while it is rebooting no node, pause it with \`kubectl -n ${namespace} patch daemonset ${name} -p '${patch}'\`; ` +
+            `after the run, resume it with \`kubectl -n ${namespace} rollout undo daemonset ${name}\``,
+    );
+}
