@@ -1,3 +1,4 @@
+import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
 import { loadScript } from "../hostScript";
@@ -26,11 +27,32 @@ export function packageScript(
     // Each of these units has the name of its package.
     const balancing = balancerUnits(inventory.loadBalancers.find((balancer) => balancer.host === host.name));
     const hasLocalBalancer = isNode(host) && inventory.endpoint.localBalancerPort !== undefined;
+    const isOwn = inventory.installer === undefined;
     const settings = {
         verb,
         scope,
-        held: [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
+        // On another installer's host, every hold is the operator's.
+        held: isOwn ? [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])] : [],
+        ...(isOwn ? { protected_programs: [], protected_units: [] } : protectedOn(host, balancing)),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    return maintenanceScript("packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, loadScript(__dirname, "packages.sh"));
+    const texts = ["protect.sh", "packages.sh"].map((name) => loadScript(__dirname, name));
+    return maintenanceScript("packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
+}
+
+/** Their versions belong to the cluster's installer. */
+const CLUSTER_PROGRAMS = [
+    ...["kubelet", "kubeadm", "kubectl", "crictl", "etcd"],
+    ...["containerd", "crio", "conmon", "dockerd", "cri-dockerd", "runc", "crun"],
+];
+
+/** A load balancer stays in rotation unless the inventory names both of its units, so its packages must not restart it either. */
+function protectedOn(host: InventoryHost, balancing: readonly string[]) {
+    const { runtimeUnit, etcdUnit } = layoutOf(host);
+    const isWithdrawn = (unit: string) => balancing.length > 1 && balancing.includes(unit);
+    const inRotation = [...new Set(["haproxy", "keepalived", ...balancing])].filter((unit) => !isWithdrawn(unit));
+    return {
+        protected_programs: CLUSTER_PROGRAMS,
+        protected_units: ["kubelet", runtimeUnit, ...(etcdUnit === undefined ? [] : [etcdUnit]), ...inRotation],
+    };
 }

@@ -1,5 +1,5 @@
 # Lists or installs the updates of $scope, `security` or `all`. Of held packages, only those in $held, which quorate holds, are upgraded.
-# Needs packageManager.sh.
+# Needs packageManager.sh and protect.sh.
 set -euo pipefail
 proxy=()
 [ ! -e /var/lib/quorate/proxy ] || mapfile -t proxy </var/lib/quorate/proxy
@@ -10,6 +10,7 @@ export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l
 apt_options=(-q -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
 dnf_options=(-q -y --refresh '--setopt=*.skip_if_unavailable=False')
 [ "$scope" = all ] || dnf_options+=(--security)
+pins=()
 
 # in_scope: of the packages on standard input, those with a newer version in a security suite, or all.
 in_scope() {
@@ -23,14 +24,14 @@ in_scope() {
 # apt_updates OPTION...: an unreachable repository is an error, because it would look like one without updates.
 apt_updates() {
     with_package_lock timeout 300 apt-get "${apt_options[@]}" -o APT::Update::Error-Mode=any update >/dev/null || return
-    timeout 120 apt-get --simulate --with-new-pkgs "$@" upgrade | awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' | in_scope
+    timeout 120 apt-get --simulate --with-new-pkgs "${pins[@]}" "$@" upgrade | awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' | in_scope
 }
 
 # mark hold|unhold
 mark() { [ ${#held[@]} = 0 ] || with_package_lock timeout 60 apt-mark "$1" "${held[@]}" >/dev/null; }
 
 list_apt() {
-    apt_updates --ignore-hold | awk -v all=" $(timeout 60 apt-mark showhold | xargs) " -v own=" ${held[*]} " \
+    apt_updates ${held[0]:+--ignore-hold} | awk -v all=" $(timeout 60 apt-mark showhold | xargs) " -v own=" ${held[*]} " \
         '!index(all, " " $1 " ") || index(own, " " $1 " ")'
     [ "$scope" = all ] || timeout 120 apt-cache policy | awk '$3 ~ /-security(\/|$)/ { found = 1 } END { exit !found }' ||
         echo "warning no repository has a security suite, so no security update is ever found; add one, or use --packages all"
@@ -48,7 +49,7 @@ install_apt() {
     mapfile -t packages <<<"$listed"
     # apt-get marks what it is asked for as manually installed, which autoremove would then keep forever.
     automatic=$(timeout 60 apt-mark showauto "${packages[@]}")
-    with_package_lock timeout 3000 apt-get "${apt_options[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null || status=$?
+    with_package_lock timeout 3000 apt-get "${apt_options[@]}" "${pins[@]}" -y --only-upgrade --no-remove install "${packages[@]}" >/dev/null || status=$?
     xargs -r timeout 60 apt-mark auto <<<"$automatic" >/dev/null
     return $status
 }
@@ -82,12 +83,23 @@ restart_replaced() {
     done
 }
 
+[ "$verb" != install ] || [ ${#protected_programs[@]} = 0 ] || keep_stopped "${units[@]}"
 if command -v apt-get >/dev/null; then
+    if [ ${#protected_programs[@]} != 0 ] && [ "$verb" != hold ]; then
+        pin_protected /run/quorate-upgrade.pins
+        pins=(-o Dir::Etc::Preferences=/run/quorate-upgrade.pins)
+    fi
     case $verb in list) list_apt ;; install) install_apt ;; hold) mark hold ;; esac
 elif command -v dnf >/dev/null; then
+    if [ ${#protected_programs[@]} != 0 ] && [ "$verb" != hold ]; then
+        excluded=$(protected_packages rpm)
+        # Without --nobest, an update that needs an excluded package fails the whole transaction.
+        dnf_options+=(--nobest ${excluded:+"--exclude=${excluded//$'\n'/,}"})
+    fi
     case $verb in list) list_dnf ;; install) install_dnf ;; esac
 else
     echo "this host has neither apt-get nor dnf" >&2
     exit 1
 fi
+[ "$verb" != list ] || warn_of_balancers
 [ "$verb" != install ] || restart_replaced

@@ -8,7 +8,7 @@ import { DeadlineError, until } from "../../base/until";
 import { awaitProof } from "../../phases/awaitProof";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { networkProof, noteReachable, proveNetwork } from "../../phases/node/proveNetwork";
-import type { UpgradeContext } from "./settings";
+import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = AnyScope<UpgradeContext>;
 
@@ -56,7 +56,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
             const current = (await ports.releases.cluster(own.host.name)).images[addon];
             // Some pod networks replace kube-proxy.
             if (current === undefined) return progress.report(`the cluster has no ${addon}`);
-            const image = addonImage(settings.upgrade.to, addon);
+            const image = addonImage(targetRelease(settings), addon);
             await noteReachable(own);
             try {
                 if (current !== image) {

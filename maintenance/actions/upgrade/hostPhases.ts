@@ -9,12 +9,14 @@ import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
+import { releaseAddress } from "../../phases/address/releaseAddress";
+import { awaitNothingLeft } from "../../phases/awaitNothingLeft";
 import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
-import type { HostWork, UpgradeContext } from "./settings";
+import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
 
 type Scope = HostScope<UpgradeContext>;
@@ -35,7 +37,7 @@ const hasKubeletFields = (scope: Scope): boolean => workOf(scope).kubeletFields 
 const restartOf = ({ notes }: Scope): Restart | undefined => notes.read(RESTART) as Restart | undefined;
 
 function changeOf(scope: Scope): ReleaseChange {
-    const { to } = scope.settings.upgrade;
+    const to = targetRelease(scope.settings);
     const { from = to, restarts } = workOf(scope);
     return { runId: scope.runId, from, to, restarts };
 }
@@ -131,7 +133,8 @@ function mayRestartMember(scope: Scope): boolean {
 }
 
 function changesKubelet(scope: Scope): boolean {
-    return isNode(scope.host) && (hasKubeletFields(scope) || kubeletChangeOf(scope).hasNewReleaseSettings);
+    const hasNewSettings = changesRelease(scope) && kubeletChangeOf(scope).hasNewReleaseSettings;
+    return isNode(scope.host) && (hasKubeletFields(scope) || hasNewSettings);
 }
 
 /**
@@ -203,6 +206,9 @@ export const restartHost: Phase<Scope> = {
         if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
+        // Another installer's keepalived was stopped to move the VIP, and no boot starts it again.
+        if (scope.inventory.installer !== undefined && releaseAddress.shouldRun?.(scope))
+            await releaseAddress.run(scope);
         // Without a boot, containers that are still there are not stale.
         const ownWork = notedOwnWork(scope);
         if (ownWork !== undefined) await noteOwnWork(scope, { ...ownWork, containers: [] });
@@ -227,17 +233,28 @@ export const verifyRelease: Phase<Scope> = {
     shouldRun: (scope) => workOf(scope).restarts.length > 0,
     deadline: ({ settings }) => settings.deadlines.ready,
     async run(scope) {
+        if (scope.settings.upgrade.to === undefined) return awaitApiServer(scope);
         const failure = await verificationFailure(scope);
         if (failure !== "") throw releaseFailure(scope, failure);
     },
 };
+
+/** Without a release there are no versions to verify, and only a control plane has services to restart. */
+function awaitApiServer(scope: Scope): Promise<void> {
+    const { host, ports, settings } = scope;
+    return awaitNothingLeft(scope, {
+        what: `the API server of ${host.name} to be ready`,
+        deadline: settings.deadlines.ready,
+        missing: async () => [await ports.hosts.unreadyApiServer(host.name)].filter((why) => why !== ""),
+    });
+}
 
 /** The load balancer prefers the node's own API server, which is ready by now. */
 export const useLocalBalancer: Phase<Scope> = {
     name: "use-local-balancer",
     purpose: "change",
     title: ({ host }) => `reconnect the kubelet of ${host.name} to its node-local load balancer`,
-    shouldRun: (scope) => bypassesLocalBalancer(scope.inventory, scope.host, changeOf(scope)),
+    shouldRun: (scope) => changesRelease(scope) && bypassesLocalBalancer(scope.inventory, scope.host, changeOf(scope)),
     run: (scope) =>
         scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)).catch(rethrowAsReleaseFailure(scope)),
 };

@@ -73,7 +73,8 @@ const RESTARTED_BY: Readonly<Record<Service, readonly ReleaseKey[]>> = {
 /** A node is drained for these, and for another minor version of Kubernetes. */
 const DRAINED_FOR: readonly ReleaseKey[] = ["containerd", "runc", "cniPlugins", "pause", "kubeletSettings"];
 
-interface Turn extends HostFacts {
+/** What an upgrade does with one host, and in which sequence. */
+export interface Turn extends HostFacts {
     /** A role's own sequence takes the host out of service completely. */
     readonly sequence: InventoryHost["role"] | "control-plane-in-place" | "in-place";
     readonly work: HostWork;
@@ -194,11 +195,12 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
     };
 }
 
-function ordered(
+/** The steps of these turns; see {@link planUpgrade}. Pure. */
+export function ordered(
     turns: readonly Turn[],
     hasClusterStep: boolean,
     facts: TakeOutFacts,
-    options: UpgradeOptions & { to: Release },
+    options: UpgradeOptions & { readonly to?: Release },
 ): Step[] {
     const stepsOf = (role: InventoryHost["role"], among: readonly Turn[]): Step[] =>
         oneByOne(
@@ -219,7 +221,8 @@ function ordered(
         ...stepsOf("control-plane", turns),
         ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),
     ];
-    const isBack = turns.some(({ from }) => from && minorDistance(from.kubernetes, options.to.kubernetes) < 0);
+    const { to } = options;
+    const isBack = turns.some(({ from }) => from && to && minorDistance(from.kubernetes, to.kubernetes) < 0);
     const nodes = isBack ? [...workers, ...controlPlanes] : [...controlPlanes, ...workers];
     return [...stepsOf("etcd", turns), ...nodes, ...stepsOf("load-balancer", turns)];
 }

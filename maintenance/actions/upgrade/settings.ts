@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { releaseSchema } from "../../../model/release";
+import { type Release, releaseSchema } from "../../../model/release";
 import { PACKAGE_SCOPES } from "../../../steps/packages/packageScript";
 import { SERVICES } from "../../../steps/release/releaseScripts";
 import { readSettings, type RunSettings } from "../../engine/settings";
@@ -21,7 +21,11 @@ const hostWork = z.object({
     isIrreversible: z.boolean(),
 });
 
-const work = z.object({ to: releaseSchema, hosts: z.record(z.string(), hostWork) });
+const work = z.object({
+    /** Missing on another installer's cluster, where only packages are upgraded. */
+    to: releaseSchema.optional(),
+    hosts: z.record(z.string(), hostWork),
+});
 
 /** What an upgrade does with one host. */
 export type HostWork = z.output<typeof hostWork>;
@@ -34,6 +38,12 @@ export interface UpgradeSettings extends RunSettings {
 /** What the phases of an upgrade get. */
 export interface UpgradeContext extends RollingContext {
     readonly settings: UpgradeSettings;
+}
+
+/** The release that a run activates. @throws Error for a run that upgrades only packages */
+export function targetRelease({ upgrade }: UpgradeSettings): Release {
+    if (upgrade.to === undefined) throw new Error("this run upgrades only packages, and has no release to activate");
+    return upgrade.to;
 }
 
 /** From the journal. @throws ZodError for the settings of another version */

@@ -2,6 +2,7 @@ import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
+import type { Report } from "../../cluster/report";
 import type { Sequences } from "../../engine/action";
 import {
     DRAIN,
@@ -17,6 +18,8 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../engine/settings";
 import { settleBefore } from "../../engine/settle";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
+import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
@@ -46,9 +49,10 @@ import {
     useLocalBalancer,
     verifyRelease,
 } from "./hostPhases";
-import { drainedBy, planUpgrade, turnsOf } from "./planUpgrade";
+import { packageTurns, planPackages } from "./planPackages";
+import { drainedBy, type PlannedUpgrade, planUpgrade, type Turn, turnsOf, type UpgradeOptions } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
-import { gatherUpgradeFacts } from "./upgradeFacts";
+import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { upgradeText, WORDS } from "./upgradeText";
 
 /** What the operator asks of `quorate upgrade`. */
@@ -158,23 +162,50 @@ export const UPGRADE: RollingAction = {
 export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {
     const asked = drainSettings(request);
     const run = { action: UPGRADE, settings: asked, request, needs: isSelectedWorker(request) };
-    return leaseJob(cluster, run, io, async ({ inventory, ports }, runId, report) => {
-        if (inventory.release === undefined) {
-            const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
-            throw new RefusedError("upgrade", ["the hosts have not recorded their active release"], next);
-        }
+    return leaseJob(cluster, run, io, async (context, runId, report) => {
+        const { inventory, ports } = context;
         const selected = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
-        const options = { ...request, selected, runId };
-        const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
-        const turns = turnsOf(inventory, facts, options);
+        const prepare = inventory.installer === undefined ? prepareWithRelease : prepareWithoutRelease;
+        const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
         const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
         const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const found = await settleBefore(gather, ports, report);
-        const planned = planUpgrade(found, facts, options);
+        const planned = plan(found);
         if (planned.kind === "refused") return planned;
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         return { ...planned, settings, baseline: found.baseline, text: upgradeText(planned.plan) };
     });
+}
+
+/** The hosts that have work, and the plan for a cluster of the given health. */
+interface Prepared {
+    readonly turns: readonly Turn[];
+    readonly plan: (health: TakeOutFacts) => PlannedUpgrade;
+}
+
+async function prepareWithRelease(
+    { inventory, ports }: RollingContext,
+    options: UpgradeOptions,
+    report: Report,
+): Promise<Prepared> {
+    if (inventory.release === undefined) {
+        const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
+        throw new RefusedError("upgrade", ["the hosts have not recorded their active release"], next);
+    }
+    const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
+    return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+}
+
+async function prepareWithoutRelease(
+    { inventory, ports }: RollingContext,
+    options: UpgradeOptions,
+    report: Report,
+): Promise<Prepared> {
+    const found = await gatherPackageFacts(inventory, options, ports, report);
+    const turns = packageTurns(found, options);
+    const mayReboot = turns.filter(({ work }) => work.reboot !== "never").map(({ host }) => host.name);
+    const obstacles = [...found.obstacles, ...(await rebootObstacles(inventory, ports.hosts, mayReboot))];
+    return { turns, plan: (health) => planPackages(health, { ...found, obstacles }, options) };
 }

@@ -3,11 +3,13 @@ import { type ClusterInventory, inventoryHosts, type InventoryHost } from "../..
 import { changedKeys, minorDistance, type Release } from "../../../model/release";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { PackageScope } from "../../../steps/packages/packageScript";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
+import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
 import type { RebootMode } from "./settings";
 
 /** Hosts that are asked at once. */
@@ -46,6 +48,21 @@ export interface UpgradeFacts {
     readonly obstacles: readonly string[];
 }
 
+/** The same for an upgrade that has no release. Only the selected hosts are listed. */
+export type PackageFacts = Pick<UpgradeFacts, "hosts" | "obstacles">;
+
+/** Queries the packages of the selected hosts. A failed query becomes an obstacle. */
+export async function gatherPackageFacts(
+    inventory: ClusterInventory,
+    wishes: UpgradeWishes,
+    ports: ClusterPorts,
+    report: Report,
+): Promise<PackageFacts> {
+    const query = (name: string) => askPackages(inventoryHost(inventory, name), wishes, ports, report);
+    const { answers, failed } = await askEach(wishes.selected, query);
+    return { hosts: wishes.selected.flatMap((name) => answers[name] ?? []), obstacles: Object.values(failed) };
+}
+
 /** Asks every host and the API. A failed query becomes an obstacle. @throws StoredFormatError */
 export async function gatherUpgradeFacts(
     inventory: ClusterInventory,
@@ -75,9 +92,8 @@ export async function gatherUpgradeFacts(
     return { to, hosts, cluster, obstacles };
 }
 
-async function askHost(
+async function askPackages(
     host: InventoryHost,
-    to: Release,
     wishes: UpgradeWishes,
     ports: ClusterPorts,
     report: Report,
@@ -92,7 +108,17 @@ async function askHost(
         isSelected &&
         (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
     const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
-    const facts = { host, updates, updateWarnings, needsReboot, packageState };
+    return { host, updates, updateWarnings, needsReboot, packageState };
+}
+
+async function askHost(
+    host: InventoryHost,
+    to: Release,
+    wishes: UpgradeWishes,
+    ports: ClusterPorts,
+    report: Report,
+): Promise<HostFacts> {
+    const facts = await askPackages(host, wishes, ports, report);
     if (host.role === "load-balancer") return facts;
     const [releases, running] = await Promise.all([
         ports.releases.inspect(host.name, to),

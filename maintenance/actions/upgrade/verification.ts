@@ -6,7 +6,7 @@ import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
 import type { RunningComponents } from "../../cluster/releases";
 import type { HostScope } from "../../phases/hostScope";
-import type { UpgradeContext } from "./settings";
+import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = HostScope<UpgradeContext>;
 type Counts = RunningComponents["restarts"];
@@ -33,7 +33,7 @@ export async function verificationFailure(scope: Scope): Promise<string> {
     const observe = async (): Promise<Observation> => {
         const running = await ports.releases.running(host.name);
         const { looping, isSteady } = await restartsOf(running.restarts);
-        const wrong = [...running.unhealthy, ...otherVersions(running, settings.upgrade.to)];
+        const wrong = [...running.unhealthy, ...otherVersions(running, targetRelease(settings))];
         if (wrong.length > 0) return { wrong: [...looping, ...wrong], isFinal: looping.length > 0 };
         if (!isSteady) return { wrong: [`a component has restarted within the last ${STEADY}`] };
         return host.role === "control-plane" ? canary() : { wrong: [] };

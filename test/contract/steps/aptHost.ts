@@ -9,6 +9,10 @@ export interface TestPackage {
     readonly suite: "stable" | "stable-security";
     readonly isHeld?: boolean;
     readonly postinst?: string;
+    /** A binary that version 1 has installed. */
+    readonly file?: string;
+    /** Of version 2. */
+    readonly depends?: string;
 }
 
 const DIRECTORIES = [
@@ -50,7 +54,10 @@ export function aptHost(host: BashHost, packages: readonly TestPackage[]): void 
     const status = ({ name, isHeld }: TestPackage) =>
         `${control(name, 1)}Status: ${isHeld ? "hold" : "install"} ok installed\n`;
     host.write("/var/lib/dpkg/status", packages.map(status).join("\n"));
-    for (const { name } of packages) host.write(`/var/lib/dpkg/info/${name}.list`, "");
+    for (const { name, file } of packages) {
+        host.write(`/var/lib/dpkg/info/${name}.list`, file === undefined ? "" : `${host.at(file)}\n`);
+        if (file !== undefined) host.write(file, "", 0o755);
+    }
 }
 
 /** Runs a script with the host's apt. */
@@ -74,12 +81,13 @@ const control = (name: string, version: number) =>
     `Package: ${name}\nVersion: ${version}\nArchitecture: all\nMaintainer: test\nDescription: test\n`;
 
 /** Builds version 2, and returns its entry in the repository's index. */
-function build(host: BashHost, { name, postinst }: TestPackage): string {
-    host.write(`/build/${name}/DEBIAN/control`, control(name, 2));
+function build(host: BashHost, { name, postinst, depends }: TestPackage): string {
+    const fields = control(name, 2) + (depends === undefined ? "" : `Depends: ${depends}\n`);
+    host.write(`/build/${name}/DEBIAN/control`, fields);
     if (postinst !== undefined) host.write(`/build/${name}/DEBIAN/postinst`, `#!/bin/sh\n${postinst}\n`, 0o755);
     mkdirSync(host.at("/repository"), { recursive: true });
     const file = host.at(`/repository/${name}.deb`);
     execFileSync("dpkg-deb", ["--build", "--nocheck", "-Znone", host.at(`/build/${name}`), file], { stdio: "pipe" });
     const content = readFileSync(file);
-    return `${control(name, 2)}Filename: ${name}.deb\nSize: ${content.length}\nSHA256: ${sha256(content)}\n`;
+    return `${fields}Filename: ${name}.deb\nSize: ${content.length}\nSHA256: ${sha256(content)}\n`;
 }

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { type PackageScope, packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { renderHostScript } from "../../../steps/hostScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
+import { kubeadmInventory } from "../../fakes/kubeadmCluster";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { configWith } from "../../unit/model/sampleConfig";
 import { bashHost } from "../../unit/steps/bashHost";
@@ -12,6 +13,9 @@ import { freePort } from "./freePort";
 const inventory = sampleInventory();
 const lb1 = inventory.hosts.find(({ name }) => name === "lb1")!;
 const script = (verb: "list" | "install" | "hold", scope: PackageScope) => packageScript(verb, scope, inventory, lb1);
+
+const kubeadm = kubeadmInventory();
+const otherScript = (verb: "list" | "install" | "hold") => packageScript(verb, "all", kubeadm, kubeadm.hosts[0]);
 
 const BALANCER: readonly TestPackage[] = [
     { name: "haproxy", suite: "stable-security", isHeld: true },
@@ -46,6 +50,37 @@ describe("package updates with apt", () => {
         run(script("install", "all"));
         assert.deepEqual(installed(host()), { ...secure, keepalived: "2 held", editor: "2" });
         assert.deepEqual(run("apt-mark showauto"), ["openssl"]);
+    });
+
+    it("leave another installer's kubelet, runtime and plugins, and every hold and pin, as they are", () => {
+        aptHost(host(), [
+            { name: "haproxy", suite: "stable", isHeld: true },
+            { name: "keepalived", suite: "stable" },
+            { name: "kubelet", suite: "stable", file: "/fakes/kubelet" },
+            { name: "moby-runc", suite: "stable-security", file: "/fakes/runc" },
+            { name: "kubernetes-cni", suite: "stable", file: "/opt/cni/bin/bridge" },
+            { name: "dependent", suite: "stable", depends: "moby-runc (>= 2)" },
+            { name: "pinned", suite: "stable" },
+        ]);
+        host().write("/etc/apt/preferences", "Package: pinned\nPin: version 1\nPin-Priority: 1001\n");
+        const etc = () => [...host().tree()].filter(([path]) => path.startsWith("/etc/"));
+        const [before, etcBefore] = [installed(host()), etc()];
+        assert.deepEqual(run(otherScript("list")).filter((line) => !line.startsWith("warning")), ["keepalived"]);
+        run(otherScript("install"));
+        run(otherScript("hold"));
+        assert.deepEqual(installed(host()), { ...before, keepalived: "2" });
+        assert.deepEqual(etc(), etcBefore);
+    });
+
+    it("cannot start another installer's keepalived that was stopped to move the VIP", () => {
+        host().fake("systemctl", '[ "$*" != "is-active --quiet keepalived" ] && echo 0');
+        const dropIn = "/run/systemd/system/keepalived.service.d/quorate-upgrade.conf";
+        const isBlocked = `test -e "$(sed -n 's/^ConditionPathExists=!//p' ${host().at(dropIn)})"`;
+        aptHost(host(), [{ name: "keepalived", suite: "stable", postinst: isBlocked }]);
+        run(otherScript("install"));
+        assert.equal(installed(host())["keepalived"], "2");
+        assert.equal(host().run(isBlocked).code, 1);
+        assert.ok(!host().exists(dropIn.replace("keepalived", "haproxy")));
     });
 
     it("are an error when a repository is unreachable, and the holds stay", async () => {
@@ -185,7 +220,7 @@ describe("package updates with dnf", () => {
     const run = (text: string, dnf: string) => {
         host().fake("systemctl", "echo 0");
         host().fake("dnf", dnf);
-        return host().runWith(["awk", "cat", "flock", "grep", "readlink", "timeout"], text);
+        return host().runWith(["awk", "cat", "flock", "grep", "readlink", "sed", "sort", "timeout"], text);
     };
     const dnfCalls = () =>
         host()
@@ -211,6 +246,13 @@ describe("package updates with dnf", () => {
         const [others, held] = dnfCalls();
         assert.doesNotMatch(others, /disableexcludes/);
         assert.match(held, / --disableexcludes=main haproxy keepalived$/);
+    });
+
+    it("exclude the packages of another installer's kubelet and runtime, and lift no exclusion", () => {
+        for (const name of ["kubelet", "crio", "runc"]) host().fake(name);
+        host().fake("rpm", 'printf "kubelet\\nfile runc is not owned by any package\\ncri-o\\n"; exit 1');
+        assert.equal(run(otherScript("install"), "").code, 0);
+        assert.deepEqual(dnfCalls().map((call) => call.replace(/.* --nobest /, "")), ["--exclude=cri-o,kubelet"]);
     });
 
     it("come with a warning if the repositories have no advisories for the operating system", () => {

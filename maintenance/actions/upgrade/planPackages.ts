@@ -1,0 +1,58 @@
+import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { judgeDrains } from "../../engine/draining";
+import { plannedHosts } from "../../engine/plan";
+import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
+import { drainedBy, ordered, type PlannedUpgrade, type Turn, type UpgradeOptions } from "./planUpgrade";
+import type { HostWork } from "./settings";
+import type { PackageFacts, UpgradeWishes } from "./upgradeFacts";
+
+/** The hosts that have updates or need a reboot. Each is taken out of service completely. Pure. */
+export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeWishes): Turn[] {
+    return hosts.flatMap((facts) => {
+        const { host, needsReboot } = facts;
+        const updates = packagesToInstall(facts, wishes);
+        if (updates.length === 0 && !needsReboot) return [];
+        const work: HostWork = {
+            // Both are stopped before it is known whether the host reboots.
+            restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
+            ...(updates.length > 0 && { packages: wishes.packages }),
+            reboot: needsReboot ? "always" : wishes.reboot,
+            isIrreversible: false,
+        };
+        return [{ ...facts, updates, sequence: host.role, work }];
+    });
+}
+
+/** Plans an upgrade that has no release, in the order of any other. Pure. */
+export function planPackages(health: TakeOutFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
+    const judged = options.surge ? withoutSurging(health) : health;
+    const turns = packageTurns(facts, options);
+    const steps = ordered(turns, false, judged, options);
+    const drains = judgeDrains(steps, judged, options);
+    const objections = new Set([
+        ...facts.obstacles,
+        ...drains.objections,
+        ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
+    ]);
+    if (objections.size > 0) return { kind: "refused", objections: [...objections] };
+    const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
+    const hosts = inOrder.map(({ host, updates, packageState, work }) => ({
+        host: host.name,
+        changes: [],
+        kubeletFields: [],
+        packages: updates,
+        staleServices: packageState?.staleServices ?? [],
+        reboot: work.reboot,
+    }));
+    const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
+    return {
+        kind: "plan",
+        plan: { steps, hosts, cluster: [], manifestDiff: [], surged },
+        upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },
+        warnings: [
+            ...(steps.length === 0 ? [] : drains.warnings),
+            ...facts.hosts.flatMap((host) => remainingFaults(host, options)),
+        ],
+    };
+}
