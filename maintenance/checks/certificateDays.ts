@@ -61,7 +61,8 @@ function unread({ facts }: Observation, host: string): Finding[] {
 
 function soonEnding(observation: Observation, host: string): Finding[] {
     // On a stock kubeadm node, kubelet's self-signed certificate expires after a year, and no client verifies it.
-    const isUnverified = (path: string) => observation.inventory.installer !== undefined && path.endsWith("/kubelet.crt");
+    const isUnverified = (path: string) =>
+        observation.inventory.installer !== undefined && path.endsWith("/kubelet.crt");
     return certificatesOf(observation, host)
         .filter(({ path, daysLeft }) => daysLeft < WARN_DAYS && !isUnverified(path))
         .map(({ path, daysLeft, notAfter }) => {

@@ -34,7 +34,5 @@ export function readMemberLog(inventory: Members): string {
 /** How a person has members run again that are down: `start ...`. */
 export function startMembers(inventory: Members): string {
     const unit = unitOf(inventory);
-    return unit !== undefined
-        ? `start ${unit} on the etcd hosts`
-        : "start the etcd static pods on the control planes";
+    return unit !== undefined ? `start ${unit} on the etcd hosts` : "start the etcd static pods on the control planes";
 }

@@ -89,6 +89,9 @@ export function otherBoot(
     const reached = live.find((node) => node.bootId === hostBootId);
     const [found, next] = reached
         ? [`SSH reached the node ${reached.name} instead`, `correct the SSH destination of ${name}`]
-        : ["its kubelet has not reported since the host's boot", `${READ_LOG}, and check that SSH reaches the right host`];
+        : [
+              "its kubelet has not reported since the host's boot",
+              `${READ_LOG}, and check that SSH reaches the right host`,
+          ];
     return [problem({ subject: name, found, expected: "Ready, with the host's boot ID", next })];
 }

@@ -21,7 +21,9 @@ export const podStartup: Check<Observation> = {
 
     findings({ inventory, facts }) {
         const broken = brokenNetworks(facts);
-        const stuck = stuckPods(inventory, facts).filter(({ subject }) => !broken.some((other) => other.subject === subject));
+        const stuck = stuckPods(inventory, facts).filter(
+            ({ subject }) => !broken.some((other) => other.subject === subject),
+        );
         return [...broken, ...stuck];
     },
 };

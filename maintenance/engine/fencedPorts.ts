@@ -34,7 +34,15 @@ type Names<Port> = Readonly<Record<keyof Port, true>>;
 const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "survey">> = {
     balancers: { observe: true, ingressServers: true },
     virtualAddress: { owners: true },
-    nodes: { list: true, node: true, volumesAttached: true, ownWork: true, unreadyWork: true, absentWork: true, rebooters: true },
+    nodes: {
+        list: true,
+        node: true,
+        volumesAttached: true,
+        ownWork: true,
+        unreadyWork: true,
+        absentWork: true,
+        rebooters: true,
+    },
     pods: {
         evictable: true,
         budgets: true,

@@ -41,7 +41,14 @@ export function examineScript(
     const settings = { ...dnsSettings(inventory), is_node: isNode, units };
     const activeFault = `active_fault() { ${ACTIVE_FAULT}; }`;
     const paths = { runtime_query: runtimeQuery(layout), etcd_data: layout.etcdDataDirectory };
-    return maintenanceScript("examine", { ...settings, ...paths }, RETRY, ...DNS, activeFault, loadScript(__dirname, "examine.sh"));
+    return maintenanceScript(
+        "examine",
+        { ...settings, ...paths },
+        RETRY,
+        ...DNS,
+        activeFault,
+        loadScript(__dirname, "examine.sh"),
+    );
 }
 
 /** Prints the seconds since 1970, with a fraction. bash 4 has no EPOCHREALTIME. */

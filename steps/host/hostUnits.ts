@@ -5,7 +5,10 @@ import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
 
 /** The unit of an etcd member on this host; undefined where members are static pods. */
-export function memberUnit({ etcd }: Pick<ClusterInventory, "etcd">, { layout }: Pick<InventoryHost, "layout">): string | undefined {
+export function memberUnit(
+    { etcd }: Pick<ClusterInventory, "etcd">,
+    { layout }: Pick<InventoryHost, "layout">,
+): string | undefined {
     if (layout !== undefined) return layout.etcdUnit;
     return etcd.topology === "external" ? ETCD_UNIT : undefined;
 }

@@ -102,7 +102,9 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
         async missing() {
             const reported = (await ports.nodes.node(host.name))?.bootId;
             if (reported === bootId) return [];
-            return [`the machine has ${bootId}, and the node ${reported || "none"}; check its SSH destination and its kubelet`];
+            return [
+                `the machine has ${bootId}, and the node ${reported || "none"}; check its SSH destination and its kubelet`,
+            ];
         },
     });
 }

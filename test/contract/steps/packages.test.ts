@@ -65,7 +65,10 @@ describe("package updates with apt", () => {
         host().write("/etc/apt/preferences", "Package: pinned\nPin: version 1\nPin-Priority: 1001\n");
         const etc = () => [...host().tree()].filter(([path]) => path.startsWith("/etc/"));
         const [before, etcBefore] = [installed(host()), etc()];
-        assert.deepEqual(run(otherScript("list")).filter((line) => !line.startsWith("warning")), ["keepalived"]);
+        assert.deepEqual(
+            run(otherScript("list")).filter((line) => !line.startsWith("warning")),
+            ["keepalived"],
+        );
         run(otherScript("install"));
         run(otherScript("hold"));
         assert.deepEqual(installed(host()), { ...before, keepalived: "2" });
@@ -252,7 +255,10 @@ describe("package updates with dnf", () => {
         for (const name of ["kubelet", "crio", "runc"]) host().fake(name);
         host().fake("rpm", 'printf "kubelet\\nfile runc is not owned by any package\\ncri-o\\n"; exit 1');
         assert.equal(run(otherScript("install"), "").code, 0);
-        assert.deepEqual(dnfCalls().map((call) => call.replace(/.* --nobest /, "")), ["--exclude=cri-o,kubelet"]);
+        assert.deepEqual(
+            dnfCalls().map((call) => call.replace(/.* --nobest /, "")),
+            ["--exclude=cri-o,kubelet"],
+        );
     });
 
     it("come with a warning if the repositories have no advisories for the operating system", () => {

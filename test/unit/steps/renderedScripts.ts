@@ -45,7 +45,12 @@ import {
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
-import { bootIdScript, REBOOT_REQUIRED, rebootObstaclesScript, rebootScript } from "../../../steps/reboot/rebootScripts";
+import {
+    bootIdScript,
+    REBOOT_REQUIRED,
+    rebootObstaclesScript,
+    rebootScript,
+} from "../../../steps/reboot/rebootScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";

@@ -49,8 +49,14 @@ describe("another installer's cluster", () => {
         assert.equal(await upgrade(), EXIT.ok);
         assertNothingBroken(world);
         assertNothingLeft(world);
-        assert.deepEqual(Object.values(hosts).flatMap(({ updates }) => updates), []);
-        assert.deepEqual([...world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name), ["cp2"]);
+        assert.deepEqual(
+            Object.values(hosts).flatMap(({ updates }) => updates),
+            [],
+        );
+        assert.deepEqual(
+            [...world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name),
+            ["cp2"],
+        );
     });
 
     it("refuses to run next to kured, which is only a warning on quorate's own", async () => {
@@ -97,8 +103,18 @@ describe("another installer's cluster", () => {
 
     it("has the units of its layout", () => {
         const inventory = kubeadmInventory({ runtimeUnit: "crio", etcdUnit: "etcd" });
-        const units = (name: string) => unitsOf(inventory, inventory.hosts.find((host) => host.name === name)!);
-        assert.deepEqual([units("cp1"), units("w1")], [["etcd", "crio", "kubelet"], ["crio", "kubelet"]]);
+        const units = (name: string) =>
+            unitsOf(
+                inventory,
+                inventory.hosts.find((host) => host.name === name)!,
+            );
+        assert.deepEqual(
+            [units("cp1"), units("w1")],
+            [
+                ["etcd", "crio", "kubelet"],
+                ["crio", "kubelet"],
+            ],
+        );
     });
 
     it("has other rebooters only while kured has pods, or a Plan is being applied", async () => {

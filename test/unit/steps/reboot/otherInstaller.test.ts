@@ -31,7 +31,7 @@ describe("the reboot of another installer's host", () => {
     });
 
     it("stops the etcd unit first, and starts it again if the reboot is refused", () => {
-        host().fake("systemctl", '[[ $1 == stop || $1 == start ]]');
+        host().fake("systemctl", "[[ $1 == stop || $1 == start ]]");
         host().fake("systemd-run", 'shift 4; "$@"');
         host().run(rebootScript(cp1));
         assert.deepEqual(host().calls().slice(-3), ["systemctl stop etcd", "systemctl reboot", "systemctl start etcd"]);
@@ -52,7 +52,9 @@ describe("the reboot of another installer's host", () => {
             host().fake("systemctl", `case $* in ${systemctl} is-enabled*) echo enabled ;; esac`);
             return host().runWith(["timeout", "awk", "grep"], rebootObstaclesScript(cp1, ["crio", "kubelet"])).stdout;
         };
-        beforeEach(() => ["pgrep", "ps", "curl", "flock", "systemd-run", "swapon"].forEach((name) => host().fake(name)));
+        beforeEach(() =>
+            ["pgrep", "ps", "curl", "flock", "systemd-run", "swapon"].forEach((name) => host().fake(name)),
+        );
 
         it("for a unit that nothing starts at boot", () => {
             assert.equal(obstacles(), "");

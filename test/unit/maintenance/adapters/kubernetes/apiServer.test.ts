@@ -40,7 +40,12 @@ describe("asking API servers for /readyz", () => {
         const text = JSON.stringify({
             "current-context": "a",
             contexts: [{ name: "a", context: { cluster: "a", user: "a" } }],
-            clusters: [{ name: "a", cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": btoa(authority.pem) } }],
+            clusters: [
+                {
+                    name: "a",
+                    cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": btoa(authority.pem) },
+                },
+            ],
             users: [{ name: "a", user: { token: "secret" } }],
         });
         const access = readKubeconfig({ subject: "test", text });
