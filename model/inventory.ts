@@ -17,7 +17,9 @@ import {
     storedName,
     storedPort,
     storedProgram,
+    storedProxyName,
     storedText,
+    storedUnit,
     storedUser,
 } from "./storedValues";
 import { Version } from "./version";
@@ -59,13 +61,15 @@ const server = z.object({ name: storedName, address: storedAddress, port: stored
 
 /** Keys with a default came later than the first inventories, which must stay readable. */
 const backend = z.object({
-    name: storedName,
+    name: storedProxyName,
     /** `api` leaves by `/readyz`; `ingress` is set to maint around maintenance. */
     purpose: z.enum(["api", "ingress"]),
     /** `http`: the balancers read requests; `tcp`: bytes pass untouched, TLS ends at the server. */
     protocol: z.enum(["http", "tcp"]).default("tcp"),
     /** Whether the servers expect a PROXY header. */
     proxyProtocol: z.boolean().optional(),
+    /** Its servers may not speak plain HTTP or HTTPS, so the ingress verification skips them. */
+    unprobed: z.boolean().optional(),
     servers: z.array(server),
     /** Milliseconds until the balancer takes out a server that fails its checks; those of the default checks. */
     noticesWithinMs: z.number().default(4000),
@@ -74,16 +78,24 @@ const backend = z.object({
 const balancerParts = {
     /** Name of the host in `hosts`. */
     host: storedName,
-    /** HAProxy's. */
-    adminSocket: socketPath,
-    frontends: z.array(z.object({ name: storedName, port: storedPort, backend: storedName })),
+    frontends: z.array(z.object({ name: storedProxyName, port: storedPort, backend: storedProxyName })),
     backends: z.array(backend),
 };
 
 const loadBalancer = z.discriminatedUnion("kind", [
-    z.object({ ...balancerParts, kind: z.literal("haproxy") }),
+    z.object({ ...balancerParts, kind: z.literal("haproxy"), adminSocket: socketPath }),
     /** Pound has the servers of HTTP ingress, HAProxy on the same host all others. */
-    z.object({ ...balancerParts, kind: z.literal("pound"), controlSocket: socketPath }),
+    z.object({ ...balancerParts, kind: z.literal("pound"), adminSocket: socketPath, controlSocket: socketPath }),
+    /** HAProxy and keepalived that others have configured. Servers have their nodes' names here, whatever HAProxy calls them. */
+    z.object({
+        ...balancerParts,
+        kind: z.literal("hand-written"),
+        /** Each is missing for a program that does not run as a systemd unit. */
+        haproxyUnit: storedUnit.optional(),
+        keepalivedUnit: storedUnit.optional(),
+        /** HAProxy does not accept API connections on the host's own address. */
+        bindsVirtualIp: z.boolean().optional(),
+    }),
 ]);
 
 const member = z.object({ name: storedName, host: storedName, clientUrl: memberUrl, peerUrl: memberUrl });
@@ -164,6 +176,7 @@ export type ClusterInventory = z.output<typeof schema>;
 export type InventoryHost = ClusterInventory["hosts"][number];
 export type InventoryLoadBalancer = ClusterInventory["loadBalancers"][number];
 export type InventoryPound = Extract<InventoryLoadBalancer, { kind: "pound" }>;
+export type InventoryHandWritten = Extract<InventoryLoadBalancer, { kind: "hand-written" }>;
 export type InventoryBalancerHook = NonNullable<ClusterInventory["balancerHook"]>;
 export type InventoryMember = ClusterInventory["etcd"]["members"][number];
 
@@ -217,8 +230,10 @@ export function inventoryBalancers({
 }
 
 /** The systemd units of a load balancer; none where there is none. */
-export function balancerUnits(balancer: Pick<InventoryLoadBalancer, "kind"> | undefined): readonly string[] {
+export function balancerUnits(balancer: InventoryLoadBalancer | undefined): readonly string[] {
     if (balancer === undefined) return [];
+    if (balancer.kind === "hand-written")
+        return [balancer.haproxyUnit, balancer.keepalivedUnit].filter((unit) => unit !== undefined);
     return [...(balancer.kind === "pound" ? ["pound"] : []), "haproxy", "keepalived"];
 }
 

@@ -1,0 +1,206 @@
+import type { InventoryHandWritten } from "../../../model/inventory";
+import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
+import type { ConfigLine, Supervisor } from "./described";
+import {
+    backendsOf,
+    configuredServers,
+    find,
+    frontendsOf,
+    type HaproxySetup,
+    leadsTo,
+    readsHttp,
+    type Section,
+    valueAfter,
+} from "./haproxySetup";
+import { type Block, entriesOf, type KeepalivedSetup, named, OWNER_PRIORITY } from "./keepalivedSetup";
+
+/** A hand-written load balancer as it runs now. */
+export interface BalancerSetup {
+    readonly balancer: InventoryHandWritten;
+    readonly haproxy: HaproxySetup | undefined;
+    readonly keepalived: KeepalivedSetup | undefined;
+}
+
+const INDENT = "    ";
+/** Directives that select or define a health check. */
+const CHECK = /^(option (httpchk|ssl-hello-chk|tcp-check)|http-check|tcp-check)( |$)/;
+
+/** The gaps of one load balancer. Pure. @param isAnonymous whether API servers answer `/readyz` without credentials */
+export function balancerGaps(setup: BalancerSetup, isAnonymous: boolean): AvailabilityGap[] {
+    const { balancer, haproxy, keepalived } = setup;
+    return [
+        ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, isAnonymous)] : []),
+        ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
+        ...(keepalived ? [...nopreempt(balancer, keepalived), ...forwarding(balancer, keepalived)] : []),
+    ];
+}
+
+/** Seconds until HAProxy takes an API server out that fails its checks. */
+export function noticeSeconds({ balancer, haproxy }: BalancerSetup): number {
+    const servers = haproxy ? declared(balancer, haproxy, "api").flatMap(configuredServers) : [];
+    const times = servers.map(({ options }) => {
+        const [, amount = "2000", unit = ""] = /^(\d+)(ms|s|m)?$/.exec(valueAfter(options, "inter") ?? "") ?? [];
+        const interval = Number(amount) * (unit === "m" ? 60 : unit === "s" ? 1 : 0.001);
+        return interval * (Number(valueAfter(options, "fall")) || 3);
+    });
+    return Math.ceil(Math.max(0, ...times));
+}
+
+function declared({ backends }: InventoryHandWritten, haproxy: HaproxySetup, wanted: "api" | "ingress"): Section[] {
+    return backendsOf(haproxy).filter((section) =>
+        backends.some(({ name, purpose }) => name === section.name && purpose === wanted),
+    );
+}
+
+function serversOf({ backends }: InventoryHandWritten, wanted?: "api"): string[] {
+    const chosen = backends.filter(({ purpose }) => purpose === (wanted ?? purpose));
+    return chosen.flatMap(({ servers }) => servers.map(({ name }) => name));
+}
+
+function below({ file, text }: ConfigLine, remove: readonly ConfigLine[], add: readonly string[]): GapEdit {
+    return { file, under: text.trim(), remove: remove.map(({ text }) => text), add: add.map((line) => INDENT + line) };
+}
+
+function reload(program: string, supervisor: Supervisor): string {
+    const how =
+        supervisor.kind === "unit"
+            ? `run \`systemctl reload ${supervisor.unit}\``
+            : `restart the container of ${program}, which closes its connections,`;
+    return `${how} on one host at a time, the VIP's owner last, and not during a run`;
+}
+
+function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+    const { adminSocket, isSocketConfigured, hasSocketClient, hasStateDirectory, sections, supervisor } = haproxy;
+    const global = sections.find(({ kind }) => kind === "global")?.header;
+    if (adminSocket !== undefined) return [];
+    const line = `stats socket ${hasStateDirectory ? "/var/lib/haproxy/admin.sock" : "/run/haproxy.sock"} mode 600 level admin`;
+    const edit = global
+        ? below(global, [], [line])
+        : { file: sections[0]?.header.file ?? "haproxy.cfg", remove: [], add: ["global", INDENT + line] };
+    return [
+        {
+            id: "admin-socket",
+            hosts: [balancer.host],
+            affects: [balancer.host, ...serversOf(balancer)],
+            problem:
+                "HAProxy has no usable admin socket, so quorate cannot drain servers: requests on open connections " +
+                "fail when their server or load balancer stops, and new ones may until a health check notices",
+            edits: isSocketConfigured ? [] : [edit],
+            ...(!hasSocketClient && { install: "socat" }),
+            next: reload("HAProxy", supervisor),
+        },
+    ];
+}
+
+function readyzCheck(balancer: InventoryHandWritten, haproxy: HaproxySetup, isAnonymous: boolean): AvailabilityGap[] {
+    const blind = declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
+    if (blind.length === 0) return [];
+    const lines = ["option httpchk GET /readyz", "http-check expect status 200", "default-server check check-ssl verify none"];
+    const checks = ({ own }: Section) => own.filter(({ words }) => CHECK.test(words.join(" ")));
+    return [
+        {
+            id: "readyz-check",
+            hosts: [balancer.host],
+            affects: serversOf(balancer, "api"),
+            problem:
+                "HAProxy does not check /readyz, so it sends requests to an API server that is starting or shutting " +
+                "down, unless that server is drained; a restart of HAProxy forgets drains",
+            // Without anonymous access, this check would take every server out.
+            edits: isAnonymous ? blind.map((backend) => below(backend.header, checks(backend), lines)) : [],
+            next: isAnonymous
+                ? reload("HAProxy", haproxy.supervisor)
+                : "the API servers have --anonymous-auth=false; allow anonymous requests to /readyz first",
+        },
+    ];
+}
+
+/** The last `option` that selects a kind of check wins. */
+function checksReadyz(backend: Section): boolean {
+    const checks = backend.effective.filter(({ words }) => CHECK.test(words.join(" ")));
+    return (
+        find(checks, "option").at(-1)?.words[1] === "httpchk" &&
+        checks.some(({ words }) => words.some((word) => word.startsWith("/readyz"))) &&
+        configuredServers(backend).every(({ options }) => options.includes("check") || options.includes("track"))
+    );
+}
+
+function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+    const ingress = declared(balancer, haproxy, "ingress");
+    const closing = frontendsOf(haproxy)
+        .filter((frontend) => readsHttp(frontend) && ingress.some((backend) => leadsTo(frontend, backend)))
+        .filter(({ effective }) => find(effective, "option", "idle-close-on-response").length === 0);
+    if (closing.length === 0) return [];
+    return [
+        {
+            id: "idle-close",
+            hosts: [balancer.host],
+            affects: [balancer.host],
+            problem:
+                "HAProxy closes idle HTTP connections without notice after the VIP has moved, so a request that is " +
+                "sent at that moment fails",
+            edits: closing.map(({ header }) => below(header, [], ["option idle-close-on-response"])),
+            next: reload("HAProxy", haproxy.supervisor),
+        },
+    ];
+}
+
+function nopreempt({ host }: InventoryHandWritten, keepalived: KeepalivedSetup): AvailabilityGap[] {
+    if (keepalived.nopreempt) return [];
+    const { instance, state, priority, scripts, supervisor } = keepalived;
+    const own = (keyword: string) => named(instance.children, keyword);
+    const isWeighted = ({ words }: Block) => words.includes("weight") && valueAfter(words, "weight") !== "0";
+    const weighted = entriesOf(instance, "track_script").filter(isWeighted);
+    const edits = [
+        below(
+            instance,
+            [...(state === "MASTER" ? own("state") : []), ...(priority === OWNER_PRIORITY ? own("priority") : [])],
+            [
+                ...(state === "MASTER" ? ["state BACKUP"] : []),
+                ...(priority === OWNER_PRIORITY ? [`priority ${OWNER_PRIORITY - 1}`] : []),
+                ...(own("nopreempt").length === 0 ? ["nopreempt"] : []),
+            ],
+        ),
+        ...scripts.map((script) => below(script, script.children.filter(isWeighted), [])),
+        ...named(instance.children, "track_script").map((list) =>
+            below(list, weighted, weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`)),
+        ),
+    ].filter(({ remove, add }) => remove.length + add.length > 0);
+    const why = edits.length > 1 ? "; with nopreempt, only a check without a weight moves the VIP when it fails" : "";
+    return [
+        {
+            id: "nopreempt",
+            hosts: [host],
+            affects: [host],
+            problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
+            edits,
+            next: reload("keepalived", supervisor) + why,
+        },
+    ];
+}
+
+function forwarding({ host }: InventoryHandWritten, keepalived: KeepalivedSetup): AvailabilityGap[] {
+    const { hasNft, otherAddresses, supervisor } = keepalived;
+    const here = { hosts: [host], affects: [host], edits: [] };
+    const gaps = [
+        !hasNft && {
+            ...here,
+            id: "nftables",
+            problem: "nft is missing, so open connections cannot be forwarded and are reset when the VIP moves",
+            install: "nftables",
+            next: "leave the nftables service disabled; quorate needs only the command",
+        },
+        supervisor.kind === "other" && {
+            ...here,
+            id: "keepalived-supervisor",
+            problem: "neither systemd nor kubelet runs keepalived, so quorate cannot move the VIP before a reboot",
+            next: "run keepalived as a systemd unit, then run `quorate discover` again",
+        },
+        otherAddresses.length > 0 && {
+            ...here,
+            id: "other-vips",
+            problem: `keepalived also manages ${otherAddresses.join(", ")}; connections there are reset when it stops`,
+            next: "quorate preserves connections only to the endpoint's address",
+        },
+    ];
+    return gaps.filter((gap) => gap !== false);
+}

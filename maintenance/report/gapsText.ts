@@ -1,0 +1,25 @@
+import { printable } from "../base/textWidth";
+import type { AvailabilityGap, GapEdit } from "../cluster/gaps";
+
+/** The gaps for a terminal, with their edits in the manner of a diff, and without a final newline. Empty if there are none. */
+export function gapsText(gaps: readonly AvailabilityGap[]): string {
+    return gaps.map((gap) => gapLines(gap).map(printable).join("\n")).join("\n\n");
+}
+
+function gapLines({ id, hosts, problem, edits, install, next }: AvailabilityGap): string[] {
+    return [
+        `Gap ${id}${hosts.length === 0 ? "" : ` on ${hosts.join(", ")}`}`,
+        `  ${problem}.`,
+        ...edits.flatMap(editLines),
+        ...(install === undefined ? [] : [`  Install the package ${install}.`]),
+        `  Next: ${next}.`,
+    ];
+}
+
+function editLines({ file, under, remove, add }: GapEdit): string[] {
+    return [
+        `  In ${file}, ${under === undefined ? "at the end" : `below "${under}"`}:`,
+        ...remove.map((line) => `    -${line}`),
+        ...add.map((line) => `    +${line}`),
+    ];
+}

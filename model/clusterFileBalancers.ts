@@ -1,0 +1,131 @@
+import { z } from "zod";
+import { ConfigError } from "./configError";
+import { layoutOf } from "./hostLayout";
+import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "./inventory";
+import { storedName, storedPort, storedProgram, storedProxyName, storedUnit } from "./storedValues";
+
+const backend = z.strictObject({
+    name: storedProxyName,
+    purpose: z.enum(["api", "ingress"]),
+    /** On which the load balancer accepts its connections. */
+    ports: z.array(storedPort).default([]),
+    /** How an ingress server is verified before it returns to rotation; not at all if missing. */
+    probe: z.enum(["http", "https"]).optional(),
+    /** The port of each node's server, by the node's name. */
+    servers: z.record(storedName, storedPort),
+});
+
+const haproxy = z.strictObject({
+    /** Hosts with the same setup. */
+    hosts: z.array(storedName).min(1),
+    /** Missing if HAProxy runs in a container. */
+    unit: storedUnit.optional(),
+    /** Missing if keepalived does not manage the endpoint's address; without `unit` if it runs in a container. */
+    keepalived: z.strictObject({ unit: storedUnit.optional(), advertIntervalMs: z.number().positive() }).optional(),
+    /** HAProxy does not accept API connections on the host's own address. */
+    bindsVirtualIp: z.boolean().optional(),
+    backends: z.array(backend),
+});
+
+/**
+ * The load balancers in a cluster file. It omits what an operator changes to close an availability gap, such as the admin socket:
+ * each run reads that from the hosts.
+ */
+export const balancersSchema = z
+    .strictObject({
+        haproxy: z.array(haproxy).default([]),
+        /** An executable on the operator's machine that drains servers on an appliance. */
+        balancerHook: storedProgram.optional(),
+        /** What the hook controls; by default the backend `k8s-api` with every control plane. */
+        hookBackends: z.array(backend).optional(),
+    })
+    .refine(({ haproxy, balancerHook }) => balancerHook === undefined || haproxy.length === 0, {
+        error: "has both haproxy and balancerHook; expected one of them",
+    })
+    .refine(({ balancerHook, hookBackends }) => hookBackends === undefined || balancerHook !== undefined, {
+        error: "has hookBackends without balancerHook; expected both",
+    });
+
+/** See {@link balancersSchema}. */
+export type FileBalancers = z.output<typeof balancersSchema>;
+/** HAProxy on some hosts, in a cluster file. */
+export type FileHaproxy = z.output<typeof haproxy>;
+/** A backend in a cluster file. */
+export type FileBackend = z.output<typeof backend>;
+
+/** What the load balancers of a cluster file contribute to its inventory. */
+export interface BalancerInventory extends Pick<ClusterInventory, "loadBalancers" | "balancerHook"> {
+    readonly endpoint: Pick<ClusterInventory["endpoint"], "kind" | "advertIntervalMs">;
+    /** Names of the hosts with `ingress: true`. */
+    readonly ingressHosts: readonly string[];
+}
+
+type Host = Pick<InventoryHost, "name" | "address" | "role" | "layout">;
+
+/** keepalived's default. */
+const ADVERT_INTERVAL_MS = 1000;
+/** HAProxy's defaults: three failed checks, two seconds apart. */
+const NOTICES_WITHIN_MS = 6000;
+
+/**
+ * Turns the load balancers of a cluster file into inventory fields.
+ * @param hosts all hosts of the file
+ * @throws ConfigError for a name that is not among them
+ */
+export function balancerInventory(balancers: FileBalancers, hosts: readonly Host[]): BalancerInventory {
+    const { haproxy, balancerHook: program, hookBackends = [apiBackend(hosts)] } = balancers;
+    const backendsOf = (backends: readonly FileBackend[]) => backends.map((each) => inventoryBackend(each, hosts));
+    const loadBalancers = haproxy.flatMap(({ hosts: names, unit, keepalived, bindsVirtualIp, backends }) =>
+        names.map(
+            (name): InventoryLoadBalancer => ({
+                kind: "hand-written",
+                host: hostNamed(name, hosts).name,
+                ...(unit !== undefined && { haproxyUnit: unit }),
+                ...(keepalived?.unit !== undefined && { keepalivedUnit: keepalived.unit }),
+                ...(bindsVirtualIp === true && { bindsVirtualIp }),
+                frontends: backends.flatMap(({ name, ports }) => ports.map((port) => ({ name, port, backend: name }))),
+                backends: backendsOf(backends),
+            }),
+        ),
+    );
+    const intervals = haproxy.flatMap(({ keepalived }) => keepalived?.advertIntervalMs ?? []);
+    const ingress = (program === undefined ? haproxy.flatMap(({ backends }) => backends) : hookBackends).filter(
+        ({ purpose }) => purpose === "ingress",
+    );
+    return {
+        loadBalancers,
+        ...(program !== undefined && { balancerHook: { program, backends: backendsOf(hookBackends) } }),
+        endpoint: {
+            kind: intervals.length > 0 ? "haproxy" : "external",
+            advertIntervalMs: intervals.length > 0 ? Math.max(...intervals) : ADVERT_INTERVAL_MS,
+        },
+        ingressHosts: [...new Set(ingress.flatMap(({ servers }) => Object.keys(servers)))],
+    };
+}
+
+function apiBackend(hosts: readonly Host[]): FileBackend {
+    const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
+    const servers = Object.fromEntries(controlPlanes.map((host) => [host.name, layoutOf(host).apiPort]));
+    return { name: "k8s-api", purpose: "api", ports: [], servers };
+}
+
+function inventoryBackend(
+    { name, purpose, probe, servers }: FileBackend,
+    hosts: readonly Host[],
+): InventoryLoadBalancer["backends"][number] {
+    return {
+        name,
+        purpose,
+        protocol: probe === "http" ? "http" : "tcp",
+        ...(purpose === "ingress" && probe === undefined && { unprobed: true }),
+        servers: Object.entries(servers).map(([name, port]) => ({ name, address: hostNamed(name, hosts).address, port })),
+        noticesWithinMs: NOTICES_WITHIN_MS,
+    };
+}
+
+function hostNamed(name: string, hosts: readonly Host[]): Host {
+    const found = hosts.find((host) => host.name === name);
+    if (found !== undefined) return found;
+    const message = `names ${name}, which is not among the hosts; correct it, or run \`quorate discover\` again`;
+    throw new ConfigError("cluster file", [{ path: "balancers", message }]);
+}

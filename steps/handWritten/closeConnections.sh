@@ -1,0 +1,23 @@
+# On the old owner of the VIP, when new connections go to the new one. Prints how many connections were cut. Needs endQuietly.sh.
+# Programs of this host still connect to itself until it releases the VIP: their connections do not count.
+
+# First: after a reload, the socket belongs to a process that does not know these connections.
+[[ -z $admin_socket || -z $tcp_sockets ]] || end_quietly "$tcp_seconds" "$tcp_sockets" ""
+
+has_ended() { [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
+serving_process() { admin <<<"show info" 2>/dev/null | sed -n 's/^Pid: //p'; }
+is_replaced() { [[ $(serving_process) =~ ^[0-9]+$ && ${BASH_REMATCH[0]} != "$1" ]]; }
+
+# After a reload, the old worker closes each HTTP connection: with its next response if `option idle-close-on-response` is set. It
+# keeps serving if the configuration does not load.
+if [[ -n $master && -n $http_sockets ]] && ! has_ended "$http_sockets"; then
+    before=$(serving_process)
+    kill -USR2 "$master"
+    # Server states that are set next must reach the new worker.
+    [ -z "$before" ] || retry 10 0.2 is_replaced "$before"
+    retry "$http_seconds" 0.2 has_ended "$http_sockets"
+fi
+
+# Otherwise, a client that only listens would notice minutes later.
+ss -Htn state established "$all_sockets" | wc -l
+timeout 10 ss -HtnK state established "$all_sockets" >/dev/null 2>&1 || true

@@ -1,0 +1,75 @@
+import { atPorts, END_QUIETLY } from "../connections/connectionScripts";
+import { loadScript } from "../hostScript";
+import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+
+/** Scripts for load balancers that others have configured. None writes a file. */
+
+const load = (name: string) => loadScript(__dirname, name);
+const PROCESS = load("process.sh");
+const RETURN_TIMER = load("returnTimer.sh");
+
+/** The timer that starts keepalived again. */
+export const KEEPALIVED_RETURN = "quorate-keepalived-return";
+/** kubeadm's directory of static pods. */
+export const MANIFESTS = "/etc/kubernetes/manifests";
+
+/** Describes the HAProxy that listens on a port. */
+export function showHaproxyScript(port: number): string {
+    return maintenanceScript("show-haproxy", { port }, PROCESS, load("showHaproxy.sh"));
+}
+
+/** Describes keepalived, without its password. */
+export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS, load("showKeepalived.sh"));
+
+/** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
+export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
+
+/** Prints each name that the host resolves, a tab and its IPv4 address. */
+export function resolveScript(names: readonly string[]): string {
+    const loop = `for name in "\${names[@]}"; do timeout 5 getent ahostsv4 "$name" | awk -v name="$name" 'NR == 1 { print name "\\t" $1 }'; done`;
+    return maintenanceScript("resolve", { names }, loop);
+}
+
+/** Stops keepalived, which returns by itself: a unit after `seconds`, a pod at once. @param unit undefined for a pod */
+export function stopKeepalivedScript(unit: string | undefined, seconds: number): string {
+    const settings = { unit: unit ?? "", return_unit: KEEPALIVED_RETURN, seconds };
+    return maintenanceScript("stop-keepalived", settings, PROCESS, RETURN_TIMER, load("stopKeepalived.sh"));
+}
+
+/** Postpones the return of a stopped keepalived until `seconds` from now. */
+export function postponeKeepalivedScript(unit: string, seconds: number): string {
+    return maintenanceScript("postpone-keepalived", { unit, return_unit: KEEPALIVED_RETURN, seconds }, RETURN_TIMER);
+}
+
+/** Undoes {@link stopKeepalivedScript}; does nothing where that has not run. */
+export function startKeepalivedScript(unit: string): string {
+    return maintenanceScript("start-keepalived", { unit, return_unit: KEEPALIVED_RETURN }, load("startKeepalived.sh"));
+}
+
+/** A HAProxy whose host no longer has the VIP. */
+export interface ClosingHaproxy {
+    readonly address: string;
+    readonly adminSocket: string | undefined;
+    /** The process that reloads it; undefined without master-worker mode. */
+    readonly master: number | undefined;
+    readonly tcpPorts: readonly number[];
+    readonly httpPorts: readonly number[];
+}
+
+/** Closes its clients' connections between requests. Prints how many were cut instead. */
+export function closeConnectionsScript(haproxy: ClosingHaproxy, tcpSeconds: number, httpSeconds: number): string {
+    const { address, adminSocket, master, tcpPorts, httpPorts } = haproxy;
+    const from = (ports: readonly number[]) =>
+        ports.length === 0 ? "" : `src ${address} and ! dst ${address} and ${atPorts(ports)}`;
+    const settings = {
+        admin_socket: adminSocket ?? "",
+        master: master ?? "",
+        tcp_seconds: tcpSeconds,
+        tcp_sockets: from(tcpPorts),
+        http_seconds: httpSeconds,
+        http_sockets: from(httpPorts),
+        // An empty filter would match every connection of the host.
+        all_sockets: from([...tcpPorts, ...httpPorts]) || "sport = :0",
+    };
+    return maintenanceScript("close-connections", settings, END_QUIETLY, load("closeConnections.sh"));
+}
