@@ -47,8 +47,12 @@ export const goingServers: Check<SharedFacts> = {
 };
 
 function poolsThatStay(view: SharedFacts & Going): Pool[] {
+    const isHandWritten = (balancer: string) =>
+        view.inventory.loadBalancers.some(({ host, kind }) => host === balancer && kind === "hand-written");
+    // A missing admin socket is an availability gap, which stops no run.
     return view.balancers
         .filter(({ balancer, unreachable }) => unreachable === "" && stays(view, balancer))
+        .filter(({ balancer, servers }) => servers.length > 0 || !isHandWritten(balancer))
         .flatMap(({ balancer, servers }) => {
             const declared = settableBalancers(view.inventory).find(({ host }) => host === balancer)?.backends ?? [];
             return declared.map((backend) => ({
@@ -81,12 +85,12 @@ function missing({ balancer, backend, program, servers }: Pool): Finding[] {
 }
 
 /** A balancer does not run what the inventory declares. */
-export function drifted(balancer: string, found: string, { reread }: BalancerProgram): Finding {
+export function drifted(balancer: string, found: string, { fix }: BalancerProgram): Finding {
     return problem({
         subject: balancer,
         found,
         expected: "the servers of the inventory",
-        next: `run \`pulumi up\` and \`quorate reconcile\`; if they change nothing, \`${reread}\` on the host`,
+        next: fix,
     });
 }
 

@@ -11,6 +11,11 @@ const ANSWERS = {
         expected: "a response on its admin socket",
         look: "read `journalctl -u haproxy` on the host",
     },
+    "hand-written": {
+        whose: "HAProxy's",
+        expected: "a running HAProxy",
+        look: "read HAProxy's log on the host",
+    },
     pound: {
         whose: "its",
         expected: "a response from both Pound and HAProxy",
@@ -28,10 +33,14 @@ export function answerOf({ loadBalancers }: Balancers, balancer: string): (typeo
     return ANSWERS[loadBalancers.find(({ host }) => host === balancer)?.kind ?? "own"];
 }
 
-/** A program with servers, and what makes it read its configuration anew. Pound does so at a start only. */
+const reapply = (reread: string) =>
+    `run \`pulumi up\` and \`quorate reconcile\`; if they change nothing, \`${reread}\` on the host`;
+
+/** A program with servers, and how to make them match the inventory. Pound reads its configuration at a start only. */
 const PROGRAMS = {
-    haproxy: { name: "HAProxy", reread: "systemctl reload haproxy" },
-    pound: { name: "Pound", reread: "systemctl restart pound" },
+    haproxy: { name: "HAProxy", fix: reapply("systemctl reload haproxy") },
+    pound: { name: "Pound", fix: reapply("systemctl restart pound") },
+    handWritten: { name: "HAProxy", fix: "reload HAProxy, or run `quorate discover` again" },
 } as const;
 
 export type BalancerProgram = (typeof PROGRAMS)[keyof typeof PROGRAMS];
@@ -39,14 +48,15 @@ export type BalancerProgram = (typeof PROGRAMS)[keyof typeof PROGRAMS];
 /** The program that has a backend on a balancer. */
 export function programWith({ loadBalancers }: Balancers, balancer: string, backend: string): BalancerProgram {
     const declared = loadBalancers.find(({ host }) => host === balancer);
+    if (declared?.kind === "hand-written") return PROGRAMS.handWritten;
     const isPounds = declared?.kind === "pound" && backendsOfPound(declared).some(({ name }) => name === backend);
     return PROGRAMS[isPounds ? "pound" : "haproxy"];
 }
 
 /** How a person puts a server back that somebody has taken out. */
-export function putBack({ balancer, backend, host, path }: ServerView): string {
+export function putBack({ balancer, backend, host, label = host, path }: ServerView): string {
     const unless = "if no maintenance is running";
     if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;
     if (path !== undefined) return `${unless}: poundctl enable ${path}`;
-    return `${unless}: echo "set server ${backend}/${host} state ready" | socat - the admin socket`;
+    return `${unless}: echo "set server ${backend}/${label} state ready" | socat - the admin socket`;
 }

@@ -30,6 +30,7 @@ import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
+import { availabilityGaps } from "./takeOut/availabilityGaps";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
 import {
     boundPods,
@@ -136,6 +137,7 @@ export const WARNINGS: readonly Check<TakeOutFacts>[] = [
     ingressProof,
     unawaitedPods,
     singlePods,
+    availabilityGaps,
 ];
 
 /** What must hold before a member leaves etcd for good. */

@@ -24,6 +24,8 @@ export interface ServerView {
     readonly backend: string;
     /** Host of the server. */
     readonly host: string;
+    /** What a hand-written HAProxy calls it. */
+    readonly label?: string;
     readonly administrative: ServerAdminState;
     readonly up: boolean;
     /** Result of the last health check in HAProxy's words; missing or empty when nobody has asked. */
@@ -38,6 +40,7 @@ export interface BalancerView {
     readonly balancer: string;
     /** Empty when it answered. */
     readonly unreachable: string;
+    /** None for a hand-written HAProxy without an admin socket. */
     readonly servers: readonly ServerView[];
 }
 

@@ -1,3 +1,4 @@
+import type { AvailabilityGap } from "./gaps";
 import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
 
@@ -66,6 +67,8 @@ export interface HostReadings {
     ingressProof(host: string): Promise<Proof>;
     /** Why a host's `ingressProof` would pass with a doubt; empty when it would not. */
     ingressDoubt(): Promise<string>;
+    /** What in another installer's setup makes requests fail during maintenance. */
+    availabilityGaps(): Promise<readonly AvailabilityGap[]>;
 }
 
 /** How an API server is stopped. */

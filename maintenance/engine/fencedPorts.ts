@@ -71,6 +71,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         reachable: true,
         ingressProof: true,
         ingressDoubt: true,
+        availabilityGaps: true,
     },
     certificates: { onHost: true },
     releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true },

@@ -16,7 +16,7 @@ import { answered, ask, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
 import type { ObservationPorts } from "./observationPorts";
-import { apiFrontendPort, apiServerPort } from "./topology";
+import { apiFrontendPort, apiServerPort, directBalancers } from "./topology";
 
 export interface GatherOptions {
     /** The longest wait for one answer. */
@@ -126,7 +126,7 @@ async function apiServerFacts(
         askEach(controlPlanes, timeout, ({ name, address }) =>
             apiServers.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
         ),
-        askEach(inventoryBalancers(inventory), timeout, ({ name, address }) =>
+        askEach(directBalancers(inventory), timeout, ({ name, address }) =>
             apiServers.readiness({ address, port: apiFrontendPort(inventory, name), identity }),
         ),
         through(identity),

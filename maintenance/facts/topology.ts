@@ -10,9 +10,16 @@ export function apiServerPort(inventory: ClusterInventory, controlPlane: string)
     return dialed?.port ?? layoutOf(inventory.hosts.find(({ name }) => name === controlPlane) ?? {}).apiPort;
 }
 
+/** The load balancers that accept API connections on their host's own address. */
+export function directBalancers(inventory: ClusterInventory): readonly InventoryHost[] {
+    const loadBalancers = inventory.loadBalancers.filter((each) => each.kind !== "hand-written" || !each.bindsVirtualIp);
+    return inventory.hosts.filter(({ name }) => loadBalancers.some(({ host }) => host === name));
+}
+
 /** Port of the API frontend on one load balancer. */
 export function apiFrontendPort(inventory: ClusterInventory, balancer: string): number {
     const described = inventory.loadBalancers.find(({ host }) => host === balancer);
+    if (described?.kind === "hand-written") return inventory.endpoint.port;
     const api = described?.backends.find(({ purpose }) => purpose === "api")?.name;
     return described?.frontends.find(({ backend }) => backend === api)?.port ?? inventory.endpoint.port;
 }

@@ -1,8 +1,8 @@
-import { inventoryBalancers, inventoryHosts, inventoryNodes } from "../../model/inventory";
+import { inventoryHosts, inventoryNodes } from "../../model/inventory";
 import { valueOf, type Answer } from "../facts/answer";
 import { hostOfMember, knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
-import { apiFrontendPort, apiServerPort } from "../facts/topology";
+import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
 import { serversOf } from "../adapters/haproxy/serverViews";
 import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { EtcdMember } from "../adapters/etcd/etcdOutput";
@@ -77,7 +77,7 @@ export function apiServerRows({ inventory, facts }: Observation): ApiServerRow[]
         ...inventoryHosts(inventory, "control-plane").map(({ name, address }) =>
             apiServerRow("direct", name, address, apiServerPort(inventory, name), direct[name]),
         ),
-        ...inventoryBalancers(inventory).map(({ name, address }) =>
+        ...directBalancers(inventory).map(({ name, address }) =>
             apiServerRow("balancer", name, address, apiFrontendPort(inventory, name), throughBalancer[name]),
         ),
         apiServerRow("endpoint", "endpoint", endpointAddress, endpointPort, endpoint),

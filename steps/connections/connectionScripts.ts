@@ -1,8 +1,16 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 
+/** The function `admin`, which talks to the HAProxy at `admin_socket`. */
+export const ADMIN = loadScript(__dirname, "admin.sh");
+
+/** Sends its standard input to HAProxy, and prints the response. */
+export function adminScript(adminSocket: string): string {
+    return maintenanceScript("haproxy-admin", { admin_socket: adminSocket }, ADMIN, "admin");
+}
+
 /** Functions that end connections at quiet moments. */
-export const END_QUIETLY = `${RETRY}\n${loadScript(__dirname, "endQuietly.sh")}`;
+export const END_QUIETLY = `${RETRY}\n${ADMIN}\n${loadScript(__dirname, "endQuietly.sh")}`;
 
 /** Filter of `ss` for the sockets of clients at any of these ports. */
 export function atPorts(ports: readonly number[]): string {

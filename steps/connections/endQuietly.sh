@@ -1,6 +1,5 @@
 # Ends connections which HAProxy passes through as bytes, each at a moment when it has no request under way and its client is not
-# likely to send one: a client whose request meets a closing connection sees it fail. Needs retry.sh, and HAProxy's `admin_socket`.
-admin() { socat -t 3 - "UNIX-CONNECT:$admin_socket"; }
+# likely to send one: a client whose request meets a closing connection sees it fail. Needs retry.sh and admin.sh.
 
 # For awk: reads sessions from `show sess`, a line "clients", and sockets from `ss -HtinO`. Prints how many of the clients have a
 # session, then the commands for HAProxy that end the quiet ones. `sent` and `received` are milliseconds since the balancer did either.
@@ -18,6 +17,8 @@ BEGIN {
     very_long = 5000
 }
 /^clients$/ { clients = 1; next }
+# On a dual-stack socket, HAProxy and ss spell an IPv4 client differently.
+{ gsub(/\[|\]|::ffff:/, "") }
 # In its first seconds a connection may be in its TLS handshake. That ends with tickets from the server, which look like the answer to the
 # request that came with the end of the handshake (TRAPS 82).
 !clients { sub(/:$/, "", $1); session[substr($3, 5)] = $1; young[substr($3, 5)] = / age=[0-2]s /; next }

@@ -6,10 +6,14 @@ import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
 const PROCESS = load("process.sh");
-const RETURN_TIMER = load("returnTimer.sh");
 
 /** The timer that starts keepalived again. */
 export const KEEPALIVED_RETURN = "quorate-keepalived-return";
+const TIMERS = { return_unit: KEEPALIVED_RETURN, early_unit: "quorate-keepalived-early" };
+/** Short, because the VIP may have found no other owner. */
+const EARLY_SECONDS = 15;
+const RETURN_SECONDS = 600;
+
 /** kubeadm's directory of static pods. */
 export const MANIFESTS = "/etc/kubernetes/manifests";
 
@@ -30,20 +34,22 @@ export function resolveScript(names: readonly string[]): string {
     return maintenanceScript("resolve", { names }, loop);
 }
 
-/** Stops keepalived, which returns by itself: a unit after `seconds`, a pod at once. @param unit undefined for a pod */
-export function stopKeepalivedScript(unit: string | undefined, seconds: number): string {
-    const settings = { unit: unit ?? "", return_unit: KEEPALIVED_RETURN, seconds };
-    return maintenanceScript("stop-keepalived", settings, PROCESS, RETURN_TIMER, load("stopKeepalived.sh"));
+/** Stops keepalived, which returns by itself within seconds. @param unit undefined for a pod */
+export function stopKeepalivedScript(unit: string | undefined): string {
+    const settings = { ...TIMERS, unit: unit ?? "", early_seconds: EARLY_SECONDS, return_seconds: RETURN_SECONDS };
+    return maintenanceScript("stop-keepalived", settings, PROCESS, load("stopKeepalived.sh"));
 }
 
-/** Postpones the return of a stopped keepalived until `seconds` from now. */
-export function postponeKeepalivedScript(unit: string, seconds: number): string {
-    return maintenanceScript("postpone-keepalived", { unit, return_unit: KEEPALIVED_RETURN, seconds }, RETURN_TIMER);
-}
+/** Once another host has the VIP: a stopped unit returns only with a boot, or after ten minutes. */
+export const POSTPONE_KEEPALIVED = maintenanceScript(
+    "postpone-keepalived",
+    {},
+    `timeout 10 systemctl stop ${TIMERS.early_unit}.timer 2>/dev/null || true`,
+);
 
 /** Undoes {@link stopKeepalivedScript}; does nothing where that has not run. */
 export function startKeepalivedScript(unit: string): string {
-    return maintenanceScript("start-keepalived", { unit, return_unit: KEEPALIVED_RETURN }, load("startKeepalived.sh"));
+    return maintenanceScript("start-keepalived", { ...TIMERS, unit }, load("startKeepalived.sh"));
 }
 
 /** A HAProxy whose host no longer has the VIP. */

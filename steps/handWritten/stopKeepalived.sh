@@ -1,7 +1,14 @@
-# keepalived advertises priority 0 as it stops, so a backup takes the VIP within a second. kubelet restarts a pod's container by
-# itself. Needs process.sh, and returnTimer.sh before it.
+# keepalived advertises priority 0 as it stops, so a backup takes the VIP within a second. It returns whatever becomes of the quorate
+# process: kubelet restarts a pod's container, and a unit is started by a boot or by the first of two timers. Needs process.sh.
+
+# start_in TIMER SECONDS
+start_in() {
+    timeout 10 systemctl stop "$1.timer" 2>/dev/null
+    systemd-run --quiet --collect --unit="$1" --on-active="$2" --timer-property=AccuracySec=1s systemctl start "$unit"
+}
+
 if [ -n "$unit" ]; then
-    timeout 10 systemctl stop "$unit"
+    start_in "$return_unit" "$return_seconds" && start_in "$early_unit" "$early_seconds" && timeout 10 systemctl stop "$unit"
 else
     pid=$(keepalived_process)
     [[ -n $pid && $(supervisor "$pid") == pod ]] || { echo "keepalived does not run in a pod" >&2; exit 1; }

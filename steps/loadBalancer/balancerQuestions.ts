@@ -1,9 +1,17 @@
 import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory";
+import { KEEPALIVED_RETURN } from "../handWritten/handWrittenScripts";
 import { shellQuote } from "../shellQuote";
 
 /** Prints the states of a balancer's units, then the addresses that are listened on, one line each. */
 export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
-    return `systemctl is-active ${balancerUnits(balancer).join(" ")}; ss -Hltn | awk '{ print $4 }'`;
+    const stoppable = balancer.kind === "hand-written" ? balancer.keepalivedUnit : undefined;
+    // A keepalived that the run has stopped counts as active: the run starts it only when the rest serves.
+    const states = balancerUnits(balancer).map((unit) =>
+        unit === stoppable
+            ? `systemctl is-active --quiet ${KEEPALIVED_RETURN}.timer && echo active || systemctl is-active ${unit}`
+            : `systemctl is-active ${unit}`,
+    );
+    return [...states, "ss -Hltn | awk '{ print $4 }'"].join("; ");
 }
 
 /**

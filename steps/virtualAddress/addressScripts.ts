@@ -1,5 +1,5 @@
 import { PREFERENCE_FILE } from "../../model/preferenceFile";
-import { atPorts, END_QUIETLY } from "../connections/connectionScripts";
+import { ADMIN, atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
 import { RELOAD_DEFERRED } from "../loadBalancer/haproxyConfig";
 import { RELOAD_HAPROXY } from "../loadBalancer/reloadHaproxy";
@@ -41,8 +41,8 @@ export const CAN_TAKE_ADDRESS = maintenanceScript(
 );
 
 /** Prints the backends for which this balancer has no server that is up, one a line. */
-export function unservedScript({ adminSocket }: MovingAddress): string {
-    return maintenanceScript("unserved", { admin_socket: adminSocket }, load("unserved.sh"));
+export function unservedScript({ adminSocket }: Pick<MovingAddress, "adminSocket">): string {
+    return maintenanceScript("unserved", { admin_socket: adminSocket }, ADMIN, load("unserved.sh"));
 }
 
 /** On the new owner, before the address comes. @param self the balancer's own address */

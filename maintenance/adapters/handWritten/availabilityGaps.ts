@@ -48,7 +48,10 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
     const anonymous = nodes.every(({ node }) => isAnonymous(node));
     const names = controlPlanes.map(({ name }) => name);
-    const others = nodes.flatMap(({ host, node }) => otherBalancerGaps(host.name, node, names));
+    const others = nodes
+        .flatMap(({ host, node }) => otherBalancerGaps(host.name, node, names))
+        // Next to keepalived, kube-vip serves only Services.
+        .filter(({ id }) => id !== "kube-vip" || inventory.endpoint.kind === "external");
     return merged([
         ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names)),
         ...others,

@@ -61,6 +61,13 @@ function below({ file, text }: ConfigLine, remove: readonly ConfigLine[], add: r
     return { file, under: text.trim(), remove: remove.map(({ text }) => text), add: add.map((line) => INDENT + line) };
 }
 
+/** A block's opening brace may be on the next line; new lines then go below one of its settings. */
+function within(block: Block, remove: readonly ConfigLine[], add: readonly string[]): GapEdit[] {
+    const setting = block.children.find(({ text, children }) => children.length === 0 && !/[{}]/.test(text));
+    if (block.text.includes("{") || setting === undefined) return [below(block, remove, add)];
+    return [below(setting, [], add), below(block, remove, [])];
+}
+
 function reload(program: string, supervisor: Supervisor): string {
     const how =
         supervisor.kind === "unit"
@@ -151,7 +158,7 @@ function nopreempt({ host }: InventoryHandWritten, keepalived: KeepalivedSetup):
     const isWeighted = ({ words }: Block) => words.includes("weight") && valueAfter(words, "weight") !== "0";
     const weighted = entriesOf(instance, "track_script").filter(isWeighted);
     const edits = [
-        below(
+        ...within(
             instance,
             [...(state === "MASTER" ? own("state") : []), ...(priority === OWNER_PRIORITY ? own("priority") : [])],
             [
@@ -161,11 +168,12 @@ function nopreempt({ host }: InventoryHandWritten, keepalived: KeepalivedSetup):
             ],
         ),
         ...scripts.map((script) => below(script, script.children.filter(isWeighted), [])),
-        ...named(instance.children, "track_script").map((list) =>
-            below(list, weighted, weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`)),
+        ...named(instance.children, "track_script").flatMap((list) =>
+            within(list, weighted, weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`)),
         ),
     ].filter(({ remove, add }) => remove.length + add.length > 0);
-    const why = edits.length > 1 ? "; with nopreempt, only a check without a weight moves the VIP when it fails" : "";
+    const hasWeight = weighted.length > 0 || scripts.some(({ children }) => children.some(isWeighted));
+    const why = hasWeight ? "; with nopreempt, only a check without a weight moves the VIP when it fails" : "";
     return [
         {
             id: "nopreempt",

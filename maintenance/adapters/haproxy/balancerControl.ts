@@ -2,10 +2,11 @@ import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "../
 import { Duration } from "../../../model/duration";
 import type { BalancerControl, BalancerView, ServerAdminState, ServerView } from "../../cluster/balancers";
 import { errorLine } from "../../base/errorLine";
+import { nodeServers, openHandWrittenServers } from "../handWritten/handWrittenServers";
 import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { serverViews } from "./serverViews";
-import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { type ApiRoute, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 
 /** For API connections to have a moment without a request under way. */
@@ -15,25 +16,47 @@ export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus
 
 type Balancer = InventoryLoadBalancer & { readonly on: InventoryHost };
 
+/** A HAProxy's socket, and what it calls the servers of the inventory. */
+interface Control {
+    readonly adminSocket: string;
+    readonly names: readonly { readonly backend: string; readonly name: string; readonly label?: string }[];
+}
+
 /**
  * HAProxy's runtime socket on every balancer, over SSH. Everything for one balancer goes in one round trip, the reading back
- * included, because `maint` is lost by a reload and each balancer has its own (TRAPS 20).
+ * included, because `maint` is lost by a reload and each balancer has its own (TRAPS 20). A hand-written HAProxy is first asked for
+ * its names; one without an admin socket has no servers, and is told nothing.
  */
 export function openBalancerControl(remote: Remote, inventory: ClusterInventory): BalancerControl {
     const balancers: Balancer[] = inventory.loadBalancers.map((balancer) => ({
         ...balancer,
         on: inventoryHost(inventory, balancer.host),
     }));
-    const servers = async (balancer: Balancer, commands: readonly string[] = []): Promise<ServerView[]> => {
-        const socket = { host: balancer.on, adminSocket: balancer.adminSocket };
-        return serverViews(await haproxyServers(remote, socket, commands), balancer);
+    const list = openHandWrittenServers(remote);
+    const control = async (balancer: Balancer): Promise<Control | undefined> => {
+        if (balancer.kind !== "hand-written")
+            return { adminSocket: balancer.adminSocket, names: declaredServers(balancer) };
+        const listed = await list(balancer.on, balancer);
+        return listed && { adminSocket: listed.adminSocket, names: listed.servers };
     };
+    const send = async (balancer: Balancer, adminSocket: string, commands: readonly string[]) => {
+        const found = await haproxyServers(remote, { host: balancer.on, adminSocket }, commands);
+        return serverViews(balancer.kind === "hand-written" ? nodeServers(found, balancer) : found, balancer);
+    };
+    const servers = async (balancer: Balancer): Promise<ServerView[]> =>
+        balancer.kind === "hand-written"
+            ? serverViews((await list(balancer.on, balancer))?.servers ?? [], balancer)
+            : send(balancer, balancer.adminSocket, []);
     const setState = async (wanted: Servers, state: ServerAdminState): Promise<void> => {
         await Promise.all(
             balancers.map(async (balancer) => {
-                const commands = serverNames(balancer, wanted).map((server) => `set server ${server} state ${state}`);
+                const found = await control(balancer);
+                if (found === undefined) return;
+                const commands = routesTo(wanted, balancer, found).map(
+                    ({ backend, server }) => `set server ${backend}/${server} state ${state}`,
+                );
                 if (commands.length === 0) return;
-                assertTaken(balancer.host, wanted, state, await servers(balancer, commands));
+                assertTaken(balancer.host, wanted, state, await send(balancer, found.adminSocket, commands));
             }),
         );
     };
@@ -46,7 +69,12 @@ export function openBalancerControl(remote: Remote, inventory: ClusterInventory)
         setIngress: (host, state) => setState({ purpose: "ingress", host }, state),
         setApi: (host, state) => setState({ purpose: "api", host }, state),
         async endApiConnections(host) {
-            const left = await Promise.all(balancers.map((balancer) => endApiConnections(remote, balancer, host)));
+            const left = await Promise.all(
+                balancers.map(async (balancer) => {
+                    const found = await control(balancer);
+                    return found === undefined ? 0 : endApiConnections(remote, balancer, found, host);
+                }),
+            );
             return left.reduce((sum, count) => sum + count, 0);
         },
     };
@@ -59,16 +87,9 @@ interface Servers {
 }
 
 /** @returns how many are left */
-async function endApiConnections(remote: Remote, balancer: Balancer, host: string): Promise<number> {
-    const { adminSocket, frontends, backends } = balancer;
-    const routes = backends
-        .filter(({ purpose, servers }) => purpose === "api" && servers.some(({ name }) => name === host))
-        .map(({ name }) => ({
-            backend: name,
-            server: host,
-            ports: frontends.filter(({ backend }) => backend === name).map(({ port }) => port),
-        }));
-    const script = endApiConnectionsScript(adminSocket, routes, QUIET_SECONDS);
+async function endApiConnections(remote: Remote, balancer: Balancer, control: Control, host: string): Promise<number> {
+    const routes = routesTo({ purpose: "api", host }, balancer, control).filter(({ ports }) => ports.length > 0);
+    const script = endApiConnectionsScript(control.adminSocket, routes, QUIET_SECONDS);
     const what = `closing the API connections to ${host}`;
     const timeout = END_API_CONNECTIONS_DEADLINE;
     const counts = await execOk(remote, balancer.on, script, { timeout, what });
@@ -83,11 +104,20 @@ async function view(balancer: string, servers: Promise<ServerView[]>): Promise<B
     }
 }
 
-/** `backend/server`, as HAProxy addresses it. */
-function serverNames({ backends }: Balancer, { purpose, host }: Servers): string[] {
-    return backends
-        .filter((backend) => backend.purpose === purpose)
-        .flatMap(({ name, servers }) => servers.filter((server) => server.name === host).map(() => `${name}/${host}`));
+function declaredServers({ backends }: Balancer): Control["names"] {
+    return backends.flatMap(({ name: backend, servers }) => servers.map(({ name }) => ({ backend, name })));
+}
+
+/** The wanted servers as HAProxy addresses them. */
+function routesTo({ purpose, host }: Servers, { frontends, backends }: Balancer, { names }: Control): ApiRoute[] {
+    const isWanted = (backend: string) => backends.some((each) => each.name === backend && each.purpose === purpose);
+    return names
+        .filter(({ backend, name }) => name === host && isWanted(backend))
+        .map(({ backend, label = host }) => ({
+            backend,
+            server: label,
+            ports: frontends.filter((frontend) => frontend.backend === backend).map(({ port }) => port),
+        }));
 }
 
 function isOneOf({ purpose, host }: Servers, server: ServerView): boolean {

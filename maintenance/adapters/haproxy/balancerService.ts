@@ -24,7 +24,7 @@ export async function unservedByBalancer(
     const local = unservedLocally(stdout, balancer);
     if (local.length > 0) return local;
     const servers = await balancers.servers(balancerOn(on, balancer));
-    return unservedBackends(balancer, servers);
+    return balancer.kind === "hand-written" && servers.length === 0 ? [] : unservedBackends(balancer, servers);
 }
 
 /** Reads the states of units and the listening addresses. Pure. */

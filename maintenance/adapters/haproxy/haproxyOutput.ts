@@ -2,6 +2,8 @@
 export interface BalancerServer {
     readonly backend: string;
     readonly name: string;
+    /** What a hand-written HAProxy calls it; `name` is then its node's. */
+    readonly label?: string;
     readonly address: string;
     readonly port: number;
     /** What the health checks say. */

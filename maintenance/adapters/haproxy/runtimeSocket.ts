@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { shellQuote } from "../../../steps/shellQuote";
+import { adminScript } from "../../../steps/connections/connectionScripts";
 import { execOk, RemoteError, type Remote, type RemoteHost } from "../ssh/remote";
 import { parseServers, type BalancerServer } from "./haproxyOutput";
 
@@ -22,7 +22,7 @@ export async function haproxyServers(
     { host, adminSocket }: RuntimeSocket,
     commands: readonly string[] = [],
 ): Promise<BalancerServer[]> {
-    const answer = await execOk(remote, host, `socat -t 3 - ${shellQuote(`UNIX-CONNECT:${adminSocket}`)}`, {
+    const answer = await execOk(remote, host, adminScript(adminSocket), {
         stdin: `${[...commands, ...SHOW].join("; ")}\n`,
         timeout: SOCKET_TIMEOUT,
         what: `HAProxy "${commands.join("; ") || SHOW[0]}"`,

@@ -8,9 +8,11 @@ export function serverViews(
     { host: balancer, backends }: DeclaredBalancer,
 ): ServerView[] {
     return backends.flatMap(({ name: backend, purpose }) =>
-        serversOf(backend, servers).map(({ name: host, administrative, operational, lastCheck, sessions, path }) => {
+        serversOf(backend, servers).map((server) => {
+            const { name: host, label, administrative, operational, lastCheck, sessions, path } = server;
             const up = operational === "up";
-            return { balancer, purpose, backend, host, administrative, up, lastCheck, sessions, ...(path && { path }) };
+            const names = { ...(label && { label }), ...(path && { path }) };
+            return { balancer, purpose, backend, host, administrative, up, lastCheck, sessions, ...names };
         }),
     );
 }

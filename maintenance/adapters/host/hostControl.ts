@@ -19,6 +19,7 @@ import {
 } from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
+import { availabilityGaps } from "../handWritten/availabilityGaps";
 import { unservedByBalancer } from "../haproxy/balancerService";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { openAllBalancers } from "../pound/loadBalancers";
@@ -109,6 +110,7 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         podNetworkProof: (host, before) => podNetworkProof(remote, inventory, api, host, before),
         reachable: (host) => reachable(remote, inventory, api, host),
         ingressProof: (host): Promise<Proof> => ingressProof(remote, { inventory, route, api }, host),
+        availabilityGaps: () => availabilityGaps(remote, inventory),
         ingressDoubt: () => ingressDoubt(remote, { inventory, route, api }),
     };
 }

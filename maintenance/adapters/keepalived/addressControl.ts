@@ -5,6 +5,7 @@ import { renderForgetPeer } from "../../../steps/loadBalancer/forgetPeer";
 import type { AddressControl } from "../../cluster/address";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
+import { StoppingMover } from "../handWritten/stoppingMover";
 import { AddressMover } from "./addressMover";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, unlessUnreachable, type Remote } from "../ssh/remote";
@@ -19,22 +20,15 @@ export function openVirtualAddress(
     clock: Clock,
     warn: (line: string) => void,
 ): AddressControl {
-    const moverFor = (report: Report = () => undefined) => new AddressMover(remote, inventory, clock, { warn, report });
+    const Mover = inventory.loadBalancers.some(({ kind }) => kind === "hand-written") ? StoppingMover : AddressMover;
+    const moverFor = (report: Report = () => undefined): AddressMover => new Mover(remote, inventory, clock, { warn, report });
     return {
         owners: () => moverFor().owners(),
         async handOver(from, report) {
-            if (inventory.endpoint.kind === "external") return;
-            const mover = moverFor(report);
-            const owner = await mover.settledOwner();
-            if (owner === from) await mover.move(from, await mover.successor(from));
-            else await mover.finish(from, owner);
+            if (inventory.endpoint.kind !== "external") await moverFor(report).handOver(from);
         },
         async release(host, { now, report }) {
-            if (inventory.endpoint.kind === "external") return;
-            const mover = moverFor(report);
-            const owner = await mover.settledOwner();
-            if (now && owner !== host) await mover.move(owner, host);
-            await mover.level(host, now ? host : owner);
+            if (inventory.endpoint.kind !== "external") await moverFor(report).release(host, now);
         },
         async retire(leaving, report) {
             const mover = moverFor(report);

@@ -6,12 +6,14 @@ import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
 import { PREFERENCE_FILE } from "../../../model/preferenceFile";
 import {
+    CAN_TAKE_ADDRESS,
     endConnectionsScript,
     keepServingScript,
     passOnScript,
     reconnectScript,
     STOP_PASSING_ON,
     stopServingScript,
+    unservedScript,
     type MovingAddress,
 } from "../../../steps/virtualAddress/addressScripts";
 import { parseAddresses, type HostAddresses } from "./addressOutput";
@@ -25,9 +27,9 @@ const SHORT = Duration.seconds(10);
 const MOVE_DEADLINE = Duration.seconds(20);
 const POLL = Duration.milliseconds(200);
 /** For answers that are under way and downloads that are nearly done. */
-const LAST_REQUESTS_SECONDS = 30;
+export const LAST_REQUESTS_SECONDS = 30;
 /** For API connections to have a moment without a request under way. */
-const API_SECONDS = 15;
+export const API_SECONDS = 15;
 /** A restart of HAProxy on a busy host. */
 const RESTART_MARGIN_SECONDS = 30;
 const END_DEADLINE = Duration.seconds(API_SECONDS + LAST_REQUESTS_SECONDS + RESTART_MARGIN_SECONDS);
@@ -48,20 +50,21 @@ export interface MoveWatch {
 
 /** The steps of a move between two balancers. */
 export class AddressMover {
-    private readonly balancers: readonly InventoryHost[];
-    private readonly moving: MovingAddress;
+    protected readonly balancers: readonly InventoryHost[];
+    protected readonly moving: MovingAddress;
 
     constructor(
-        private readonly remote: Remote,
-        inventory: ClusterInventory,
+        protected readonly remote: Remote,
+        protected readonly inventory: ClusterInventory,
         private readonly clock: Clock,
-        private readonly watch: MoveWatch,
+        protected readonly watch: MoveWatch,
     ) {
         this.balancers = inventory.loadBalancers.map(({ host }) => inventoryHost(inventory, host));
+        const [first] = inventory.loadBalancers;
         this.moving = {
             address: inventory.endpoint.address,
             apiPort: inventory.endpoint.port,
-            adminSocket: inventory.loadBalancers[0]?.adminSocket ?? "",
+            adminSocket: first !== undefined && "adminSocket" in first ? first.adminSocket : "",
             ingressPorts: ingressPorts(inventory),
             behindPound: inventory.endpoint.kind === "pound",
         };
@@ -91,20 +94,41 @@ export class AddressMover {
     /** Another balancer that can take the address. @param leaving those that cannot be it @throws RefusedError when there is none */
     successor(owner: string, leaving: readonly string[] = [owner]): Promise<string> {
         const others = this.balancers.filter(({ name }) => !leaving.includes(name)).map(({ name }) => name);
-        const ask = (host: string, script: string, what: string) => this.run(host, script, what);
-        const report = (line: string) => this.watch.report(line);
-        return findSuccessor({ owner, leaving, others, moving: this.moving, ask, clock: this.clock, report });
+        return findSuccessor({
+            owner,
+            leaving,
+            others,
+            moving: this.moving,
+            assertCanTake: (host) => this.assertCanTake(host),
+            unserved: (host) => this.unserved(host),
+            clock: this.clock,
+            report: (line) => this.watch.report(line),
+        });
+    }
+
+    /** Moves the address away from a balancer, or finishes an interrupted move. */
+    async handOver(from: string): Promise<void> {
+        const owner = await this.settledOwner();
+        if (owner === from) await this.move(from, await this.successor(from));
+        else await this.finish(from, owner);
+    }
+
+    /** Undoes `handOver`. @param now whether the address moves back at once */
+    async release(host: string, now: boolean): Promise<void> {
+        const owner = await this.settledOwner();
+        if (now && owner !== host) await this.move(owner, host);
+        await this.level(host, now ? host : owner);
     }
 
     /** Moves the address and lets the connections of the old owner end. */
     async move(from: string, to: string): Promise<void> {
-        await this.prepare(from, to);
+        await this.prepare(from, [to]);
         await Promise.all([this.prefer(from, -1), this.prefer(to, 1)]);
         try {
             await this.awaitOwner(to, (owner) => owner === to);
         } catch (error) {
             await Promise.all([this.prefer(from, 0), this.prefer(to, 0)]);
-            await this.endPreparation(from, to);
+            await this.endPreparation(from, [to]);
             throw error;
         }
         await this.finish(from, to);
@@ -119,7 +143,7 @@ export class AddressMover {
                 this.host(host),
                 {
                     unit: "quorate-end-connections",
-                    script: endConnectionsScript(this.moving, API_SECONDS, LAST_REQUESTS_SECONDS),
+                    script: await this.closingScript(host),
                     what: "draining its connections",
                     deadline: END_DEADLINE,
                 },
@@ -130,7 +154,7 @@ export class AddressMover {
                     `${host}: ${left.trim()} connections were closed, still open after ${LAST_REQUESTS_SECONDS} s`,
                 );
         }
-        await this.endPreparation(host, owner);
+        await this.endPreparation(host, [owner]);
         if (host !== owner) await this.prefer(owner, 0);
     }
 
@@ -158,24 +182,36 @@ export class AddressMover {
         await this.run(host, `echo ${preference} >${PREFERENCE_FILE}`, "setting keepalived's priority");
     }
 
+    protected async assertCanTake(host: string): Promise<void> {
+        await this.run(host, CAN_TAKE_ADDRESS, "checking whether it can take the VIP");
+    }
+
+    protected unserved(host: string): Promise<string> {
+        return this.run(host, unservedScript(this.moving), "checking its HAProxy's backends");
+    }
+
+    /** Closes the old owner's connections, and prints how many were cut. */
+    protected closingScript(_host: string): Promise<string> {
+        return Promise.resolve(endConnectionsScript(this.moving, API_SECONDS, LAST_REQUESTS_SECONDS));
+    }
+
     /** Where a host cannot do it, the address moves all the same, and connections of before are reset. */
-    private async prepare(from: string, to: string): Promise<void> {
-        const [old, next] = [this.host(from), this.host(to)];
+    protected async prepare(from: string, successors: readonly string[]): Promise<void> {
+        const old = this.host(from);
         try {
-            await this.run(
-                to,
-                passOnScript(this.moving, next.address, old.address),
-                "preparing to forward connections",
-            );
+            for (const name of successors) {
+                const script = passOnScript(this.moving, this.host(name).address, old.address);
+                await this.run(name, script, "preparing to forward connections");
+            }
             await this.run(from, keepServingScript(this.moving, old.address), "preparing to keep serving");
         } catch (error) {
             this.watch.warn(`connections to ${this.moving.address} will be reset when it moves: ${errorLine(error)}`);
-            await this.endPreparation(from, to);
+            await this.endPreparation(from, successors);
         }
     }
 
-    private async endPreparation(old: string, owner: string): Promise<void> {
-        await this.run(owner, STOP_PASSING_ON, "removing the forwarding rule");
+    protected async endPreparation(old: string, successors: readonly string[]): Promise<void> {
+        for (const name of successors) await this.run(name, STOP_PASSING_ON, "removing the forwarding rule");
         await this.run(old, stopServingScript(this.moving, this.host(old).address), "releasing the VIP");
     }
 
@@ -189,7 +225,7 @@ export class AddressMover {
         );
     }
 
-    private async awaitOwner(whom: string, satisfied: (owner: string | undefined) => boolean): Promise<string> {
+    protected async awaitOwner(whom: string, satisfied: (owner: string | undefined) => boolean): Promise<string> {
         const owner = await until({
             what: `${whom} to hold the VIP ${this.moving.address}`,
             deadline: MOVE_DEADLINE,
@@ -204,13 +240,13 @@ export class AddressMover {
         return owner;
     }
 
-    private host(name: string): InventoryHost {
+    protected host(name: string): InventoryHost {
         const found = this.balancers.find((host) => host.name === name);
         if (found === undefined) throw new Error(`${name} is not a load balancer`);
         return found;
     }
 
-    private run(host: string, script: string, what: string): Promise<string> {
+    protected run(host: string, script: string, what: string): Promise<string> {
         return execOk(this.remote, this.host(host), script, { timeout: SHORT, what });
     }
 }

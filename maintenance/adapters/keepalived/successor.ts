@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { CAN_TAKE_ADDRESS, unservedScript, type MovingAddress } from "../../../steps/virtualAddress/addressScripts";
+import type { MovingAddress } from "../../../steps/virtualAddress/addressScripts";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
@@ -16,8 +16,10 @@ export interface Succession {
     readonly leaving: readonly string[];
     readonly others: readonly string[];
     readonly moving: MovingAddress;
-    /** Runs a script on a balancer. */
-    ask(host: string, script: string, what: string): Promise<string>;
+    /** @throws why that balancer cannot take the address */
+    assertCanTake(host: string): Promise<void>;
+    /** Its backends without a server that is up, one a line. */
+    unserved(host: string): Promise<string>;
     readonly clock: Clock;
     readonly report: Report;
 }
@@ -50,15 +52,15 @@ export async function findSuccessor(succession: Succession): Promise<string> {
 }
 
 /** For each of the others why it cannot take the address; empty when it can. */
-async function whyUnfit({ owner, others, moving, ask }: Succession): Promise<string[]> {
-    const unserved = async (host: string) =>
-        (await ask(host, unservedScript(moving), "checking its HAProxy's backends")).split("\n").filter(Boolean);
+async function whyUnfit(succession: Succession): Promise<string[]> {
+    const { owner, others } = succession;
+    const unserved = async (host: string) => (await succession.unserved(host)).split("\n").filter(Boolean);
     // One that does not answer any more may serve nobody at all.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {
             try {
-                await ask(host, CAN_TAKE_ADDRESS, "checking whether it can take the VIP");
+                await succession.assertCanTake(host);
                 const lost = (await unserved(host)).filter((backend) => before?.includes(backend) === false);
                 return lost.length === 0 ? "" : `${host}: its HAProxy has no server that is up for ${lost.join(", ")}`;
             } catch (error) {

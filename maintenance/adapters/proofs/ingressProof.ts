@@ -98,7 +98,7 @@ async function targetsOf({ inventory, route, api }: IngressProofOptions, host: s
 
 function ingressBackends(inventory: ClusterInventory) {
     const [balancer] = settableBalancers(inventory);
-    return balancer?.backends.filter(({ purpose }) => purpose === "ingress") ?? [];
+    return balancer?.backends.filter(({ purpose, unprobed }) => purpose === "ingress" && !unprobed) ?? [];
 }
 
 function doubtOf(targets: readonly IngressTarget[]): string {

@@ -1,4 +1,5 @@
 import { ConfigError } from "../../../model/configError";
+import { availabilityGaps } from "../../adapters/handWritten/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/openClusterPorts";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
@@ -10,6 +11,7 @@ import { doctorText } from "../../doctor/doctorText";
 import { examine, openProbes } from "../../doctor/examination";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
+import { gapsText } from "../../report/gapsText";
 import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
@@ -33,12 +35,16 @@ export async function runDoctor(
         const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
         const format = dataFormat(options);
         const { outOfService = [] } = inventory;
-        const data = { schemaVersion: 1, cluster: inventory.clusterName, outOfService, findings };
+        // Warnings: they account for no symptom, and do not change the exit status.
+        const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
+        const data = { schemaVersion: 1, cluster: inventory.clusterName, outOfService, findings, ...(inventory.installer && { gaps }) };
         io.stdout.write(
             format
                 ? dataText(data, format)
                 : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService)}\n`,
         );
+        if (!format && gaps.length > 0)
+            io.stdout.write(`\nWarning: requests can fail during maintenance.\n\n${gapsText(gaps)}\n`);
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));
             io.stderr.write(`quorate: wrote ${options.bundle}; it names hosts, addresses and workloads\n`);

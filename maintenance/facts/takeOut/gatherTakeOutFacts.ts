@@ -92,6 +92,7 @@ export async function gatherTakeOutFacts(
         health,
         baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
         ingressDoubt,
+        ...(beforePlan && inventory.installer !== undefined && { gaps: await ports.hosts.availabilityGaps() }),
     };
 }
 

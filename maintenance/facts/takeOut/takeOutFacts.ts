@@ -1,6 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
+import type { AvailabilityGap } from "../../cluster/gaps";
 import type { NodeView, Rebooter } from "../../cluster/nodes";
 import type { BudgetView, EvictablePod, PodFault, PodObstacle } from "../../cluster/pods";
 import type { SinglePod } from "../../cluster/rollouts";
@@ -55,6 +56,8 @@ export interface TakeOutFacts {
     readonly health?: readonly HealthResult[] | undefined;
     /** Why the proof of a host's ingress would prove no route; empty when it would, or when it was not asked for. */
     readonly ingressDoubt: string;
+    /** Only before a plan for another installer's cluster. */
+    readonly gaps?: readonly AvailabilityGap[];
 }
 
 /** What of it concerns moving pods, and the API alone knows. */

@@ -10,8 +10,10 @@ export const ABSENT = "absent";
 
 /** Each server of each backend as each balancer runs it: `up`, `down`, `drain` or `maint`. Pure. */
 export function serverValues(inventory: ClusterInventory, views: readonly BalancerView[]): LaneValue[] {
-    return inventory.loadBalancers.flatMap(({ host: balancer, backends }) => {
+    return inventory.loadBalancers.flatMap(({ host: balancer, kind, backends }) => {
         const view = views.find((one) => one.balancer === balancer);
+        // It has no admin socket.
+        if (kind === "hand-written" && view?.unreachable === "" && view.servers.length === 0) return [];
         return backends.flatMap(({ name: backend, servers }) =>
             servers.map(({ name: host }) => ({
                 subject: `${balancer}/${backend}/${host}`,

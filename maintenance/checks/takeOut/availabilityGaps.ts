@@ -1,0 +1,20 @@
+import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { type Check, stays, warning } from "../check";
+
+/** A warning: the operator may accept failed requests. */
+export const availabilityGaps: Check<TakeOutFacts> = {
+    name: "availability-gaps",
+    title: "another installer's setup lets these hosts go without a failed request",
+
+    findings: (view) =>
+        (view.gaps ?? [])
+            .filter(({ affects }) => affects.some((host) => !stays(view, host)))
+            .map(({ hosts, problem, edits, install, next }) =>
+                warning({
+                    subject: hosts.join(", "),
+                    found: problem,
+                    expected: "",
+                    next: edits.length > 0 || install !== undefined ? "`quorate doctor` prints what to add" : next,
+                }),
+            ),
+};
