@@ -8,7 +8,8 @@ import * as certificates from "../../../steps/certificates/certificateScripts";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
-import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { adminScript, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import * as handWritten from "../../../steps/handWritten/handWrittenScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
 import { renderImages, renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import {
@@ -270,6 +271,15 @@ export const SENT: readonly string[] = [
     teardown.STOP_KUBELET,
     teardown.STOP_KEEPALIVED,
     endApiConnectionsScript("/run/haproxy/admin.sock", [{ backend: "k8s-api", server: "cp1", ports: [6443] }], 15),
+    adminScript("/run/haproxy/admin.sock"),
+    handWritten.showHaproxyScript(6443),
+    handWritten.SHOW_KEEPALIVED,
+    handWritten.SHOW_NODE,
+    handWritten.resolveScript(["cp1.example.org"]),
+    handWritten.stopKeepalivedScript("keepalived"),
+    handWritten.POSTPONE_KEEPALIVED,
+    handWritten.startKeepalivedScript("keepalived"),
+    handWritten.closeConnectionsScript({ ...moving, master: 7, tcpPorts: [6443], httpPorts: [80] }, 15, 30),
     address.CAN_TAKE_ADDRESS,
     address.unservedScript(moving),
     address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { adminScript } from "../../../../../steps/connections/connectionScripts";
 import { openEtcd } from "../../../../../maintenance/adapters/etcd/etcdctl";
 import { openCertificates } from "../../../../../maintenance/adapters/host/certificateFiles";
 import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
@@ -96,7 +97,7 @@ describe("HAProxy over SSH", () => {
         );
         assert.deepEqual(
             hosts.asked.map(({ command, stdin }) => [command, stdin]),
-            [["socat -t 3 - UNIX-CONNECT:/run/haproxy/admin.sock", "show servers state; show stat\n"]],
+            [[adminScript("/run/haproxy/admin.sock"), "show servers state; show stat\n"]],
         );
     });
 });

@@ -3,7 +3,7 @@ import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { plannedHosts } from "../../../../../maintenance/engine/plan";
 import { RUN_ID } from "./simSession";
 import type { World } from "./world";
-import { isApiStopped } from "./worldRules";
+import { isApiStopped, isKeepalivedStopped } from "./worldRules";
 
 /** Nothing that we did may have broken anything, at any time. */
 export function assertNothingBroken(world: World): void {
@@ -22,6 +22,7 @@ export function assertNothingLeft(world: World): void {
         [],
         "in maintenance",
     );
+    assert.deepEqual(names(hosts.filter(({ host }) => isKeepalivedStopped(world, host.name))), [], "keepalived");
     assert.deepEqual([...world.apiDrained], [], "API server drained");
     assert.equal(world.mirror, undefined, "mirror");
 }

@@ -13,7 +13,7 @@ import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } f
 import { random } from "./random";
 import { settle } from "./simRollouts";
 import { Killed, openSession, planAll } from "./simSession";
-import { quietWorld, randomWorld } from "./world";
+import { handWrittenWorld, quietWorld, randomWorld } from "./world";
 
 /** `QUORATE_SIMULATIONS=10000` runs the full number. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
@@ -49,6 +49,19 @@ describe("a simulated rolling reboot @simulation", () => {
             assertAllBooted(world, plan);
         },
     );
+
+    eachSeed("does so behind a hand-written HAProxy, with or without an admin socket", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = handWrittenWorld(dice);
+        const plan = await planAll(world, dice, dice.between(1, 4));
+        const fates = () =>
+            dice.chance(0.7) ? { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } } : {};
+        const meanwhile = () => void (dice.chance(0.2) && anHourLater(world, dice));
+        await driveToTheEnd(world, dice, { plan, fates, meanwhile });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assertAllBooted(world, plan);
+    });
 
     eachSeed("makes the only pod of a Deployment anew once a batch, and never evicts it", FEW, async (seed) => {
         const dice = random(seed);

@@ -17,6 +17,7 @@ import {
     isApiStopped,
     isBalancing,
     isIngressReady,
+    isKeepalivedStopped,
     isMemberUp,
     isReady,
     isUp,
@@ -49,16 +50,18 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             owners: request(() => [world.addressOwner]),
             handOver: request((from: string) => {
                 const others = world.inventory.loadBalancers.filter(
-                    (other) => other.host !== from && isUp(world, host(other.host)),
+                    (other) => other.host !== from && isUp(world, host(other.host)) && !isKeepalivedStopped(world, other.host),
                 );
                 if (world.addressOwner !== from) return;
                 world.addressOwner = others[0]!.host;
+                world.handWritten?.stoppedAt.set(from, world.now);
                 // HAProxy there begins anew, and forgets what servers were set to (TRAPS 20).
                 for (const server of world.ingress.keys())
                     if (server.startsWith(`${from}/`)) world.ingress.set(server, "ready");
             }),
             release: request((name: string, { now }: { readonly now: boolean }) => {
-                if (now) world.addressOwner = name;
+                if (world.handWritten) world.handWritten.stoppedAt.clear();
+                else if (now) world.addressOwner = name;
             }),
             retire: request(() => undefined),
             forget: request(() => undefined),
@@ -146,7 +149,8 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
         up: purpose === "api" ? isReady(world, server) : isIngressReady(world, server),
         sessions: 0,
     });
-    const servers = (balancer: string) => [
+    const servers = (balancer: string) => (world.handWritten?.hasSocket === false ? [] : declared(balancer));
+    const declared = (balancer: string) => [
         ...controlPlanes(world).map((server) => view(balancer, server, "api")),
         ...[...world.hosts.values()]
             .filter(({ host }) => host.ingress)
@@ -255,6 +259,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             world.violations.push(...brokenByReboot(world, going));
             if (going.trouble === "same-boot-id") return true;
             going.boots++;
+            world.handWritten?.stoppedAt.delete(name);
             going.apiStoppedAt = undefined;
             going.upAt = going.trouble === "never-back" ? Infinity : world.now + BOOT_MILLISECONDS;
             going.readyAt = going.trouble === "none" ? world.now + BOOT_MILLISECONDS + READY_MILLISECONDS : Infinity;
@@ -273,6 +278,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
         ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         ingressDoubt: request(() => ""),
+        availabilityGaps: request(() => []),
     };
 }
 

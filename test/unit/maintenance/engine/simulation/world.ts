@@ -67,6 +67,12 @@ export interface World {
     readonly apiDrained: Set<string>;
     /** How long a pinned pod needs to catch up with the others after it is ready. Only a health check shows that. */
     rebuildMilliseconds?: number;
+    /** Only with load balancers that others have configured. */
+    readonly handWritten?: {
+        readonly hasSocket: boolean;
+        /** By host, when its keepalived was stopped, until something starts it. */
+        readonly stoppedAt: Map<string, number>;
+    };
     /** Only in a cluster that is upgraded. */
     releases?: SimReleases;
     now: number;
@@ -160,6 +166,23 @@ export function randomWorld(random: Random): World {
     }
     const leader = random.pick(inventoryMembers(world.inventory)).name;
     return { ...world, budgets, surge, singles, leader, addressOwner: random.pick(loadBalancers).host };
+}
+
+/** The same behind a hand-written HAProxy and keepalived. */
+export function handWrittenWorld(random: Random): World {
+    const world = randomWorld(random);
+    const loadBalancers = world.inventory.loadBalancers.map(({ host, frontends, backends }) => ({
+        kind: "hand-written" as const,
+        host,
+        frontends,
+        backends,
+        keepalivedUnit: "keepalived",
+    }));
+    return {
+        ...world,
+        inventory: { ...world.inventory, installer: "kubeadm", loadBalancers },
+        handWritten: { hasSocket: random.chance(0.5), stoppedAt: new Map() },
+    };
 }
 
 function randomInventory(random: Random): ClusterInventory {

@@ -14,6 +14,11 @@ export function isApiStopped(world: World, { apiStoppedAt }: SimHost): boolean {
     return apiStoppedAt !== undefined && world.now < apiStoppedAt + KUBELET_RETURN_MILLISECONDS;
 }
 
+/** Whether its hand-written keepalived is stopped. It returns by itself as late as kubelet. */
+export function isKeepalivedStopped({ handWritten, now }: World, name: string): boolean {
+    return now < (handWritten?.stoppedAt.get(name) ?? -Infinity) + KUBELET_RETURN_MILLISECONDS;
+}
+
 /** Whether its node and everything on it is ready, apart from its ingress proxy. */
 export function isReady(world: World, host: SimHost): boolean {
     return isUp(world, host) && world.now >= host.readyAt && !isApiStopped(world, host);
@@ -142,7 +147,8 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
     }
     if (isBalancer(world, going)) {
         if (world.addressOwner === name) broken.push(`${name} rebooted while it has the address`);
-        if (!others.some((other) => isBalancer(world, other) && isBalancing(world, other))) {
+        const serving = others.filter((other) => isBalancer(world, other) && isBalancing(world, other));
+        if (serving.every(({ host }) => isKeepalivedStopped(world, host.name))) {
             broken.push(`${name} rebooted while no other balancer serves`);
         }
     }

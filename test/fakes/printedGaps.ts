@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import type { GapEdit } from "../../maintenance/cluster/gaps";
+
+/** What an operator is told to do for one gap. */
+export interface PrintedGap {
+    readonly id: string;
+    readonly hosts: readonly string[];
+    readonly edits: readonly GapEdit[];
+    readonly install: string | undefined;
+}
+
+/** The gaps in the output of `quorate discover` or `quorate doctor`. */
+export function printedGaps(output: string): PrintedGap[] {
+    const blocks = output.matchAll(/^Gap (\S+)(?: on (.+))?\n((?: {2}.*\n?)+)/gm);
+    return [...blocks].map(([, id = "", hosts, body = ""]) => ({
+        id,
+        hosts: hosts?.split(", ") ?? [],
+        edits: [...body.matchAll(/^ {2}In (\S+), (?:below "(.*)"|at the end):\n((?: {4}[-+].*\n)+)/gm)].map(
+            ([, file = "", under, lines = ""]) => {
+                const marked = (sign: string) => lines.split("\n").flatMap((line) => (line[4] === sign ? [line.slice(5)] : []));
+                return { file, ...(under !== undefined && { under }), remove: marked("-"), add: marked("+") };
+            },
+        ),
+        install: /^ {2}Install the package (\S+)\.$/m.exec(body)?.[1],
+    }));
+}
+
+/** A file's content after an edit, made as an operator would. */
+export function edited(content: string, { under, remove, add }: GapEdit): string {
+    const lines = content.trimEnd().split("\n");
+    const plain = (line: string) => line.trim().replace(/\s+/g, " ");
+    const indexOf = (wanted: string, from: number) => {
+        const index = lines.findIndex((line, at) => at >= from && plain(line) === plain(wanted));
+        assert.notEqual(index, -1, `no line ${wanted} in\n${content}`);
+        return index;
+    };
+    const start = under === undefined ? lines.length : indexOf(under, 0) + 1;
+    for (const line of remove) lines.splice(indexOf(line, start), 1);
+    lines.splice(start, 0, ...add);
+    return `${lines.join("\n")}\n`;
+}

@@ -1,0 +1,208 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { parse } from "yaml";
+import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { parseDescribed } from "../../../../../maintenance/adapters/handWritten/described";
+import { parseKeepalived } from "../../../../../maintenance/adapters/handWritten/keepalivedSetup";
+import { discoverBalancers } from "../../../../../maintenance/discover/balancers";
+import { availabilityGaps, gapsText } from "../../../../../maintenance/discover/gaps";
+import { balancerInventory, balancersSchema } from "../../../../../model/clusterFileBalancers";
+import { parseInventory } from "../../../../../model/inventory";
+import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScripts";
+import { edited, printedGaps } from "../../../../fakes/printedGaps";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { bashHost } from "../../../steps/bashHost";
+import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+
+const SAMPLE = sampleInventory();
+const { address: VIP, port } = SAMPLE.endpoint;
+const CONTROL_PLANES = SAMPLE.hosts.filter(({ role }) => role === "control-plane");
+const WORKER = SAMPLE.hosts.find(({ role }) => role === "worker")!;
+const [HAPROXY, KEEPALIVED] = ["/etc/haproxy/haproxy.cfg", "/etc/keepalived/keepalived.conf"];
+const MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+
+const FILES = {
+    [HAPROXY]: `frontend api
+    bind *:${port}
+    default_backend api
+backend api
+    option httpchk GET /readyz
+    option ssl-hello-chk
+    default-server inter 10s fall 2
+${CONTROL_PLANES.map(({ name }) => `    server ${name}_x ${name}.example.org:6443 check`).join("\n")}
+listen database
+    bind :5432
+    server a ${WORKER.address}:30432
+`,
+    [KEEPALIVED]: `! state BACKUP
+vrrp_script api_responds
+{
+  script "/bin/sh -c '{ true; } # }'"
+  weight -2
+}
+vrrp_instance VI_1 {
+    state MASTER
+    priority 101
+    authentication { auth_type PASS
+        auth_pass hunter2 }
+    virtual_ipaddress {
+        ${VIP}/24 dev eth0
+    }
+    track_script {
+        api_responds
+    }
+}
+`,
+    [MANIFEST]: "spec:\n  containers:\n  - command:\n    - kube-apiserver\n    - --secure-port=6443\n",
+};
+
+/** Hosts that all have these files, as the scripts describe them. */
+function cluster(more: Record<string, string> = {}) {
+    const files: Record<string, string> = { ...FILES };
+    const lines = (file: string) => [`file\t${file}`, ...files[file]!.split("\n").map((line) => `line\t${line}`)];
+    const output = (host: string, script: string): string[] => {
+        if (script === "resolve") return CONTROL_PLANES.map(({ name, address }) => `${name}.example.org\t${address}`);
+        if (script === "show-node" && host.startsWith("cp")) {
+            const flags = parse(files[MANIFEST]!).spec.containers[0].command.map((flag) => `flag\t${flag}`);
+            return ["api-server\tyes", ...flags, ...lines(MANIFEST)];
+        }
+        if (!host.startsWith("lb")) return [];
+        if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...lines(KEEPALIVED)];
+        const socket = files[HAPROXY]!.includes("stats socket") ? ["socket\t/run/haproxy.sock"] : [];
+        return ["pid\t7", "supervisor\tpod", "client\tyes", ...socket, ...lines(HAPROXY)];
+    };
+    const remote = {
+        close() {},
+        exec({ name }, command: string) {
+            const stdout = [...output(name, /^# quorate: (\S+)/.exec(command)![1]!), more[name] ?? ""].join("\n");
+            return Promise.resolve({ code: 0, stdout, stderr: "" });
+        },
+    };
+    const discover = () => discoverBalancers(remote, SAMPLE.hosts, CONTROL_PLANES, SAMPLE.endpoint);
+    const gaps = async (balancers?: unknown) =>
+        availabilityGaps(remote, inventoryWith(balancers ?? (await discover())));
+    return { files, discover, gaps };
+}
+
+function inventoryWith(balancers: unknown) {
+    const { endpoint, ingressHosts: _, ...rest } = balancerInventory(balancersSchema.parse(balancers), SAMPLE.hosts);
+    return parseInventory({ ...SAMPLE, ...rest, installer: "kubeadm", endpoint: { ...SAMPLE.endpoint, ...endpoint } });
+}
+
+describe("the load balancers of a cluster file", () => {
+    it("list alike hosts once, resolve server names, and do not probe a database", async () => {
+        assert.deepEqual(await cluster().discover(), {
+            haproxy: [
+                {
+                    hosts: ["lb1", "lb2"],
+                    keepalived: { unit: "keepalived", advertIntervalMs: 1000 },
+                    backends: [
+                        { name: "api", purpose: "api", ports: [port], servers: { cp1: 6443, cp2: 6443, cp3: 6443 } },
+                        { name: "database", purpose: "ingress", ports: [5432], servers: { [WORKER.name]: 30432 } },
+                    ],
+                },
+            ],
+        });
+    });
+
+    it("omit a node-local proxy", async () => {
+        const { files, discover } = cluster();
+        files[HAPROXY] = FILES[HAPROXY]!.replace("*:", "127.0.0.1:");
+        assert.deepEqual(await discover(), { haproxy: [] });
+    });
+
+    it("give a hook every control plane", () => {
+        const { balancerHook, endpoint } = inventoryWith({ balancerHook: "/usr/local/bin/f5" });
+        assert.deepEqual([endpoint.kind, balancerHook!.backends[0]!.servers.length], ["external", 3]);
+    });
+
+    it("refuse an unknown host, a name that would be a second command, and a hook next to HAProxy", () => {
+        const backends = [{ name: "a; shutdown frontend b", purpose: "api", servers: {} }];
+        const haproxy = [{ hosts: ["lb9"], backends: [] }];
+        assert.throws(() => inventoryWith({ haproxy }), /names lb9/);
+        assert.throws(() => inventoryWith({ haproxy: [{ hosts: ["lb1"], backends }] }), /is not a name/);
+        assert.throws(() => inventoryWith({ haproxy, balancerHook: "/bin/hook" }), /expected one of them/);
+    });
+});
+
+describe("availability gaps", () => {
+    it("are closed by their printed lines, without a change of the cluster file", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        const printed = printedGaps(gapsText(await gaps(balancers)));
+        assert.deepEqual(
+            printed.map(({ id, hosts }) => `${id} ${hosts.join()}`),
+            ["admin-socket lb1,lb2", "readyz-check lb1,lb2", "nopreempt lb1,lb2", "shutdown-delay cp1,cp2,cp3"],
+        );
+        for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = edited(files[edit.file]!, edit);
+        assert.deepEqual(await gaps(balancers), []);
+        assert.doesNotMatch(files[KEEPALIVED]!, /MASTER|weight/);
+        // Longer than the 20 s that these health checks take.
+        assert.match(files[MANIFEST]!, /--shutdown-delay-duration=25s/);
+        assert.equal(parse(files[MANIFEST]!).spec.terminationGracePeriodSeconds, 85);
+    });
+
+    it("include a nopreempt that state MASTER disables", async () => {
+        const { files, gaps } = cluster();
+        files[KEEPALIVED] = FILES[KEEPALIVED]!.replace("priority 101", "nopreempt");
+        const [edit] = (await gaps()).find(({ id }) => id === "nopreempt")!.edits;
+        assert.deepEqual([edit!.remove, edit!.add], [["    state MASTER"], ["    state BACKUP"]]);
+    });
+
+    it("put lines inside a block whose brace is on a line of its own", async () => {
+        const { files, gaps } = cluster();
+        files[KEEPALIVED] = FILES[KEEPALIVED]!.replace("VI_1 {", "VI_1\n{");
+        for (const edit of (await gaps()).find(({ id }) => id === "nopreempt")!.edits)
+            files[KEEPALIVED] = edited(files[KEEPALIVED]!, edit);
+        assert.match(files[KEEPALIVED]!, /VI_1\n\{\n +state BACKUP\n +nopreempt\n +priority 101/);
+    });
+
+    it("print no health check that would take every API server out", async () => {
+        const gaps = await cluster({ cp2: "flag\t--anonymous-auth=false" }).gaps();
+        assert.deepEqual(gaps.find(({ id }) => id === "readyz-check")!.edits, []);
+    });
+
+    it("name kube-vip, Kubespray's nginx and an unknown load balancer", async () => {
+        const ids = async (more: Record<string, string>) => (await cluster(more).gaps({})).map(({ id }) => id);
+        assert.deepEqual(await ids({}), ["unknown-balancer", "shutdown-delay"]);
+        const found = await ids({ cp1: "kube-vip\tyes", [WORKER.name]: "local-proxy\tnginx" });
+        assert.deepEqual(found, ["kube-vip", "node-local-proxy", "shutdown-delay"]);
+    });
+
+    it("are warnings in the plans that they affect, and a missing socket refuses none", async () => {
+        const { discover, gaps } = cluster();
+        const facts = sampleTakeOutFacts({
+            inventory: inventoryWith(await discover()),
+            balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: "", servers: [] })),
+            gaps: await gaps(),
+        });
+        const warnings = (hosts: string[]) => {
+            const selection = { hosts, roles: [], onlyRequired: false };
+            const planned = planReboot(facts, { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "r" });
+            assert.equal(planned.kind, "plan", JSON.stringify(planned));
+            return planned.warnings.join("\n");
+        };
+        assert.match(warnings(["lb1"]), /^lb1, lb2: HAProxy has no usable admin socket.*\n.*take the VIP back.*doctor.*$/);
+        assert.doesNotMatch(warnings(["cp1"]), /VIP/);
+    });
+});
+
+describe("inspecting keepalived", () => {
+    const host = bashHost();
+
+    it("follows its command line and includes, and leaves the password on the host", () => {
+        host().write("/etc/vrrp/main.conf", "include conf.d/*.conf\n");
+        host().write("/etc/vrrp/conf.d/api.conf", FILES[KEEPALIVED]!);
+        const daemon = spawn("bash", ["-c", "read -r", "keepalived", "-f", host().at("/etc/vrrp/main.conf")]);
+        try {
+            host().fake("pgrep", `echo ${daemon.pid}`);
+            host().fake("systemctl");
+            const { stdout } = host().run(SHOW_KEEPALIVED);
+            assert.doesNotMatch(stdout, /hunter2/);
+            const { instance, state, priority, nopreempt } = parseKeepalived(parseDescribed(stdout), VIP)!;
+            assert.deepEqual([instance.file, state, priority, nopreempt], ["/etc/vrrp/conf.d/api.conf", "MASTER", 101, false]);
+        } finally {
+            daemon.kill();
+        }
+    });
+});
