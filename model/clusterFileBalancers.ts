@@ -76,17 +76,15 @@ export function balancerInventory(balancers: FileBalancers, hosts: readonly Host
     const { haproxy, balancerHook: program, hookBackends = [apiBackend(hosts)] } = balancers;
     const backendsOf = (backends: readonly FileBackend[]) => backends.map((each) => inventoryBackend(each, hosts));
     const loadBalancers = haproxy.flatMap(({ hosts: names, unit, keepalived, bindsVirtualIp, backends }) =>
-        names.map(
-            (name): InventoryLoadBalancer => ({
-                kind: "hand-written",
-                host: hostNamed(name, hosts).name,
-                ...(unit !== undefined && { haproxyUnit: unit }),
-                ...(keepalived?.unit !== undefined && { keepalivedUnit: keepalived.unit }),
-                ...(bindsVirtualIp === true && { bindsVirtualIp }),
-                frontends: backends.flatMap(({ name, ports }) => ports.map((port) => ({ name, port, backend: name }))),
-                backends: backendsOf(backends),
-            }),
-        ),
+        names.map((name): InventoryLoadBalancer => ({
+            kind: "hand-written",
+            host: hostNamed(name, hosts).name,
+            ...(unit !== undefined && { haproxyUnit: unit }),
+            ...(keepalived?.unit !== undefined && { keepalivedUnit: keepalived.unit }),
+            ...(bindsVirtualIp === true && { bindsVirtualIp }),
+            frontends: backends.flatMap(({ name, ports }) => ports.map((port) => ({ name, port, backend: name }))),
+            backends: backendsOf(backends),
+        })),
     );
     const intervals = haproxy.flatMap(({ keepalived }) => keepalived?.advertIntervalMs ?? []);
     const ingress = (program === undefined ? haproxy.flatMap(({ backends }) => backends) : hookBackends).filter(
@@ -118,7 +116,11 @@ function inventoryBackend(
         purpose,
         protocol: probe === "http" ? "http" : "tcp",
         ...(purpose === "ingress" && probe === undefined && { unprobed: true }),
-        servers: Object.entries(servers).map(([name, port]) => ({ name, address: hostNamed(name, hosts).address, port })),
+        servers: Object.entries(servers).map(([name, port]) => ({
+            name,
+            address: hostNamed(name, hosts).address,
+            port,
+        })),
         noticesWithinMs: NOTICES_WITHIN_MS,
     };
 }

@@ -1,6 +1,11 @@
 import { isIPv4 } from "node:net";
 import pLimit from "p-limit";
-import { balancersSchema, type FileBackend, type FileBalancers, type FileHaproxy } from "../../model/clusterFileBalancers";
+import {
+    balancersSchema,
+    type FileBackend,
+    type FileBalancers,
+    type FileHaproxy,
+} from "../../model/clusterFileBalancers";
 import { ConfigError, keyPath } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";

@@ -12,7 +12,9 @@ export function apiServerPort(inventory: ClusterInventory, controlPlane: string)
 
 /** The load balancers that accept API connections on their host's own address. */
 export function directBalancers(inventory: ClusterInventory): readonly InventoryHost[] {
-    const loadBalancers = inventory.loadBalancers.filter((each) => each.kind !== "hand-written" || !each.bindsVirtualIp);
+    const loadBalancers = inventory.loadBalancers.filter(
+        (each) => each.kind !== "hand-written" || !each.bindsVirtualIp,
+    );
     return inventory.hosts.filter(({ name }) => loadBalancers.some(({ host }) => host === name));
 }
 

@@ -17,7 +17,8 @@ export function printedGaps(output: string): PrintedGap[] {
         hosts: hosts?.split(", ") ?? [],
         edits: [...body.matchAll(/^ {2}In (\S+), (?:below "(.*)"|at the end):\n((?: {4}[-+].*\n)+)/gm)].map(
             ([, file = "", under, lines = ""]) => {
-                const marked = (sign: string) => lines.split("\n").flatMap((line) => (line[4] === sign ? [line.slice(5)] : []));
+                const marked = (sign: string) =>
+                    lines.split("\n").flatMap((line) => (line[4] === sign ? [line.slice(5)] : []));
                 return { file, ...(under !== undefined && { under }), remove: marked("-"), add: marked("+") };
             },
         ),

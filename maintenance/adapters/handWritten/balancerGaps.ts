@@ -102,7 +102,11 @@ function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): Ava
 function readyzCheck(balancer: InventoryHandWritten, haproxy: HaproxySetup, isAnonymous: boolean): AvailabilityGap[] {
     const blind = declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
     if (blind.length === 0) return [];
-    const lines = ["option httpchk GET /readyz", "http-check expect status 200", "default-server check check-ssl verify none"];
+    const lines = [
+        "option httpchk GET /readyz",
+        "http-check expect status 200",
+        "default-server check check-ssl verify none",
+    ];
     const checks = ({ own }: Section) => own.filter(({ words }) => CHECK.test(words.join(" ")));
     return [
         {
@@ -169,7 +173,11 @@ function nopreempt({ host }: InventoryHandWritten, keepalived: KeepalivedSetup):
         ),
         ...scripts.map((script) => below(script, script.children.filter(isWeighted), [])),
         ...named(instance.children, "track_script").flatMap((list) =>
-            within(list, weighted, weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`)),
+            within(
+                list,
+                weighted,
+                weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`),
+            ),
         ),
     ].filter(({ remove, add }) => remove.length + add.length > 0);
     const hasWeight = weighted.length > 0 || scripts.some(({ children }) => children.some(isWeighted));

@@ -55,7 +55,9 @@ export function nodeServers(servers: readonly BalancerServer[], { backends }: In
     return servers.flatMap((server) => {
         const declared = backends.find(({ name }) => name === server.backend)?.servers ?? [];
         // Port 0 stands for the frontend's.
-        const node = declared.find(({ address, port }) => address === server.address && [port, 0].includes(server.port));
+        const node = declared.find(
+            ({ address, port }) => address === server.address && [port, 0].includes(server.port),
+        );
         return node === undefined ? [] : [{ ...server, ...node, label: server.name }];
     });
 }

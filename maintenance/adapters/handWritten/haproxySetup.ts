@@ -125,7 +125,10 @@ export function bindsOf({ own }: Section): { readonly host: string; readonly por
 /** The servers of a backend, each with its options after those of `default-server`. */
 export function configuredServers({ own, effective }: Section): (Socket & { readonly options: readonly string[] })[] {
     return find(own, "server").map((server) => {
-        const defaults = find(effective.slice(0, effective.length - own.length + own.indexOf(server)), "default-server");
+        const defaults = find(
+            effective.slice(0, effective.length - own.length + own.indexOf(server)),
+            "default-server",
+        );
         const options = [...defaults.flatMap(({ words }) => words.slice(1)), ...server.words.slice(3)];
         return { ...parseSocket(server.words[2] ?? ""), options };
     });

@@ -53,7 +53,8 @@ export function parseKeepalived(described: Described, address: string): Keepaliv
         instance,
         state,
         priority,
-        nopreempt: named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
+        nopreempt:
+            named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
         advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
         scripts: named(blocks, "vrrp_script").filter(({ words }) => tracked.includes(words[1])),
         otherAddresses: instances.flatMap(addressesOf).filter((other) => other !== address),

@@ -38,7 +38,9 @@ export function shutdownGaps(host: string, node: Described, noticeSeconds: numbe
     const item = (flag: string) => `${/^ */.exec(lineWith("- kube-apiserver") ?? "    ")?.[0] ?? ""}- ${flag}`;
     const changes = [
         ...(isShort ? [{ old: delayFlag, flag: `--${DELAY}=${delay}s` }] : []),
-        ...(retryFlag === undefined || retryFlag.endsWith("=false") ? [{ old: retryFlag, flag: `--${RETRY_AFTER}=true` }] : []),
+        ...(retryFlag === undefined || retryFlag.endsWith("=false")
+            ? [{ old: retryFlag, flag: `--${RETRY_AFTER}=true` }]
+            : []),
     ];
     const graceLine = lineWith("terminationGracePeriodSeconds");
     const grace = Number(/\d+/.exec(graceLine ?? "")?.[0] ?? DEFAULT_GRACE_SECONDS);

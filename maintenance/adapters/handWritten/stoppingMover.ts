@@ -22,7 +22,9 @@ export class StoppingMover extends AddressMover {
         await this.successor(from);
         const { keepalivedUnit: unit } = this.declared(from);
         if (unit === undefined && !(await this.returnsAsBackup(from))) {
-            this.watch.warn(`the VIP stays on ${from} until it reboots: its keepalived cannot be kept from taking it back`);
+            this.watch.warn(
+                `the VIP stays on ${from} until it reboots: its keepalived cannot be kept from taking it back`,
+            );
             return;
         }
         const others = this.balancers.map(({ name }) => name).filter((name) => name !== from);
@@ -36,8 +38,7 @@ export class StoppingMover extends AddressMover {
             await this.endPreparation(from, others);
             throw error;
         }
-        if (unit !== undefined)
-            await this.run(from, POSTPONE_KEEPALIVED, "postponing keepalived's start");
+        if (unit !== undefined) await this.run(from, POSTPONE_KEEPALIVED, "postponing keepalived's start");
         for (const name of others.filter((other) => other !== next))
             await this.run(name, STOP_PASSING_ON, "removing the forwarding rule");
         await this.finish(from, next);
@@ -47,7 +48,8 @@ export class StoppingMover extends AddressMover {
         // First: an interrupted move may have left the VIP without an owner.
         if ((await this.owners()).length === 0) await this.prefer(host, 0);
         const owner = await this.settledOwner();
-        if (now && owner !== host) this.watch.warn(`the VIP stays on ${owner}: this keepalived elects its owner itself`);
+        if (now && owner !== host)
+            this.watch.warn(`the VIP stays on ${owner}: this keepalived elects its owner itself`);
         await this.level(host, owner);
     }
 

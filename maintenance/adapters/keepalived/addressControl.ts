@@ -21,7 +21,8 @@ export function openVirtualAddress(
     warn: (line: string) => void,
 ): AddressControl {
     const Mover = inventory.loadBalancers.some(({ kind }) => kind === "hand-written") ? StoppingMover : AddressMover;
-    const moverFor = (report: Report = () => undefined): AddressMover => new Mover(remote, inventory, clock, { warn, report });
+    const moverFor = (report: Report = () => undefined): AddressMover =>
+        new Mover(remote, inventory, clock, { warn, report });
     return {
         owners: () => moverFor().owners(),
         async handOver(from, report) {

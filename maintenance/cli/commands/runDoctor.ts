@@ -37,7 +37,13 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
-        const data = { schemaVersion: 1, cluster: inventory.clusterName, outOfService, findings, ...(inventory.installer && { gaps }) };
+        const data = {
+            schemaVersion: 1,
+            cluster: inventory.clusterName,
+            outOfService,
+            findings,
+            ...(inventory.installer && { gaps }),
+        };
         io.stdout.write(
             format
                 ? dataText(data, format)

@@ -197,7 +197,9 @@ describe("a hand-written HAProxy", function () {
         mkdirSync(file("bin"));
         [...TOOLS, "perl"].forEach(install);
         const [loader, ...words] = programs.haproxy;
-        writeFileSync(file("haproxy"), `#!/bin/sh\nexec ${loader} --argv0 "$0" ${words.join(" ")} "$@"\n`, { mode: 0o755 });
+        writeFileSync(file("haproxy"), `#!/bin/sh\nexec ${loader} --argv0 "$0" ${words.join(" ")} "$@"\n`, {
+            mode: 0o755,
+        });
         writeFileSync(file("haproxy.cfg"), STOCK);
         const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -keyout - -out -";
         const { stdout: pem } = await promisify(execFile)("openssl", request.split(" "));
@@ -223,7 +225,12 @@ describe("a hand-written HAProxy", function () {
     it("is discovered without an admin socket, by its servers' addresses, and shows no password", () => {
         const [{ backends, bindsVirtualIp }] = inventory.loadBalancers as [InventoryHandWritten];
         assert.deepEqual(
-            backends.map(({ name, purpose, protocol, servers }) => [name, purpose, protocol, servers.map((s) => s.name)]),
+            backends.map(({ name, purpose, protocol, servers }) => [
+                name,
+                purpose,
+                protocol,
+                servers.map((s) => s.name),
+            ]),
             [
                 ["kube_api.servers", "api", "tcp", ["cp1", "cp2"]],
                 ["web", "ingress", "http", ["w1"]],
@@ -256,7 +263,10 @@ describe("a hand-written HAProxy", function () {
         await closeGaps();
         await openBalancerControl(remote, inventory).setApi("cp2", "drain");
         rmSync(file("bin/perl"));
-        assert.deepEqual((await availabilityGaps(remote, inventory)).map(({ install }) => install), ["socat"]);
+        assert.deepEqual(
+            (await availabilityGaps(remote, inventory)).map(({ install }) => install),
+            ["socat"],
+        );
         install("python3");
         await openBalancerControl(remote, inventory).setIngress("w1", "maint");
         assert.match((await states()).join(), /^cp1 ready \w+,cp2 drain \w+,w1 maint down$/);
@@ -277,7 +287,11 @@ describe("a hand-written HAProxy", function () {
         const [lb1] = HOSTS;
         const haproxy = await runningHaproxy(remote, lb1!, inventory.loadBalancers[0] as InventoryHandWritten);
         assert.equal(haproxy.master, master.pid);
-        const script = closeConnectionsScript({ ...haproxy, address: VIP, tcpPorts: [], httpPorts: [WEB_PORT] }, 15, 30);
+        const script = closeConnectionsScript(
+            { ...haproxy, address: VIP, tcpPorts: [], httpPorts: [WEB_PORT] },
+            15,
+            30,
+        );
         const agent = new http.Agent({ keepAlive: true });
         const post = async () => {
             const request = http.request({ host: VIP, localAddress: `${NETWORK}1`, agent, method: "POST" }).end();

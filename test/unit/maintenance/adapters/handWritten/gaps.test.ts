@@ -178,11 +178,20 @@ describe("availability gaps", () => {
         });
         const warnings = (hosts: string[]) => {
             const selection = { hosts, roles: [], onlyRequired: false };
-            const planned = planReboot(facts, { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "r" });
+            const planned = planReboot(facts, {
+                selection,
+                maxParallelWorkers: 1,
+                policy: "block",
+                surge: false,
+                runId: "r",
+            });
             assert.equal(planned.kind, "plan", JSON.stringify(planned));
             return planned.warnings.join("\n");
         };
-        assert.match(warnings(["lb1"]), /^lb1, lb2: HAProxy has no usable admin socket.*\n.*take the VIP back.*doctor.*$/);
+        assert.match(
+            warnings(["lb1"]),
+            /^lb1, lb2: HAProxy has no usable admin socket.*\n.*take the VIP back.*doctor.*$/,
+        );
         assert.doesNotMatch(warnings(["cp1"]), /VIP/);
     });
 });
@@ -200,7 +209,10 @@ describe("inspecting keepalived", () => {
             const { stdout } = host().run(SHOW_KEEPALIVED);
             assert.doesNotMatch(stdout, /hunter2/);
             const { instance, state, priority, nopreempt } = parseKeepalived(parseDescribed(stdout), VIP)!;
-            assert.deepEqual([instance.file, state, priority, nopreempt], ["/etc/vrrp/conf.d/api.conf", "MASTER", 101, false]);
+            assert.deepEqual(
+                [instance.file, state, priority, nopreempt],
+                ["/etc/vrrp/conf.d/api.conf", "MASTER", 101, false],
+            );
         } finally {
             daemon.kill();
         }

@@ -42,12 +42,19 @@ class Trio implements Remote {
 
     open() {
         const { frontends, backends } = SAMPLE.loadBalancers[0]!;
-        const shared = { kind: "hand-written", frontends, backends, ...(!this.isPod && { keepalivedUnit: "keepalived" }) };
+        const shared = {
+            kind: "hand-written",
+            frontends,
+            backends,
+            ...(!this.isPod && { keepalivedUnit: "keepalived" }),
+        };
         const inventory = { ...SAMPLE, loadBalancers: HOSTS.map((host) => ({ ...shared, host })) };
         const real = fakeClock();
         // Fewer polls until a deadline.
         const clock = { ...real, pause: (milliseconds: number) => real.pause(milliseconds * 25) };
-        return openVirtualAddress(new DetachedHost(this, { clock }), inventory, clock, (line) => this.warnings.push(line));
+        return openVirtualAddress(new DetachedHost(this, { clock }), inventory, clock, (line) =>
+            this.warnings.push(line),
+        );
     }
 
     private start(host: string): void {
@@ -120,7 +127,10 @@ describe("the VIP of a hand-written keepalived", () => {
             for (let life = 0; life < 45; life++) {
                 for (const next of ["wait", "abort", "resume"]) {
                     const trio = Object.assign(new Trio(), { isFaulty, life });
-                    await trio.open().handOver("cp1").catch(() => undefined);
+                    await trio
+                        .open()
+                        .handOver("cp1")
+                        .catch(() => undefined);
                     trio.life = Infinity;
                     if (next !== "abort") trio.fire("early");
                     if (next === "wait") {
@@ -146,7 +156,10 @@ describe("stopping a hand-written keepalived", () => {
     it("first sets the timers that start it again", () => {
         for (const name of ["systemctl", "systemd-run"]) host().fake(name);
         assert.equal(host().run(stopKeepalivedScript("keepalived")).code, 0);
-        assert.match(calls(), /on-active=600 .* start keepalived\n[^]*on-active=15 .* start keepalived\nsystemctl stop keepalived$/);
+        assert.match(
+            calls(),
+            /on-active=600 .* start keepalived\n[^]*on-active=15 .* start keepalived\nsystemctl stop keepalived$/,
+        );
     });
 
     it("leaves it running if a timer cannot be set", () => {

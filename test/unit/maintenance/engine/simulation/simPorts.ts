@@ -50,7 +50,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             owners: request(() => [world.addressOwner]),
             handOver: request((from: string) => {
                 const others = world.inventory.loadBalancers.filter(
-                    (other) => other.host !== from && isUp(world, host(other.host)) && !isKeepalivedStopped(world, other.host),
+                    (other) =>
+                        other.host !== from && isUp(world, host(other.host)) && !isKeepalivedStopped(world, other.host),
                 );
                 if (world.addressOwner !== from) return;
                 world.addressOwner = others[0]!.host;
