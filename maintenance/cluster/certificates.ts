@@ -11,6 +11,8 @@ export interface CertificateFacts {
     readonly notAfter: Date;
     /** Of the certificate that ends first; no two of one authority have the same. */
     readonly serial: string;
+    /** On another installer's host: a renewal leaves it alone, whatever its name. */
+    readonly isUnmanaged?: boolean | undefined;
 }
 
 /** With fewer days left people are warned (TRAPS 52: kubeadm's live for a year, and a forgotten one takes the cluster with it). */
@@ -25,7 +27,7 @@ export function daysLeft({ notAfter }: Pick<CertificateFacts, "notAfter">, now: 
 
 /** Whether one that `quorate certs renew` makes anew has ended by then. */
 export function endsBy(certificates: readonly CertificateFacts[], moment: Date): boolean {
-    return certificates.some(({ path, notAfter }) => isRenewable(path) && notAfter.getTime() <= moment.getTime());
+    return certificates.some((each) => isRenewable(each) && each.notAfter.getTime() <= moment.getTime());
 }
 
 /**
@@ -107,17 +109,22 @@ const KUBECONFIGS = ["admin", "super-admin", "controller-manager", "scheduler"].
 const OF_BALANCERS: readonly string[] = [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient];
 const SERVED_BY_KUBELET = "/var/lib/kubelet/pki/kubelet.crt";
 
+/** Whether a file is one of these, in kubeadm's default certificate directory or in another one. */
+export function isAmong(paths: readonly string[], path: string): boolean {
+    return paths.some((each) => path.endsWith(each.replace("/etc/kubernetes/pki/", "/")));
+}
+
 /** By its file, or by the address where an API server presents it. A CA signs all others: a new one is a new cluster to every client. */
-export function renewerOf(path: string): Renewer {
+export function renewerOf(path: string, isUnmanaged = false): Renewer {
     if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "nobody";
     if (/\/kubelet-(client|server)-current\.pem$/.test(path)) return "kubelet";
     if (path === CLIENT_CERTIFICATE) return "pulumi up";
     const isOurs =
-        [...RENEWED, ...KUBECONFIGS, ...OF_BALANCERS, SERVED_BY_KUBELET].includes(path) || path.startsWith("https://");
-    return isOurs ? "quorate certs renew" : "whoever made it";
+        isAmong([...RENEWED, ...KUBECONFIGS, ...OF_BALANCERS, SERVED_BY_KUBELET], path) || path.startsWith("https://");
+    return isOurs && !isUnmanaged ? "quorate certs renew" : "whoever made it";
 }
 
 /** Whether `quorate certs renew` makes it anew. */
-export function isRenewable(path: string): boolean {
-    return ["kubelet", "quorate certs renew"].includes(renewerOf(path));
+export function isRenewable({ path, isUnmanaged }: Pick<CertificateFacts, "path" | "isUnmanaged">): boolean {
+    return isUnmanaged !== true && ["kubelet", "quorate certs renew"].includes(renewerOf(path));
 }

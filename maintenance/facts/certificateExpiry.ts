@@ -1,4 +1,11 @@
-import { daysLeft, KUBECONFIG, NEEDED_TO_SERVE, renewerOf } from "../cluster/certificates";
+import {
+    type CertificateFacts,
+    daysLeft,
+    isAmong,
+    KUBECONFIG,
+    NEEDED_TO_SERVE,
+    renewerOf,
+} from "../cluster/certificates";
 import { apiServerPort } from "./topology";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
@@ -13,14 +20,18 @@ export function expiredHosts(observation: Observation): string[] {
     const expired = observation.inventory.hosts.flatMap(({ name, role }) =>
         certificatesOf(observation, name)
             .filter(({ notAfter }) => notAfter <= observation.facts.observedAt)
-            .map(({ path }) => ({ name, path, isNeeded: role === "load-balancer" || NEEDED_TO_SERVE.includes(path) })),
+            .map(({ path, isUnmanaged }) => ({
+                name,
+                path,
+                isNeeded: isUnmanaged !== true && (role === "load-balancer" || isAmong(NEEDED_TO_SERVE, path)),
+            })),
     );
     if (expired.some(({ path }) => renewerOf(path) === "nobody")) return [];
     return [...new Set(expired.filter(({ isNeeded }) => isNeeded).map(({ name }) => name))];
 }
 
 /** A certificate of one host and how long it is still good for. */
-export interface CertificateExpiry {
+export interface CertificateExpiry extends Pick<CertificateFacts, "isUnmanaged"> {
     readonly host: string;
     readonly path: string;
     readonly notAfter: Date;
@@ -33,13 +44,14 @@ export function certificatesOf({ inventory, facts }: Observation, host: string):
     const files = valueOf(facts.certificates[host]) ?? [];
     const presented = valueOf(facts.apiServers.direct[host])?.certificateNotAfter;
     const address = inventory.hosts.find(({ name }) => name === host)?.address;
-    const served = presented
+    const served: Omit<CertificateFacts, "serial">[] = presented
         ? [{ path: `https://${address}:${apiServerPort(inventory, host)}`, notAfter: presented }]
         : [];
     return [...files, ...served]
-        .map(({ path, notAfter }) => ({
+        .map(({ path, notAfter, isUnmanaged }) => ({
             host,
             path,
+            ...(isUnmanaged === true && { isUnmanaged }),
             notAfter,
             daysLeft: daysLeft({ notAfter }, facts.observedAt),
         }))

@@ -45,7 +45,7 @@ export function certificateList(cluster: string, found: HostCertificates, now: D
 /** A certificate in a report. @param host who has it */
 export function listedCertificate(
     host: string,
-    { path, notAfter }: Pick<CertificateFacts, "path" | "notAfter">,
+    { path, notAfter, isUnmanaged }: Pick<CertificateFacts, "path" | "notAfter" | "isUnmanaged">,
     now: Date,
 ): ListedCertificate {
     return {
@@ -53,6 +53,6 @@ export function listedCertificate(
         path,
         notAfter: notAfter.toISOString(),
         daysLeft: daysLeft({ notAfter }, now),
-        renewedBy: renewerOf(path),
+        renewedBy: renewerOf(path, isUnmanaged),
     };
 }

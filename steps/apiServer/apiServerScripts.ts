@@ -32,6 +32,8 @@ export interface ApiServerHost {
 }
 
 const OWN_HOST: ApiServerHost = { address: "127.0.0.1" };
+/** The function `api_flag`. */
+export const API_FLAG = loadScript(__dirname, "apiFlag.sh");
 const READYZ = loadScript(__dirname, "readyz.sh");
 
 /** Another installer's API server may be bound to its address, and refuse anonymous requests. Any authenticated client may read /readyz. */

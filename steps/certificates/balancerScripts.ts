@@ -1,4 +1,5 @@
 import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { CERTIFICATE_FOLDER } from "../loadBalancer/behindPound";
@@ -36,7 +37,14 @@ export function balancerRequestScript({ name }: BalancerCertificate): string {
 
 /** On a control plane: prints the certificate, in PEM. @param request no secret */
 export function signForBalancerScript({ authority, usage }: BalancerCertificate, request: string): string {
-    const settings = { authority, authorities: [authority], usage, days: DAYS, request: request.trim() };
+    const settings = {
+        ca_directory: layoutOf({}).pkiDirectory,
+        authority,
+        authorities: [authority],
+        usage,
+        days: DAYS,
+        request: request.trim(),
+    };
     return maintenanceScript("sign-for-balancer", settings, load("requireAuthorities.sh"), load("signForBalancer.sh"));
 }
 

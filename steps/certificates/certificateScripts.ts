@@ -1,22 +1,65 @@
 import { Duration } from "../../model/duration";
+import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import {
+    API_FLAG,
     API_SERVER_START_DEADLINE,
     API_SERVER_STOP_DEADLINE,
     START_API_SERVER,
+    startApiServerScript,
     stopApiServerScript,
 } from "../apiServer/apiServerScripts";
 import { ETCD_CONFIG } from "../controlPlane/etcdCertificates";
 import { loadScript } from "../hostScript";
 import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
-import { AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";
+import { AS_OTHER_POD, AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Where a kubelet's certificates lie; the new one is called `prepared` until kubelet uses it, and its key as well. */
 const KUBELET = { pki: "/var/lib/kubelet/pki", prepared: "quorate-renewal" };
 
+const OWN_PKI = { ca_directory: layoutOf({}).pkiDirectory };
+
 /** Prints every Kubernetes and etcd certificate of a host, and no private key. */
 export const SHOW_CERTIFICATES = maintenanceScript("show-certificates", {}, load("show.sh"));
+
+/** The fields of kubeadm's ClusterConfiguration that shape a new certificate. */
+export type KubeadmSettings = Readonly<Record<string, unknown>>;
+
+/** A control plane that another installer has set up. */
+export interface KubeadmHost {
+    readonly address: string;
+    readonly layout: HostLayout;
+    readonly kubeadm: KubeadmSettings;
+}
+
+const pkiOf = ({ pkiDirectory, etcdCaFile, etcdUnit = "" }: HostLayout) => ({
+    ...AS_OTHER_POD.settings,
+    ca_directory: pkiDirectory,
+    etcd_ca: etcdCaFile,
+    etcd_unit: etcdUnit,
+});
+
+/** The same for any host. On another installer's, the line `unmanaged` follows each certificate that a renewal leaves alone. */
+export function showCertificatesScript(layout: HostLayout | undefined): string {
+    if (layout === undefined) return SHOW_CERTIFICATES;
+    const settings = { ...pkiOf(layout), etcd_client: layout.etcdCertFile };
+    return maintenanceScript("show-certificates", settings, API_FLAG, load("kubeadmOwns.sh"), load("showKubeadm.sh"));
+}
+
+/** Writes kubeadm's configuration for a renewal, outside /etc. */
+function configurationOf({ address, layout, kubeadm }: KubeadmHost) {
+    const lines = Object.entries(kubeadm).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+    return {
+        settings: {
+            ...pkiOf(layout),
+            address,
+            configuration: "/run/quorate-kubeadm.yaml",
+            cluster_settings: lines.join("\n"),
+        },
+        texts: [load("kubeadmOwns.sh"), load("kubeadmConfiguration.sh")],
+    };
+}
 
 /** Prints the request for a kubelet's client certificate, in PEM. */
 export function kubeletRequestScript(host: string): string {
@@ -30,11 +73,14 @@ const KUBELET_DAYS = 365;
  * Signs the request where it is made, and keeps the certificate: a control plane has the key of the authority, and needs no API that
  * answers. Fails, in words, where kubeadm can renew nothing.
  */
-export function signKubeletScript(host: string): string {
+export function signKubeletScript(host: string, other?: KubeadmHost): string {
+    const configuration = other && configurationOf(other);
+    const authorities = other === undefined ? ["ca", "etcd/ca", "front-proxy-ca"] : ["ca", "front-proxy-ca"];
     return maintenanceScript(
         "sign-for-kubelet",
-        { ...KUBELET, host, days: KUBELET_DAYS, authorities: ["ca", "etcd/ca", "front-proxy-ca"] },
+        { ...KUBELET, ...OWN_PKI, ...configuration?.settings, host, days: KUBELET_DAYS, authorities },
         load("requireAuthorities.sh"),
+        ...(configuration === undefined ? [] : [...configuration.texts, load("requireKubeadm.sh")]),
         `request() {\n${load("requestForKubelet.sh")}}`,
         load("signForKubelet.sh"),
     );
@@ -43,7 +89,7 @@ export function signKubeletScript(host: string): string {
 /** Fails, in words, where kubeadm can renew nothing of an etcd member that is alone on its host. */
 export const REQUIRE_MEMBER_AUTHORITY = maintenanceScript(
     "require-authority",
-    { authorities: ["etcd/ca"] },
+    { ...OWN_PKI, authorities: ["etcd/ca"] },
     load("requireAuthorities.sh"),
 );
 
@@ -58,9 +104,12 @@ const PROOF_SECONDS = 60;
 /** For the whole step. */
 export const INSTALL_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
 
-/** Gives a kubelet its prepared certificate, and the old one back when that does not work. */
-export function installKubeletScript(host: string): string {
-    const settings = { ...KUBELET, host, seconds: PROOF_SECONDS };
+/**
+ * Gives a kubelet its prepared certificate, and the old one back when that does not work.
+ * @param layout of another installer's host. Its kubelet keeps its serving certificate, because nothing may approve a new one.
+ */
+export function installKubeletScript(host: string, layout?: HostLayout): string {
+    const settings = { ...KUBELET, host, seconds: PROOF_SECONDS, keeps_serving_certificate: layout !== undefined };
     return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));
 }
 
@@ -79,9 +128,17 @@ const renewalOf = ({ etcd }: EtcdTopology) => ({
 });
 
 /** Renews the certificates of a control plane whose kubelet and API server are stopped, and ends its etcd member, if it has one. */
-export function renewControlPlaneScript(inventory: EtcdTopology): string {
-    const texts = [HOST_LOCK, ...AS_POD.functions, load("renewAll.sh"), load("renewControlPlane.sh")];
-    return maintenanceScript("renew-control-plane", { ...AS_POD.settings, ...renewalOf(inventory) }, ...texts);
+export function renewControlPlaneScript(inventory: EtcdTopology, other?: KubeadmHost): string {
+    const configuration = other && configurationOf(other);
+    return maintenanceScript(
+        "renew-control-plane",
+        { ...AS_POD.settings, ...renewalOf(inventory), ...configuration?.settings },
+        HOST_LOCK,
+        ...AS_POD.functions,
+        ...(configuration?.texts ?? []),
+        load("renewAll.sh"),
+        load("renewControlPlane.sh"),
+    );
 }
 
 /** Renews the certificates of an etcd member that has a host of its own, and starts it anew. */
@@ -97,13 +154,13 @@ export const IN_PLACE_DEADLINE = [API_SERVER_STOP_DEADLINE, INSTALL_DEADLINE, RE
 );
 
 /** All of it in one go, for nobody can be asked meanwhile. Whatever comes of the renewal, the servers begin again. */
-export function renewInPlaceScript(host: string, inventory: EtcdTopology): string {
+export function renewInPlaceScript(host: string, inventory: EtcdTopology, other?: KubeadmHost): string {
     return maintenanceScript(
         "renew-in-place",
         {},
         HOST_LOCK,
-        `(${stopApiServerScript([])}) && (${installKubeletScript(host)}) && (${renewControlPlaneScript(inventory)})`,
+        `(${stopApiServerScript([], false, other)}) && (${installKubeletScript(host, other?.layout)}) && (${renewControlPlaneScript(inventory, other)})`,
         "renewed=$?",
-        `(${START_API_SERVER}) && exit $renewed`,
+        `(${other === undefined ? START_API_SERVER : startApiServerScript(other)}) && exit $renewed`,
     );
 }

@@ -8,14 +8,21 @@ use() { ln -sfn "$1" kubelet-client-new.pem && mv -T kubelet-client-new.pem kube
 if [ -s "$prepared.crt" ] && [ -s "$prepared.key" ]; then
     new="$PWD/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem"
     cat "$prepared.crt" "$prepared.key" >"$new" && sync -d "$new" && use "$new" || exit 1
-    rm -f "$prepared.crt" "$prepared.key" kubelet.crt kubelet.key kubelet-server-*.pem
+    rm -f "$prepared.crt" "$prepared.key"
+    [ "$keeps_serving_certificate" = true ] || rm -f kubelet.crt kubelet.key kubelet-server-*.pem
 fi
 
 timeout 120 systemctl is-active --quiet kubelet || exit 0
 timeout 120 systemctl restart kubelet || exit 1
 is_accepted() {
-    curl --fail --silent --max-time 2 --output /dev/null http://127.0.0.1:10248/healthz &&
+    curl --fail --silent --max-time 2 --output /dev/null http://127.0.0.1:10248/healthz || return
+    if type -P kubectl >/dev/null; then
         kubectl --kubeconfig=/etc/kubernetes/kubelet.conf --request-timeout=5s get node "$host" >/dev/null 2>&1
+    else
+        # Kubespray's workers have no kubectl.
+        curl --fail --silent --insecure --max-time 5 --output /dev/null --cert "$PWD/kubelet-client-current.pem" \
+            "$(sed -n 's/^ *server: *//p' /etc/kubernetes/kubelet.conf | head -n 1)/api/v1/nodes/$host"
+    fi
 }
 retry "$seconds" 0.5 is_accepted && exit
 use "$before"

@@ -1,3 +1,4 @@
+import type { HostLayout } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
@@ -38,8 +39,21 @@ export const AS_UNIT: MemberProcess = {
     functions: [RETRY, load("asUnit.sh")],
 };
 
-export function memberProcess({ etcd }: EtcdTopology): MemberProcess {
-    return etcd.topology === "external" ? AS_UNIT : AS_POD;
+/** A static pod that another installer has set up. Its manifest is parked outside /etc. */
+export const AS_OTHER_POD: MemberProcess = {
+    settings: { ...AS_POD.settings, kept: "/var/lib/quorate/etcd-manifest.yaml" },
+    functions: [...AS_POD.functions, load("parkOutside.sh")],
+};
+
+/** A host, which has a layout if another installer has set it up. */
+export interface MemberHost {
+    readonly layout?: HostLayout | undefined;
+}
+
+/** How a host's member runs. A layout also sets `data`, and always means a static pod: quorate never stops another installer's unit. */
+export function memberProcess({ etcd }: EtcdTopology, { layout }: MemberHost = {}): MemberProcess {
+    if (layout === undefined) return etcd.topology === "external" ? AS_UNIT : AS_POD;
+    return { ...AS_OTHER_POD, settings: { ...AS_OTHER_POD.settings, data: layout.etcdDataDirectory } };
 }
 
 /** The functions `own_etcd` and `copy_etcd_from_image`; need `OWN_SERVERS` and the settings of `AS_POD`. */

@@ -3,7 +3,7 @@ import type { InventoryMember } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
-import { ETCD_BINARY, type EtcdTopology, MEMBER, memberProcess } from "../members/memberProcess";
+import { ETCD_BINARY, type EtcdTopology, MEMBER, type MemberHost, memberProcess } from "../members/memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
 
@@ -14,9 +14,10 @@ const workOf = (run: string) => ({ work: `${MEMBER.data}/.recovery-${run}` });
 const asName = (address: string) => `IP:${address}`;
 
 /** Prints what is left of a host's etcd member. */
-export function lookForDataScript(topology: EtcdTopology): string {
-    const { settings, functions } = memberProcess(topology);
-    return maintenanceScript("look-for-data", { ...MEMBER, ...settings }, ...functions, load("look.sh"));
+export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
+    const { settings, functions } = memberProcess(topology, host);
+    const texts = host.layout?.etcdUnit === undefined ? functions : ["has_member() { :; }"];
+    return maintenanceScript("look-for-data", { ...MEMBER, ...settings }, ...texts, load("look.sh"));
 }
 
 /** How long {@link showLastEntryScript} may take with etcd's longest election timeout, 50 s. */

@@ -8,6 +8,7 @@ import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/cer
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
 
 /** What is known before certificates are renewed. */
 export interface CertsFacts extends TakeOutFacts {
@@ -42,7 +43,11 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
             ? [`the certificates of ${name} cannot be read (${found}): bring it back`]
             : [];
     });
-    const isDue = ({ name }: InventoryHost) => within === undefined || endsWithin(facts, name, options.now, within);
+    const externalCa = externalCaObjections(meant, facts.certificates);
+    if (externalCa.length > 0) return { kind: "refused", objections: externalCa };
+    const isDue = (host: InventoryHost) =>
+        !isAllUnmanaged(host, facts.certificates) &&
+        (within === undefined || endsWithin(facts, host.name, options.now, within));
     const steps = ordered(meant.filter(isDue), facts);
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
@@ -58,7 +63,12 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
         return { kind: "refused", objections: [...objections, ...endedFirst(steps, facts, options)] };
     const skipped = meant
         .filter((host) => !isDue(host))
-        .map(({ name }) => ({ host: name, why: "none of its certificates expires so soon" }));
+        .map((host) => ({
+            host: host.name,
+            why: isAllUnmanaged(host, facts.certificates)
+                ? "another tool manages its certificates"
+                : "none of its certificates expires so soon",
+        }));
     const warnings = plannedHosts({ steps })
         .filter((name) => name === only)
         .map(
@@ -66,7 +76,11 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
                 `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that; pods keep running`,
         );
     const known = reasons([knownFaults], { ...facts, runId: options.runId, going: plannedHosts({ steps }) });
-    return { kind: "plan", plan: { steps, skipped }, warnings: [...known, ...warnings] };
+    return {
+        kind: "plan",
+        plan: { steps, skipped },
+        warnings: [...known, ...warnings, ...etcdWarnings(facts.inventory, meant, facts.certificates)],
+    };
 }
 
 /** What has ended on some hosts may be what speaks against the others. */

@@ -4,6 +4,7 @@ import type { CertificateControl } from "../../cluster/certificates";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import type { ApiCaller } from "../kubernetes/apiCaller";
+import { readKubeadmSettings } from "../kubernetes/kubeadmSettings";
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -16,6 +17,8 @@ import {
     INSTALL_DEADLINE,
     installKubeletScript,
     keepCertificateScript,
+    type KubeadmHost,
+    type KubeadmSettings,
     kubeletRequestScript,
     RENEWAL_DEADLINE,
     renewControlPlaneScript,
@@ -25,7 +28,7 @@ import {
     signKubeletScript,
 } from "../../../steps/certificates/certificateScripts";
 
-const SHORT = Duration.seconds(15);
+const SHORT = Duration.seconds(30);
 
 const RENEWAL: Omit<DetachedStep, "script"> = {
     unit: "quorate-renew-certificates",
@@ -47,8 +50,18 @@ export function openCertificateControl(
         await runDetached(remote, host(name), step, { report });
     };
     const isMemberAlone = (name: string) => host(name).role === "etcd";
-    const renewServers = (name: string, report?: Report) => {
-        const script = isMemberAlone(name) ? renewMemberScript(inventory) : renewControlPlaneScript(inventory);
+    let kubeadm: KubeadmSettings | undefined;
+    /** The settings are read once, before an API server stops. Without an API, kubeadm's defaults apply. */
+    const kubeadmHost = async (name: string): Promise<KubeadmHost | undefined> => {
+        const { address, layout } = host(name);
+        if (layout === undefined) return undefined;
+        kubeadm ??= api === undefined ? {} : await readKubeadmSettings(api);
+        return { address, layout, kubeadm };
+    };
+    const renewServers = async (name: string, report?: Report) => {
+        const script = isMemberAlone(name)
+            ? renewMemberScript(inventory)
+            : renewControlPlaneScript(inventory, await kubeadmHost(name));
         return change(name, { ...RENEWAL, script }, report);
     };
     return {
@@ -61,7 +74,7 @@ export function openCertificateControl(
             }
             if (host(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
             if (host(name).role === "control-plane") {
-                await run(signKubeletScript(name), "signing its kubelet certificate");
+                await run(signKubeletScript(name, await kubeadmHost(name)), "signing its kubelet certificate");
                 return;
             }
             if (api === undefined) throw new Error(`only the API can sign a certificate for the worker ${name}`);
@@ -72,7 +85,7 @@ export function openCertificateControl(
         async renewKubelet(name, report) {
             const step = {
                 unit: "quorate-renew-kubelet",
-                script: installKubeletScript(name),
+                script: installKubeletScript(name, host(name).layout),
                 what: "installing its new kubelet certificate",
                 deadline: INSTALL_DEADLINE,
             };
@@ -92,7 +105,7 @@ export function openCertificateControl(
             if (isMemberAlone(name)) return renewServers(name, report);
             const step = {
                 unit: "quorate-renew-in-place",
-                script: renewInPlaceScript(name, inventory),
+                script: renewInPlaceScript(name, inventory, await kubeadmHost(name)),
                 what: "renewing its certificates and restarting its servers",
                 deadline: IN_PLACE_DEADLINE,
             };

@@ -1,22 +1,24 @@
 import { X509Certificate } from "node:crypto";
 import { Duration } from "../../../model/duration";
-import { SHOW_CERTIFICATES } from "../../../steps/certificates/certificateScripts";
+import type { HostLayout } from "../../../model/hostLayout";
+import { showCertificatesScript } from "../../../steps/certificates/certificateScripts";
 import type { CertificateFacts } from "../../cluster/certificates";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 /** Certificates on hosts. */
 export interface Certificates {
     /** Every Kubernetes and etcd certificate that is there; an empty list where nothing is installed. */
-    onHost(host: RemoteHost): Promise<CertificateFacts[]>;
+    onHost(host: RemoteHost & { readonly layout?: HostLayout | undefined }): Promise<CertificateFacts[]>;
 }
 
 const TIMEOUT = Duration.seconds(10);
+const UNMANAGED = /^unmanaged$/m;
 
 /** Files on the hosts, over SSH; read here, so that a host forks little. */
 export function openCertificates(remote: Remote): Certificates {
     return {
         async onHost(host) {
-            const text = await execOk(remote, host, SHOW_CERTIFICATES, {
+            const text = await execOk(remote, host, showCertificatesScript(host.layout), {
                 timeout: TIMEOUT,
                 what: "reading certificates",
             });
@@ -25,7 +27,7 @@ export function openCertificates(remote: Remote): Certificates {
     };
 }
 
-/** Reads what `SHOW_CERTIFICATES` prints. @throws Error naming a file without a readable certificate */
+/** Reads what `showCertificatesScript` prints. @throws Error naming a file without a readable certificate */
 export function parseCertificates(text: string): CertificateFacts[] {
     return (
         text
@@ -34,11 +36,16 @@ export function parseCertificates(text: string): CertificateFacts[] {
             .map((section) => {
                 const end = section.indexOf("\n");
                 const path = section.slice(0, end);
-                return { path, text: section.slice(end + 1) };
+                const text = section.slice(end + 1);
+                return { path, text: text.replace(UNMANAGED, ""), isUnmanaged: UNMANAGED.test(text) };
             })
             // A kubeconfig may name a file of its own instead.
             .filter(({ path, text }) => text.trim() !== "" || !path.endsWith(".conf"))
-            .map(({ path, text }) => ({ path, ...firstToEnd(path, text) }))
+            .map(({ path, text, isUnmanaged }) => ({
+                path,
+                ...firstToEnd(path, text),
+                ...(isUnmanaged && { isUnmanaged }),
+            }))
     );
 }
 

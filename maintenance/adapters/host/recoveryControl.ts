@@ -29,7 +29,11 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
     const { members } = inventory.etcd;
     return {
         async remains(host) {
-            const said = await run(host, lookForDataScript(inventory), "checking for etcd data");
+            const said = await run(
+                host,
+                lookForDataScript(inventory, inventoryHost(inventory, host)),
+                "checking for etcd data",
+            );
             const [, size, free] = /^data (\d+) +(\d+)$/m.exec(said) ?? [];
             const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
             return { isMember: said.startsWith("member\n"), data };

@@ -10,7 +10,7 @@ const KUBELET = "kubelet-renewed";
 async function noteBefore({ host, ports, notes }: HostScope): Promise<void> {
     if (notes.read(BEFORE) !== undefined) return;
     const found = await ports.certificates.onHost(host.name);
-    const serials = found.filter(({ path }) => isRenewable(path)).map(({ path, serial }) => [path, serial]);
+    const serials = found.filter(isRenewable).map(({ path, serial }) => [path, serial]);
     await notes.write(BEFORE, JSON.stringify(Object.fromEntries(serials)));
 }
 

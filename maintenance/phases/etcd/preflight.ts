@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { corruptMemberAdvice } from "../../checks/memberWords";
-import { endsBy, type HostCertificates, NEEDED_TO_SERVE } from "../../cluster/certificates";
+import { endsBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
 import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { lockableHosts } from "../../cluster/recoveryPorts";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
@@ -47,7 +47,7 @@ export async function refuseExpired(subject: string, { inventory, ports }: Clust
 /** Hosts on which one of these certificate files has expired. */
 export function expiredHosts(found: HostCertificates, paths: readonly string[], now: Date): string[] {
     return Object.entries(found).flatMap(([host, certificates]) => {
-        const needed = typeof certificates === "string" ? [] : certificates.filter(({ path }) => paths.includes(path));
+        const needed = typeof certificates === "string" ? [] : certificates.filter(({ path }) => isAmong(paths, path));
         return endsBy(needed, now) ? [host] : [];
     });
 }

@@ -3,6 +3,7 @@ import { planCerts, type CertsFacts } from "../../../../../maintenance/actions/c
 import { certifiedHosts, renewerOf } from "../../../../../maintenance/cluster/certificates";
 import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
 import { Duration } from "../../../../../model/duration";
+import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, inventoryWithPound } from "../../../../fakes/sampleCluster";
 import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
 
@@ -95,6 +96,38 @@ describe("the plan of a certificate renewal", () => {
             "DaemonSet gpu/exporter is not ready, and w1 would wait for that: fix it first",
         ]);
         assert.deepEqual(steps(plan({}, undefined, ["w2"], { faults })), ["w2"]);
+    });
+});
+
+describe("the plan of a certificate renewal on another installer's hosts", () => {
+    const certificate = (path: string, isUnmanaged = false) => ({
+        path,
+        notAfter: inDays(9),
+        serial: "01",
+        isUnmanaged,
+    });
+    const API = "/etc/kubernetes/ssl/apiserver.crt";
+
+    function planWith(changed: CertsFacts["certificates"]) {
+        const facts = sampleTakeOutFacts({}, { ...kubeadmInventory(), installer: "kubespray" });
+        const all = Object.fromEntries(certifiedHosts(facts.inventory).map(({ name }) => [name, [certificate(API)]]));
+        const options = { selection: { hosts: [], within: month }, now: NOW, runId: "run-1" };
+        return planCerts({ ...facts, certificates: { ...all, ...changed } }, options);
+    }
+
+    it("is refused, with the manual procedure, if any control plane lacks the CA's key", () => {
+        assert.match(steps(planWith({ cp3: [certificate(API, true)] })).join(), /missing on cp3.*generate-csr/);
+    });
+
+    it("renews the rest where etcd's certificates are another tool's, and says so", () => {
+        const planned = planWith({
+            cp1: [certificate(API), certificate("/etc/ssl/etcd/ssl/member-cp1.pem", true)],
+            w2: [certificate("/etc/kubernetes/kubelet.conf", true)],
+        });
+        assert.ok(planned.kind === "plan");
+        assert.deepEqual(steps(planned).toSorted(), ["cp1", "cp2", "cp3", "w1", "w3"]);
+        assert.deepEqual(planned.plan.skipped, [{ host: "w2", why: "another tool manages its certificates" }]);
+        assert.match(planned.warnings.join(), /etcd's certificates on cp1 are not renewed; .*Kubespray's cluster\.yml/);
     });
 });
 

@@ -1,0 +1,59 @@
+import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
+import {
+    type CertificateFacts,
+    type HostCertificates,
+    isAmong,
+    isRenewable,
+    renewerOf,
+    SHOWN_BY_API,
+} from "../../cluster/certificates";
+
+/** What a renewal leaves to the operator on another installer's hosts, and how the operator does it. */
+
+const RENEW_ETCD = {
+    kubeadm:
+        "renew them with the CA that signed them (`kubeadm certs renew` on a host that has its key), then restart one member at a time",
+    kubespray: "renew them with Kubespray's cluster.yml and `-e force_etcd_cert_refresh=true`",
+} as const;
+
+/** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
+function having(hosts: readonly InventoryHost[], found: HostCertificates, isMeant: (path: string) => boolean): string {
+    const matches = ({ path, isUnmanaged }: CertificateFacts) => isUnmanaged === true && isMeant(path);
+    return hosts
+        .filter(({ name }) => {
+            const certificates = found[name];
+            return typeof certificates === "object" && certificates.some(matches);
+        })
+        .map(({ name }) => name)
+        .join(", ");
+}
+
+/** Why no renewal starts if a control plane lacks the key of a CA. */
+export function externalCaObjections(hosts: readonly InventoryHost[], found: HostCertificates): string[] {
+    const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
+    const names = having(controlPlanes, found, (path) => isAmong([SHOWN_BY_API], path));
+    if (names === "") return [];
+    return [
+        `ca.key or front-proxy-ca.key is missing on ${names}, so an external CA must sign: create the requests with \`kubeadm certs generate-csr\`, install the signed certificates, then restart the servers with \`quorate reboot\``,
+    ];
+}
+
+/** Whether a renewal has nothing to do on this host, as on one of another installer's external etcd. */
+export function isAllUnmanaged({ name, role, layout }: InventoryHost, found: HostCertificates): boolean {
+    const certificates = found[name];
+    return (
+        layout !== undefined &&
+        (role === "etcd" || (typeof certificates === "object" && !certificates.some(isRenewable)))
+    );
+}
+
+/** Says which hosts keep the certificates of etcd. */
+export function etcdWarnings(
+    { installer }: ClusterInventory,
+    hosts: readonly InventoryHost[],
+    found: HostCertificates,
+): string[] {
+    const names = having(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
+    if (installer === undefined || names === "") return [];
+    return [`etcd's certificates on ${names} are not renewed; ${RENEW_ETCD[installer]}`];
+}

@@ -1,0 +1,15 @@
+# Follows asPod.sh on another installer's host, where $kept is outside /etc, and so may be on another file system. The manifest is deleted
+# only once its copy is complete, and a manifest that was cut short never replaces that copy.
+forbid_start() {
+    if [ -e "$manifest" ] && { ! is_parked || grep -qs image "$manifest"; }; then
+        mkdir -p "${kept%/*}" && cp -a --remove-destination "$manifest" "$kept.new" && sync -f "${kept%/*}" &&
+            mv -f "$kept.new" "$kept" && sync -f "${kept%/*}" || return
+    fi
+    rm -f "$manifest" && sync -f "${manifest%/*}"
+}
+allow_start() {
+    is_parked || return 0
+    cp -a --remove-destination "$kept" "$manifest" && sync -f "${manifest%/*}" && rm "$kept"
+}
+is_parked() { [[ -e $kept || -L $kept ]]; }
+has_member() { [ -e "$manifest" ] || is_parked; }
