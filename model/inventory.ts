@@ -159,6 +159,8 @@ const schema = z.object({
     turn: z.string().optional(),
     /** Milliseconds for which a node may be silent until it counts as failed; missing where Kubernetes' own time holds. */
     nodeGracePeriodMs: z.number().positive().optional(),
+    /** Only for another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. */
+    snapshotRecipients: z.array(storedText("an age public key", (text) => /^age1[a-z0-9]+$/.test(text))).optional(),
     /** Null while no snapshots are taken. */
     snapshotPolicy: z
         .object({

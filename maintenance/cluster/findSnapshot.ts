@@ -72,20 +72,21 @@ function refuseUnreadable(
 
 /** What a snapshot that opens has in it, compared with what it says of itself. */
 export function whatIsWrong(
-    { databaseSha256, caHash, hostsLackingKeys = [] }: OpenedSnapshot,
+    { databaseSha256, caHash, hostsLackingKeys = [], encryptionProblems = [] }: OpenedSnapshot,
     snapshot: Pick<SnapshotManifest, "databaseSha256" | "caHash">,
 ): readonly string[] {
     const missingKey = `its Secrets are encrypted with a key that is missing from /etc/kubernetes/quorate/encryption.yaml on ${hostsLackingKeys.join(", ")}; add that key there, or use a later snapshot`;
     return [
         ...(hostsLackingKeys.length === 0 ? [] : [missingKey]),
+        ...encryptionProblems,
         ...(databaseSha256 === snapshot.databaseSha256 ? [] : ["its database is not the one that was taken"]),
         ...(caHash === snapshot.caHash ? [] : ["its CA key does not match its manifest"]),
     ];
 }
 
-/** @throws ConfigError for a cluster that takes no snapshots */
-export function requireSnapshotPolicy({ snapshotPolicy, clusterName }: ClusterInventory): void {
-    if (snapshotPolicy !== null) return;
+/** @throws ConfigError for a cluster that takes no snapshots. Another installer's takes them on demand, without a policy. */
+export function requireSnapshotPolicy({ snapshotPolicy, clusterName, installer }: ClusterInventory): void {
+    if (snapshotPolicy !== null || installer !== undefined) return;
     const message = `${clusterName} takes no snapshots; add an age public key to it, then pulumi up`;
     throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
 }

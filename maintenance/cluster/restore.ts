@@ -62,6 +62,8 @@ export interface RestoredState {
     readonly uids: Readonly<Record<string, string>>;
     /** What a watch from before the restore is told. */
     readonly watch: string;
+    /** The API server's error if it cannot decrypt a Secret. */
+    readonly undecryptable?: string;
 }
 
 export interface RestoreReadings {

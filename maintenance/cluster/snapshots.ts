@@ -163,6 +163,8 @@ export interface OpenedSnapshot {
     readonly uids: Readonly<Record<string, string>>;
     /** Control planes whose encryption configuration lacks one of the snapshot's keys; none for another cluster's snapshot. */
     readonly hostsLackingKeys?: readonly string[];
+    /** The same for another installer's control planes, as messages that say what to add. */
+    readonly encryptionProblems?: readonly string[];
 }
 
 export interface FilePart {

@@ -9,7 +9,7 @@ const RECIPIENT = /^age1[02-9ac-hj-np-z]{58}$/;
 const KEY_BYTES = 32;
 
 /** A public key of age (C2SP age specification, "The X25519 recipient type"). What is no such key may be a secret one: no message repeats it. */
-const recipientSchema = z
+export const recipientSchema = z
     .string()
     .refine(isRecipient, {
         error: ({ input }) =>

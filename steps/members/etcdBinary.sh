@@ -11,7 +11,7 @@ own_etcd() {
     return 1
 }
 
-# copy_etcd_from_image FILE MOUNT_POINT: from the image that the member's manifest names.
+# copy_etcd_from_image FILE MOUNT_POINT [BINARY]: from the image that the member's manifest names.
 # shellcheck disable=SC2317 # the snapshot script dispatches by name
 copy_etcd_from_image() {
     local image copied
@@ -19,7 +19,7 @@ copy_etcd_from_image() {
     mkdir -p "$2" || return
     # An interrupted attempt may have left it mounted.
     timeout 60 ctr -n k8s.io images unmount --rm "$2" >/dev/null 2>&1
-    timeout 60 ctr -n k8s.io images mount "$image" "$2" >/dev/null && cp "$2/usr/local/bin/etcd" "$1"
+    timeout 60 ctr -n k8s.io images mount "$image" "$2" >/dev/null && cp "$2/usr/local/bin/${3:-etcd}" "$1"
     copied=$?
     timeout 60 ctr -n k8s.io images unmount --rm "$2" >/dev/null
     rmdir "$2"

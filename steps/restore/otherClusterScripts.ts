@@ -1,10 +1,15 @@
 import { Duration } from "../../model/duration";
-import { START_API_SERVER, KUBELET_RETURN } from "../apiServer/apiServerScripts";
+import {
+    type ApiServerHost,
+    KUBELET_RETURN,
+    START_API_SERVER,
+    startApiServerScript,
+} from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, memberProcess } from "../members/memberProcess";
-import { ADDONS, CLIENTS, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
+import { ADDONS, CLIENTS, clientsOf, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 
 /**
  * What is done besides when a cluster gets the state of another one, which had other authorities, other keys and other hosts.
@@ -51,13 +56,13 @@ export function keepOwnScript(topology: EtcdTopology, run: string): string {
  * Starts a host's etcd member, waits for it and for no API server, and prints `Active Alarm(s)` with their names if there are any. May be run
  * again after an interruption.
  */
-export function startMemberScript(topology: EtcdTopology): string {
-    const { settings, functions } = memberProcess(topology);
+export function startMemberScript(topology: EtcdTopology, host?: ApiServerHost): string {
+    const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript(
         "start-member",
         { ...settings, kubelet_return: KUBELET_RETURN, seconds: MEMBER_SECONDS },
         ...functions,
-        CLIENTS,
+        clientsOf(host),
         load("startMember.sh"),
     );
 }
@@ -68,14 +73,16 @@ export const MEMBER_START_DEADLINE = Duration.seconds(MEMBER_SECONDS).times(2);
 export const STOP_CONTROL_PLANE_UNIT = "quorate-stop-control-plane";
 
 /** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. */
-export const START_CONTROL_PLANE = maintenanceScript(
-    "start-control-plane",
-    {},
-    WRITE_MANIFESTS,
-    `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
-    "release_manifest kube-apiserver",
-    START_API_SERVER,
-);
+export function startControlPlaneScript(host?: ApiServerHost): string {
+    return maintenanceScript(
+        "start-control-plane",
+        {},
+        WRITE_MANIFESTS,
+        `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
+        "release_manifest kube-apiserver",
+        host === undefined ? START_API_SERVER : startApiServerScript(host),
+    );
+}
 
 /** For a control plane without an etcd member; on the others, the swap of the data does this. */
 export function installKeysScript(run: string): string {

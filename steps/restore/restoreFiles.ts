@@ -1,11 +1,30 @@
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { ClusterInventory } from "../../model/inventory";
-import { loadScript, type ShellSettings } from "../hostScript";
+import type { ApiServerHost } from "../apiServer/apiServerScripts";
+import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
+import { loadScript, renderSettings, type ShellSettings } from "../hostScript";
+import { OWN_SERVERS } from "../maintenanceScript";
 
 /** What the scripts of a restore share. */
 
 /** The functions `api` and `store`. */
 export const CLIENTS = loadScript(__dirname, "clients.sh");
+
+/** The same for any control plane; one of quorate's own when left out. */
+export function clientsOf(host: ApiServerHost | undefined): string {
+    if (host?.layout === undefined) return CLIENTS;
+    const { apiPort, etcdEndpoint, etcdCaFile, etcdCertFile, etcdKeyFile } = host.layout;
+    const settings = renderSettings({
+        api_server: `https://${host.address}:${apiPort}`,
+        etcd_flags: [
+            `--endpoints=${etcdEndpoint}`,
+            `--cacert=${etcdCaFile}`,
+            `--cert=${etcdCertFile}`,
+            `--key=${etcdKeyFile}`,
+        ],
+    });
+    return `${settings.join("\n")}\n${OWN_SERVERS}${FIND_ETCD_TOOL}${loadScript(__dirname, "layoutClients.sh")}`;
+}
 
 /** The function `install_keys`. */
 export const OTHER_KEYS = loadScript(__dirname, "otherKeys.sh");

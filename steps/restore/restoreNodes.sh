@@ -50,6 +50,8 @@ converge() {
 # A new Node lacks flannel's annotations, which flannel writes only when it starts. And a running flannel does not notice that another node's
 # subnet has changed, so all nodes are listed if that may have happened. A Node gets its subnet a moment after it has registered.
 have_subnets() { now=$(describe_nodes) && ! grep -q '^node .* $' <<<"$now"; }
+# Some CNI plugins assign addresses themselves, and no Node ever has a subnet.
+grep -q '^node .* $' <<<"$saved" && ! grep -qE '^node ([^ ]+ ){3}[^ ]' <<<"$saved" && exit
 retry "$seconds" 1 have_subnets || now=$(describe_nodes) || exit 1
 subnets() { awk '$1 == "node" && $5 { print "network", $3, $5 }'; }
 if [ -n "$(difference subnets "$now" "$saved")" ]; then

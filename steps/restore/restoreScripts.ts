@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
 import { inventoryHosts, inventoryNodes, type ClusterInventory } from "../../model/inventory";
-import { API_SERVER_STOP_DEADLINE, stopApiServerScript } from "../apiServer/apiServerScripts";
+import { API_SERVER_STOP_DEADLINE, type ApiServerHost, stopApiServerScript } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
@@ -10,6 +11,7 @@ import {
     AS_UNIT,
     type EtcdTopology,
     HOLD_MEMBER,
+    type MemberHost,
     type MemberProcess,
     MEMBER,
     memberProcess,
@@ -20,6 +22,7 @@ import {
     ADDONS,
     CLAIM,
     CLIENTS,
+    clientsOf,
     databaseOf,
     KEYS,
     nodesOf,
@@ -51,8 +54,8 @@ const endMember = ({ settings, functions }: MemberProcess, seconds: number) =>
     maintenanceScript("end-member", { ...settings, seconds }, ...functions, 'end_member "$seconds"');
 
 /** Ends the API server, and etcd after it. May be run again after an interruption. */
-export function stopControlPlaneScript(isImmediate: boolean): string {
-    const text = `(${stopApiServerScript([], isImmediate)}) && (${endMember(AS_POD, END_SECONDS)})`;
+export function stopControlPlaneScript(isImmediate: boolean, host?: ApiServerHost): string {
+    const text = `(${stopApiServerScript([], isImmediate, host)}) && (${endMember(AS_POD, END_SECONDS)})`;
     return maintenanceScript("stop-control-plane", {}, text);
 }
 
@@ -74,11 +77,13 @@ export function releaseScript(claim: string, run: string): string {
 }
 
 /** Prints what restores have left on a control plane. */
-export const SHOW_RESTORES = maintenanceScript(
-    "show-restores",
-    { ...CLAIM, ...DRAINED, ...ownOf(""), data: MEMBER.data },
-    load("traces.sh"),
-);
+export function showRestoresScript(host: MemberHost): string {
+    const settings = { ...CLAIM, ...DRAINED, ...ownOf(""), data: layoutOf(host).etcdDataDirectory };
+    return maintenanceScript("show-restores", settings, load("traces.sh"));
+}
+
+/** The same for quorate's own hosts, and the host lock of any host. */
+export const SHOW_RESTORES = showRestoresScript({});
 
 /** Records, or forgets, that the holder of the host lock drains this host's API server on the load balancers. */
 export function markDrainedScript(isDrained: boolean): string {
@@ -90,8 +95,8 @@ export function markDrainedScript(isDrained: boolean): string {
 }
 
 /** For what changes the data of a member that is stopped, and what API servers need for that. */
-function dataOf(topology: EtcdTopology, run: string): MemberProcess {
-    const { settings, functions } = memberProcess(topology);
+function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberProcess {
+    const { settings, functions } = memberProcess(topology, host);
     return {
         settings: { ...MEMBER, ...settings, ...KEYS, run },
         functions: [...functions, HOLD_MEMBER, WRITE_MANIFESTS],
@@ -99,25 +104,25 @@ function dataOf(topology: EtcdTopology, run: string): MemberProcess {
 }
 
 /** Puts data to use that was made on this host. @param run names it */
-export function exchangeDataScript(topology: EtcdTopology, run: string): string {
-    const { settings, functions } = dataOf(topology, run);
+export function exchangeDataScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+    const { settings, functions } = dataOf(topology, run, host);
     return maintenanceScript("exchange-data", settings, ...functions, OTHER_KEYS, load("exchangeData.sh"));
 }
 
 /** Undoes it. */
-export function giveDataBackScript(topology: EtcdTopology, run: string): string {
-    const { settings, functions } = dataOf(topology, run);
+export function giveDataBackScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+    const { settings, functions } = dataOf(topology, run, host);
     return maintenanceScript("give-data-back", settings, ...functions, load("giveDataBack.sh"));
 }
 
 /** Saves the labels, taints, cordons and pod subnets of all nodes, while the API still responds. */
-export function keepNodesScript(run: string): string {
-    const settings = { ...nodesOf(run), ...MEMBER, run };
-    return maintenanceScript("keep-nodes", settings, CLIENTS, load("nodes.sh"), load("keepNodes.sh"));
+export function keepNodesScript(run: string, host?: ApiServerHost): string {
+    const settings = { ...nodesOf(run), data: layoutOf(host ?? {}).etcdDataDirectory, run };
+    return maintenanceScript("keep-nodes", settings, clientsOf(host), load("nodes.sh"), load("keepNodes.sh"));
 }
 
 /** Mends what a snapshot says wrongly about today, and prints proofs. @param revision of the snapshot */
-export function settleScript(inventory: ClusterInventory, run: string, revision: number): string {
+export function settleScript(inventory: ClusterInventory, run: string, revision: number, host?: ApiServerHost): string {
     const addresses = inventoryHosts(inventory, "control-plane").map(({ address }) => address);
     const settings = {
         ...storeOf(inventory),
@@ -130,7 +135,8 @@ export function settleScript(inventory: ClusterInventory, run: string, revision:
         revision,
         seconds: SETTLE_SECONDS,
     };
-    return maintenanceScript("settle-restore", settings, RETRY, CLIENTS, load("masterLeases.sh"), load("settle.sh"));
+    const texts = ["masterLeases.sh", "settle.sh", ...(host?.layout === undefined ? [] : ["readSecrets.sh"])].map(load);
+    return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), ...texts);
 }
 
 /** Has pods that look for the API server sent to those alone that have these addresses. */
@@ -145,9 +151,16 @@ export function forgetApiServersScript(addresses: readonly string[]): string {
 }
 
 /** Recreates missing Nodes with their previous pod subnets, and prints which kubelets must restart. */
-export function recreateNodesScript(run: string): string {
+export function recreateNodesScript(run: string, host?: ApiServerHost): string {
     const settings = { ...nodesOf(run), seconds: REGISTER_SECONDS };
-    return maintenanceScript("recreate-nodes", settings, RETRY, CLIENTS, load("nodes.sh"), load("recreateNodes.sh"));
+    return maintenanceScript(
+        "recreate-nodes",
+        settings,
+        RETRY,
+        clientsOf(host),
+        load("nodes.sh"),
+        load("recreateNodes.sh"),
+    );
 }
 
 /** Restarts a node's flannel, and rebuilds its pod network if that has another subnet. */
@@ -160,9 +173,21 @@ export function podNetworkScript(subnet: string): string {
  * @param beginning nodes whose kubelets have begun anew, and are waited for
  * @param silent nodes whose hosts do not answer
  */
-export function restoreNodesScript(run: string, beginning: readonly string[], silent: readonly string[]): string {
+export function restoreNodesScript(
+    run: string,
+    beginning: readonly string[],
+    silent: readonly string[],
+    host?: ApiServerHost,
+): string {
     const settings = { ...nodesOf(run), beginning, silent, seconds: REGISTER_SECONDS };
-    return maintenanceScript("restore-nodes", settings, RETRY, CLIENTS, load("nodes.sh"), load("restoreNodes.sh"));
+    return maintenanceScript(
+        "restore-nodes",
+        settings,
+        RETRY,
+        clientsOf(host),
+        load("nodes.sh"),
+        load("restoreNodes.sh"),
+    );
 }
 
 /** Until the last of them has what it had. */

@@ -35,7 +35,9 @@ unpack() {
 inspect() {
     local key
     unpack "$@" || return
-    key=$(openssl pkey -in "$opened/pki/ca.key" -pubout -outform DER 2>/dev/null | digest)
+    # The key of an external CA is on no host.
+    key=$({ openssl pkey -in "$opened/pki/ca.key" -pubout || { [ ! -e "$opened/pki/ca.key" ] && openssl x509 -in "$opened/pki/ca.crt" -noout -pubkey; }; } 2>/dev/null |
+        openssl pkey -pubin -outform DER 2>/dev/null | digest)
     printf 'database %s\nsha256 %s\nauthority sha256:%s\n' "$described" "$database_sha256" "$key"
     printf 'inventory %s\n' "$(tr -d '\n' <"$opened/inventory.json")"
     [ "${7:-}" != deep ] || count_objects "$opened/etcd.db"

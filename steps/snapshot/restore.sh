@@ -13,7 +13,8 @@ laid() { sync -d "$own_disk/.$1.part" && mv -f "$own_disk/.$1.part" "$own_disk/$
 # unlay FILE: it is not needed any more.
 unlay() { rm -f "$own_disk/$1" "$own_disk/.$1.part"; }
 
-# newer REVISION: the revision of etcd, and how many objects of each kind there are, and were made or changed since that one.
+# newer REVISION: the revision of etcd, and how many objects of each kind there are, and were made or changed since that one. etcdctl 3.5
+# cannot filter by revision.
 newer() {
     local status revision
     patience=0 healthy || return
@@ -22,5 +23,7 @@ newer() {
     revision=${BASH_REMATCH[1]}
     printf 'revision %s\n' "$revision"
     timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only | kinds
-    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only --min-mod-rev $(($1 + 1)) | kinds | sed 's/^objects/newer/'
+    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only -w fields |
+        awk -v revision="$1" '$1 == "\"Key\"" { key = substr($3, 2, length($3) - 2) } $1 == "\"ModRevision\"" && $3 > revision { print key }' |
+        kinds | sed 's/^objects/newer/'
 }

@@ -8,6 +8,7 @@ import type { Report } from "../../cluster/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
 import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
+import { ONLY_SAME_CLUSTER } from "./installerLimits";
 import { objectionsTo, otherCluster, versionObjections } from "./otherCluster";
 
 /** A snapshot that can be restored, and what that would change. */
@@ -53,6 +54,7 @@ export async function inspectSnapshot(
     // Its errors say what is wrong with the file or the key.
     const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
     const isOther = snapshot.founding !== (inventory.foundingId ?? "");
+    if (isOther && inventory.installer !== undefined) throw refuse(ONLY_SAME_CLUSTER);
     if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(whoseItIs(snapshot, isOther));
     const running = await runningVersion(inventory, ports);
     const taken = parses(() => Version.parse(snapshot.kubernetes)) ? Version.parse(snapshot.kubernetes).bare : running;
@@ -72,6 +74,7 @@ export async function inspectSnapshot(
             const wrong = [
                 ...whatIsWrong(opened, snapshot),
                 ...(theirs ? objectionsTo(theirs, inventory) : []),
+                ...(theirs?.installer === undefined ? [] : [ONLY_SAME_CLUSTER]),
                 ...versionObjections(taken, running),
             ];
             if (wrong.length > 0) throw refuse(...wrong);

@@ -145,12 +145,15 @@ const reconcile: Phase<RestoreScope> = {
 async function reconcileAndVerify({ inventory, settings, ports, progress }: RestoreScope): Promise<string[]> {
     const { id, seen, servers, members } = settings;
     const [host = ""] = [...seen.serving, ...servers, ...members];
-    const { nodes, uids, watch } = await ports.restore.settle(host, id, revisionBefore(id));
+    const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id));
     const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
     if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
     await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
     const others = Object.entries(settings.uids).flatMap(([name, uid]) => ((uids[name] ?? uid) === uid ? [] : [name]));
     return [
+        ...(undecryptable === undefined
+            ? []
+            : [`Secrets cannot be decrypted (${undecryptable}); make their key available again`]),
         ...(others.length > 0 ? [`namespaces ${others.join(", ")} are not those of the snapshot`] : []),
         ...(/"code":410\b/.test(watch)
             ? []

@@ -1,4 +1,5 @@
 import { ConfigError } from "../../../model/configError";
+import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
 import { withSnapshotFile } from "../../adapters/host/snapshotFile";
 import { errorLine } from "../../base/errorLine";
@@ -16,6 +17,7 @@ import { hasNewData, type SwapSettings } from "../../phases/etcd/swapData";
 import type { RecoveryContext } from "../../phases/hostScope";
 import { restorePlanText } from "../../report/restoreText";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
+import { requireRestorable } from "./installerLimits";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
 
 /** `quorate restore -o json` */
@@ -37,6 +39,7 @@ const UNDO = "quorate restore --undo";
 
 /** Restores a snapshot, or finishes its interrupted restore. */
 export function restoreJob(cluster: SshCluster, name: string, request: RestoreRequest): RestoreJob {
+    requireRestorable(cluster.inventory);
     return hostJob(cluster, { command: `${RESTORE.command} ${name}` }, restorePlanner(cluster, name, request));
 }
 
@@ -48,6 +51,7 @@ export async function restoreFileJob(cluster: SshCluster, file: string, request:
 
 /** Rolls back an interrupted restore. After one that has finished, restores the data that it has set aside. */
 export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreRequest): RestoreJob {
+    requireRestorable(cluster.inventory);
     let planFormer: ReturnType<typeof restorePlanner> | undefined;
     return hostJob(cluster, { command: UNDO, takesOver: /^quorate restore / }, async (found) => {
         requireAllHosts("rollback of the last restore", found);
@@ -109,22 +113,30 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
                 ? restorePlanText(inspected.plan, ports.clock.now())
                 : `Would finish the interrupted ${subject}.`,
             ...(inspected && { data: inspected.plan }),
-            result: () => resultOf(inventory.clusterName, name, settings, inspected?.hasOtherVersion),
+            result: () => resultOf(inventory, name, settings, inspected?.hasOtherVersion),
         };
     };
 }
 
-function resultOf(cluster: string, snapshot: string, { id, seen }: RestoreSettings, hasOtherVersion = false) {
+function resultOf(
+    inventory: ClusterInventory,
+    snapshot: string,
+    { id, seen }: RestoreSettings,
+    hasOtherVersion = false,
+) {
     if (seen.problems.length > 0)
         throw new Error(
             `${snapshot} is restored and unlocked, but ${seen.problems.join("; ")}; check the cluster with \`quorate status\`, then keep it, restore another snapshot, or run \`${UNDO}\``,
         );
     const data: RestoreResult = { snapshot, id, awaySeconds: Math.round(seen.downtime / 1000) };
-    const kept = `etcd's previous data is kept as /var/lib/etcd/before-${id} on each member's host; delete it when you no longer need it`;
+    const directories = new Set(
+        inventoryMembers(inventory).map((host) => `${layoutOf(host).etcdDataDirectory}/before-${id}`),
+    );
+    const kept = `etcd's previous data is kept as ${[...directories].join(" or ")} on each member's host; delete it when you no longer need it`;
     const upgrade =
         "\nthe snapshot is of another Kubernetes version; run `quorate upgrade` to update kubeadm's configuration and the add-ons";
     return {
-        text: `${cluster} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}`,
+        text: `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}`,
         data,
     };
 }

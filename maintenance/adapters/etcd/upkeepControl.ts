@@ -84,7 +84,7 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async defragment(host) {
             const step = {
                 unit: "quorate-etcd-defrag",
-                script: defragmentScript(host),
+                script: defragmentScript(host, inventoryHost(inventory, host).layout),
                 what: "defragmenting etcd's database",
                 deadline: DEFRAGMENT_DEADLINE.plus(MARGIN),
             };

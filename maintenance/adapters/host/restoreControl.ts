@@ -16,12 +16,14 @@ import {
     releaseScript,
     restoreNodesScript,
     settleScript,
-    SHOW_RESTORES,
+    showRestoresScript,
 } from "../../../steps/restore/restoreScripts";
+import { SHOW_API_VERSION } from "../../../steps/snapshot/uninstalledProgram";
 import { revisionBump } from "../../cluster/restoreRevision";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../cluster/restore";
 import type { Report } from "../../cluster/report";
 import { errorLine } from "../../base/errorLine";
+import { inventoryHost } from "../ssh/inventoryHost";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
 import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
@@ -43,17 +45,24 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const caller = new SnapshotCaller(remote, options);
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isExternal = inventory.etcd.topology === "external";
+    const isOwn = inventory.installer === undefined;
+    const on = (host: string) => inventoryHost(inventory, host);
     const hosts = { remote, caller, scripts: { run, change }, inventory };
     const deleteDatabase = async (host: string) => {
         await run(host, DELETE_DATABASES, "deleting the decrypted database");
     };
     return {
         traces: async (host) =>
-            parseTraces(await run(host, SHOW_RESTORES, "reading the host lock and restore state"), host),
+            parseTraces(await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
-        kubernetesVersion: async (host) =>
-            Version.parse((await run(host, "kubeadm version -o short", "reading its Kubernetes version")).trim()).bare,
-        formerRevision: async (host, id) => (await previousData(hosts.scripts, host, id)).revision,
+        async kubernetesVersion(host) {
+            const script = isOwn ? "kubeadm version -o short" : SHOW_API_VERSION;
+            return Version.parse((await run(host, script, "reading its Kubernetes version")).trim()).bare;
+        },
+        async formerRevision(host, id) {
+            if (isOwn) return (await previousData(hosts.scripts, host, id)).revision;
+            return Number(/"revision":(\d+)/.exec(await caller.ask(host, ["former_revision", id], PATIENT))?.[1] ?? 0);
+        },
         snapshotOfFormer: (host, id, report) =>
             (isExternal
                 ? snapshotExternalData(hosts, host, id, report)
@@ -73,7 +82,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
         },
         async keepNodes(host, id) {
-            await run(host, keepNodesScript(id), "saving node labels, taints and cordons");
+            await run(host, keepNodesScript(id, on(host)), "saving node labels, taints and cordons");
         },
         makeData: (host, source, report) =>
             isExternal
@@ -86,21 +95,22 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         },
         deleteDatabase,
         async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id), "swapping etcd's data directory");
+            await run(host, exchangeDataScript(inventory, id, on(host)), "swapping etcd's data directory");
         },
         async giveDataBack(host, id) {
-            await run(host, giveDataBackScript(inventory, id), "rolling back etcd's data directory");
+            await run(host, giveDataBackScript(inventory, id, on(host)), "rolling back etcd's data directory");
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
         async settle(host, id, revision) {
             const said = await run(
                 host,
-                settleScript(inventory, id, revision),
+                settleScript(inventory, id, revision, on(host)),
                 "reconciling the restored cluster",
                 PATIENT,
             );
-            await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
+            if (isOwn)
+                await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
             return parseRestored(said);
         },
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
@@ -129,14 +139,17 @@ async function restoreNodes(
             report(errorLine(error));
             return undefined;
         });
-    const recreated = byNode(await run(host, recreateNodesScript(id), "recreating nodes", PATIENT), "recreated");
+    const recreated = byNode(
+        await run(host, recreateNodesScript(id, inventoryHost(inventory, host)), "recreating nodes", PATIENT),
+        "recreated",
+    );
     const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
     const results = await Promise.all(
         restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
     );
     const silent = restarted.filter((_, index) => results[index] === undefined);
     const beginning = restarted.filter((node) => !silent.includes(node));
-    const script = restoreNodesScript(id, beginning, silent);
+    const script = restoreNodesScript(id, beginning, silent, inventoryHost(inventory, host));
     const said = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
     for (const [node, had] of byNode(said, "absent"))
         report(`${node} registers when its kubelet starts${had && `; then set its labels and taints again: ${had}`}`);

@@ -62,7 +62,9 @@ export function uidsIn(stdout: string): Readonly<Record<string, string>> {
 
 /** Reads the answer to `settleScript`. */
 export function parseRestored(stdout: string): RestoredState {
+    const undecryptable = /^undecryptable (.*)$/m.exec(stdout)?.[1];
     return {
+        ...(undecryptable !== undefined && { undecryptable }),
         nodes: [...stdout.matchAll(/^node (\S+)$/gm)].map(([, name = ""]) => name),
         uids: uidsIn(stdout),
         watch: /^watch (.*)$/m.exec(stdout)?.[1] ?? "",

@@ -5,7 +5,7 @@ import {
     STOP_API_SERVER_UNIT,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
-import { START_CONTROL_PLANE, STOP_CONTROL_PLANE_UNIT } from "../../../steps/restore/otherClusterScripts";
+import { startControlPlaneScript, STOP_CONTROL_PLANE_UNIT } from "../../../steps/restore/otherClusterScripts";
 import {
     CONTROL_PLANE_STOP_DEADLINE,
     MEMBER_STOP_DEADLINE,
@@ -23,7 +23,8 @@ export function serverChanges(
     { change }: HostScripts,
     inventory: ClusterInventory,
 ): Pick<RestoreChanges, "stop" | "start"> {
-    const isMemberAlone = (host: string) => inventoryHost(inventory, host).role === "etcd";
+    const on = (host: string) => inventoryHost(inventory, host);
+    const isMemberAlone = (host: string) => on(host).role === "etcd";
     const isStacked = inventory.etcd.topology !== "external";
     const stopStep = (host: string, isImmediate: boolean): DetachedStep => {
         if (isMemberAlone(host))
@@ -35,20 +36,26 @@ export function serverChanges(
             };
         return {
             unit: isStacked ? STOP_CONTROL_PLANE_UNIT : STOP_API_SERVER_UNIT,
-            script: isStacked ? stopControlPlaneScript(isImmediate) : stopApiServerScript([], isImmediate),
+            script: isStacked
+                ? stopControlPlaneScript(isImmediate, on(host))
+                : stopApiServerScript([], isImmediate, on(host)),
             what: isStacked ? "stopping the API server and etcd" : "stopping the API server",
             deadline: CONTROL_PLANE_STOP_DEADLINE,
         };
     };
-    const startServers: DetachedStep = {
+    const startServers = (host: string): DetachedStep => ({
         unit: START_API_SERVER_UNIT,
-        script: START_CONTROL_PLANE,
+        script: startControlPlaneScript(on(host)),
         what: isStacked ? "starting etcd and the API server" : "starting the API server",
         deadline: API_SERVER_START_DEADLINE,
-    };
+    });
     return {
         stop: async (host, report, how) => void (await change(host, stopStep(host, how?.isImmediate === true), report)),
         start: async (host, report) =>
-            void (await change(host, isMemberAlone(host) ? startMemberStep(inventory) : startServers, report)),
+            void (await change(
+                host,
+                isMemberAlone(host) ? startMemberStep(inventory, host) : startServers(host),
+                report,
+            )),
     };
 }

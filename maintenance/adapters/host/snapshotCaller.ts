@@ -1,6 +1,8 @@
+import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import { snapshotCall } from "../../../steps/snapshot/snapshotScripts";
+import { uninstalledCall } from "../../../steps/snapshot/uninstalledProgram";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
@@ -37,9 +39,11 @@ export class SnapshotCaller {
     }
 
     /** @throws RemoteError with what the program says is wrong */
-    ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
-        return execOk(this.remote, this.host(host), snapshotCall(words, this.options.inventory), {
+    async ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
+        return execOk(this.remote, this.host(host), this.call(host, words), {
             timeout,
+            // It may end with the snapshot's encryption file.
+            isOutputSecret: words[0] === "inspected",
             what: `snapshot ${words[0]}`,
         });
     }
@@ -60,7 +64,7 @@ export class SnapshotCaller {
 
     /** Gives the program something to read. */
     async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
-        await execOk(this.remote, this.host(host), snapshotCall(words, this.options.inventory), {
+        await execOk(this.remote, this.host(host), this.call(host, words), {
             timeout: LONG,
             what: `snapshot ${words[0]}`,
             stdin,
@@ -69,7 +73,7 @@ export class SnapshotCaller {
 
     /** What the program says of a part of a file, in bytes. */
     async bytes(host: string, words: readonly string[]): Promise<Buffer> {
-        const command = `set -o pipefail; ${snapshotCall(words, this.options.inventory)} | base64 -w0`;
+        const command = `set -o pipefail; ${this.call(host, words)} | base64 -w0`;
         const options = { timeout: LONG, what: `snapshot ${words[0]}` };
         return Buffer.from(await execOk(this.remote, this.host(host), command, options), "base64");
     }
@@ -78,7 +82,7 @@ export class SnapshotCaller {
     async answer(host: string, words: readonly string[]): Promise<ExecResult> {
         const stores = this.options.inventory.snapshotPolicy?.stores ?? [];
         const timeout = this.options.timeout.plus(STORE_ANSWER.times(stores.length));
-        const result = await this.remote.exec(this.host(host), snapshotCall(words, this.options.inventory), {
+        const result = await this.remote.exec(this.host(host), this.call(host, words), {
             timeout,
         });
         if (result.code !== NOT_FOUND) return result;
@@ -97,6 +101,17 @@ export class SnapshotCaller {
             }
         }
         throw new Error(`no control plane can be reached: ${failures.join("; ")}`);
+    }
+
+    /** @throws ConfigError for a new snapshot that nobody could decrypt */
+    private call(host: string, words: readonly string[]): string {
+        const { inventory } = this.options;
+        if (inventory.installer === undefined) return snapshotCall(words, inventory);
+        if (words[0]?.startsWith("create") && (inventory.snapshotRecipients ?? []).length === 0) {
+            const message = "is missing; create a key with `age-keygen -o snapshots.key`, and list its public key here";
+            throw new ConfigError("cluster file", [{ path: "snapshots.recipients", message }]);
+        }
+        return uninstalledCall(words, inventory, this.host(host));
     }
 
     private host(name: string): InventoryHost {

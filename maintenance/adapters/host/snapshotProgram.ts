@@ -9,6 +9,7 @@ import {
 } from "../../cluster/snapshots";
 import { errorLine } from "../../base/errorLine";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
+import { encryptionProblems } from "./encryptionFiles";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
@@ -72,6 +73,13 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
                 const words = ["inspected", store, snapshot.name, String(snapshot.database.totalSize), ...key];
                 return caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
             });
+            if (options.inventory.installer !== undefined) {
+                const taken = Buffer.from(/^encryption (\S*)$/m.exec(output)?.[1] ?? "", "base64").toString();
+                return {
+                    ...parseOpened(output),
+                    encryptionProblems: await encryptionProblems(remote, options.inventory, taken),
+                };
+            }
             // A restore of another cluster's snapshot brings its keys along.
             const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
             return { ...parseOpened(output), hostsLackingKeys: needed.length === 0 ? [] : await lacking(needed) };

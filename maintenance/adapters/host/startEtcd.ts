@@ -8,10 +8,10 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 
 /** Starts a host's member and waits until it serves, which needs a quorum. */
-export function startMemberStep(inventory: ClusterInventory): DetachedStep {
+export function startMemberStep(inventory: ClusterInventory, host: string): DetachedStep {
     return {
         unit: "quorate-start-etcd",
-        script: startMemberScript(inventory),
+        script: startMemberScript(inventory, inventoryHost(inventory, host)),
         what: "starting etcd",
         deadline: MEMBER_START_DEADLINE,
     };
@@ -28,7 +28,7 @@ export async function startEtcd(
     report: Report,
 ): Promise<void> {
     const start = (host: string) =>
-        runDetached(remote, inventoryHost(inventory, host), startMemberStep(inventory), {
+        runDetached(remote, inventoryHost(inventory, host), startMemberStep(inventory, host), {
             report: (line) => report(`${host}: ${line}`),
         });
     const started = await Promise.allSettled(hosts.map(start));

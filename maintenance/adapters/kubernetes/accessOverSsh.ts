@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { PORTS } from "../../../model/ports";
+import { type HostLayout, layoutOf } from "../../../model/hostLayout";
 import { openLoopbackForward } from "../ssh/loopbackForward";
 import { execOk, type Remote, type RemoteHost, type Tunnels } from "../ssh/remote";
 import { readKubeconfig, type ClusterAccess } from "./kubeconfig";
@@ -9,6 +9,8 @@ const ADMIN = "/etc/kubernetes/admin.conf";
 /** No certificate names the loopback that a forwarded connection begins at; kubeadm's name every API server so. */
 const CERTIFICATE_NAME = "kubernetes";
 const TIMEOUT = Duration.seconds(10);
+
+type ControlPlane = RemoteHost & { readonly layout?: HostLayout | undefined };
 
 /** Access that lives as long as its forwarded connections. */
 export interface AccessOverSsh extends ClusterAccess {
@@ -23,12 +25,14 @@ export interface AccessOverSsh extends ClusterAccess {
  */
 export async function openAccessOverSsh(
     remote: Remote & Tunnels,
-    controlPlanes: readonly [RemoteHost, ...RemoteHost[]],
+    controlPlanes: readonly [ControlPlane, ...ControlPlane[]],
 ): Promise<AccessOverSsh> {
     const [first] = controlPlanes;
     const text = await execOk(remote, first, `cat ${ADMIN}`, { timeout: TIMEOUT, what: `reading ${ADMIN}` });
     const access = readKubeconfig({ subject: `${ADMIN} of ${first.name}`, text });
-    const forwards = await Promise.all(controlPlanes.map((host) => openLoopbackForward(remote, host, PORTS.apiServer)));
+    const forwards = await Promise.all(
+        controlPlanes.map((host) => openLoopbackForward(remote, host, layoutOf(host).apiPort)),
+    );
     return {
         ...access,
         configFor: (server) => access.configFor(server, CERTIFICATE_NAME),

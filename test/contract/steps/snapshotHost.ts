@@ -181,7 +181,8 @@ export class SnapshotHost {
         for (const [name, content] of Object.entries(files)) this.host.write(`/etc/kubernetes/${name}`, content, 0o600);
     }
 
-    private caHash(): string {
+    /** As an inventory has it. */
+    caHash(): string {
         const der = `openssl pkey -in ${this.host.at("/etc/kubernetes/pki/ca.key")} -pubout -outform DER`;
         return `sha256:${execFileSync("bash", ["-c", `${der} | sha256sum`], { encoding: "utf8" }).split(" ")[0]}`;
     }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
+import { layoutOf } from "../../../model/hostLayout";
 import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -62,6 +63,7 @@ import * as database from "../../../steps/restore/databaseScripts";
 import * as fromOther from "../../../steps/restore/otherClusterScripts";
 import * as restore from "../../../steps/restore/restoreScripts";
 import { renderSnapshotCredentials } from "../../../steps/snapshot/snapshotScripts";
+import { uninstalledProgram } from "../../../steps/snapshot/uninstalledProgram";
 import * as teardown from "../../../steps/teardown/teardownScripts";
 import { showServicesScript } from "../../../steps/host/showServices";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
@@ -185,6 +187,12 @@ export const SENT: readonly string[] = [
     certificates.keepCertificateScript("-----BEGIN CERTIFICATE-----"),
     certificates.installKubeletScript("w1"),
     certificates.REQUIRE_MEMBER_AUTHORITY,
+    certificates.showCertificatesScript(layoutOf({})),
+    certificates.signKubeletScript("cp1", { address: "10.89.0.21", layout: layoutOf({}), kubeadm: {} }),
+    uninstalledProgram(["create"], kubeadm, kubeadm.hosts[0]!),
+    restore.exchangeDataScript(kubeadm, "0a", kubeadm.hosts[0]),
+    restore.giveDataBackScript(kubeadm, "0a", kubeadm.hosts[0]),
+    restore.settleScript(kubeadm, "0a", 7, kubeadm.hosts[0]),
     certificates.renewControlPlaneScript(sampleInventory()),
     certificates.renewMemberScript(sampleInventory()),
     certificates.renewInPlaceScript("cp1", sampleInventory()),
@@ -241,7 +249,7 @@ export const SENT: readonly string[] = [
     restore.keepNodesScript("0a"),
     restore.settleScript(sampleInventory(), "0a", 7),
     fromOther.keepOwnScript(sampleInventory(), "0a"),
-    fromOther.START_CONTROL_PLANE,
+    fromOther.startControlPlaneScript(),
     fromOther.adoptOwnScript(sampleInventory(), "0a", 7),
     fromOther.renewSecretsScript(sampleInventory(), 7),
     fromOther.FORGET_KEYS,

@@ -1,5 +1,6 @@
 import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
+import { SNAPSHOT_DIRECTORY } from "../../../../steps/snapshot/uninstalledProgram";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
@@ -32,6 +33,10 @@ export async function createSnapshot(
     if (!isOnDemand(name))
         io.stderr.write(
             "quorate: warning: the control plane has an older snapshot script, so this snapshot has no label and is pruned like a scheduled one; run pulumi up\n",
+        );
+    if (inventory.installer !== undefined)
+        io.stderr.write(
+            `quorate: the only copy is in ${SNAPSHOT_DIRECTORY} on the control plane, until you delete it; download it with \`quorate snapshot pull\`\n`,
         );
     const format = dataFormat(options);
     io.stdout.write(format === undefined ? `${name}\n` : dataText({ name }, format));

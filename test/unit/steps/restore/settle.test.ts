@@ -6,7 +6,10 @@ import { bashHost } from "../bashHost";
 describe("a restored cluster", () => {
     const host = bashHost();
     const deletedWhen = (isOfThen: string, kubeProxy = "daemonset.apps/kube-proxy") => {
-        host().fake("etcdctl", `case "$*" in *"/$(cat "${host().at("/then")}") "*--max-mod-rev*) echo it ;; esac`);
+        host().fake(
+            "etcdctl",
+            `case "$*" in *"/$(cat "${host().at("/then")}") "*) echo '"ModRevision" : 7' ;; *fields) echo '"ModRevision" : 10' ;; esac`,
+        );
         host().write("/then", isOfThen);
         host().fake("kubectl", `[[ $* != *"get daemonset/kube-proxy"* ]] || echo ${kubeProxy}`);
         const { code, stderr } = host().run(settleScript(sampleInventory(), "0a", 7));

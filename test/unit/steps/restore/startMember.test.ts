@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { START_CONTROL_PLANE, startMemberScript } from "../../../../steps/restore/otherClusterScripts";
+import { startControlPlaneScript, startMemberScript } from "../../../../steps/restore/otherClusterScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
 
@@ -24,7 +24,7 @@ describe("etcd with another cluster's data", () => {
             assert.ok(!host().exists(MANIFEST));
         }
         for (let time = 0; time < 2; time++) {
-            run(START_CONTROL_PLANE);
+            run(startControlPlaneScript());
             assert.equal(host().read(MANIFEST), "kind: Pod\n");
         }
         run(startMemberScript(sampleInventory()));

@@ -1,0 +1,82 @@
+import { layoutOf } from "../../model/hostLayout";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { API_FLAG } from "../apiServer/apiServerScripts";
+import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
+import { loadScript } from "../hostScript";
+import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+import { ETCD_BINARY, memberProcess } from "../members/memberProcess";
+import { shellQuote } from "../shellQuote";
+import { UPLOAD_STORE } from "./snapshotScripts";
+
+/** The snapshot program for another installer's hosts, on which nothing is installed. */
+
+const load = (name: string) => loadScript(__dirname, `${name}.sh`);
+
+/** Where a control plane keeps its snapshots if there is no store. */
+export const SNAPSHOT_DIRECTORY = "/var/backups/quorate";
+
+/** How the operator reads a downloaded snapshot; the name of a file in it follows. */
+export const EXTRACT_COMMAND = "age -d -i KEY NAME.tar.zst.age | zstd -d | tar -x";
+
+/** What to do where quorate cannot restore. */
+export const MANUAL_RESTORE = `restore by hand: download the snapshot with \`quorate snapshot pull\`, extract the database with \`${EXTRACT_COMMAND} etcd.db\`, stop every API server and etcd member, replace each member's data directory with the result of \`etcdutl snapshot restore etcd.db --bump-revision 1000000000 --mark-compacted\` and its own --name, --initial-cluster and --initial-advertise-peer-urls, then start etcd and the API servers`;
+
+/** Prints the Kubernetes version of a control plane. */
+export const SHOW_API_VERSION = maintenanceScript("api-version", {}, load("apiVersion"), "api_version");
+
+/** Seconds in which a member may come up, as after a boot. */
+const PATIENCE = 120;
+
+/** The program for one command, which is the first of the words. */
+export function uninstalledProgram(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {
+    const { clusterName, foundingId = "", versions, etcd } = inventory;
+    const layout = layoutOf(host);
+    const member = etcd.members.find((each) => each.host === host.name);
+    const [verb = "", store = ""] = words;
+    const isCreation = verb.startsWith("create");
+    const settings = {
+        ...memberProcess(inventory, { layout }).settings,
+        cluster: clusterName,
+        founding: foundingId,
+        series: `${clusterName}-${foundingId.slice(0, 8)}`,
+        ca_hash: inventory.caHash,
+        kubernetes_version: versions.kubernetes,
+        etcd_version: versions.etcd,
+        host: host.name,
+        member_name: member?.name ?? "",
+        peer_url: member?.peerUrl ?? "",
+        endpoint: layout.etcdEndpoint,
+        members: member === undefined ? etcd.members.map(({ clientUrl }) => clientUrl) : [],
+        etcd_ca: layout.etcdCaFile,
+        etcd_cert: layout.etcdCertFile,
+        etcd_key: layout.etcdKeyFile,
+        pki: layout.pkiDirectory,
+        encryption_file: layout.encryptionFile ?? "",
+        recipients: inventory.snapshotRecipients ?? [],
+        inventory: isCreation ? JSON.stringify(inventory) : "",
+        uploads: "/var/lib/quorate/snapshots/uploads",
+        manual_restore: MANUAL_RESTORE,
+        patience: PATIENCE,
+        stores: [],
+        proxy: [],
+    };
+    const parts = [
+        ...["common", "stores", member === undefined ? "otherMembers" : "ownMember", "take", "inspect", "restore"],
+        ...["prepareOwn", "apiVersion", ...(!isCreation && store.startsWith(UPLOAD_STORE) ? ["upload"] : [])],
+    ];
+    return maintenanceScript(
+        "snapshot",
+        settings,
+        loadScript(`${__dirname}/../controlPlane`, "identityFiles.sh"),
+        ...[OWN_SERVERS, ETCD_BINARY, FIND_ETCD_TOOL, API_FLAG],
+        ...parts.map(load),
+        'moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }',
+        load("uninstalled"),
+    );
+}
+
+/** Shell that runs it. The text goes through a pipe: it may be longer than an argument, and standard input is the caller's. */
+export function uninstalledCall(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {
+    const program = shellQuote(uninstalledProgram(words, inventory, host));
+    return `bash --norc <(printf %s ${program}) ${words.map(shellQuote).join(" ")}`;
+}

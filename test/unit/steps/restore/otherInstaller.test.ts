@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { requireRestorable } from "../../../../maintenance/actions/restore/installerLimits";
+import { openRestoreControl } from "../../../../maintenance/adapters/host/restoreControl";
+import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
+import { Duration } from "../../../../model/duration";
+import { exchangeDataScript, giveDataBackScript } from "../../../../steps/restore/restoreScripts";
+import { fakeClock } from "../../../fakes/fakeClock";
+import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
+import { bashRemote } from "../../maintenance/adapters/bashRemote";
+import { bashHost } from "../bashHost";
+import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+
+const DATA = "/var/data/etcd";
+const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
+const POD = "kind: Pod\nimage: etcd\n";
+
+describe("a restore on another installer's control plane", function () {
+    this.timeout(KILL_TIMEOUT_MS);
+    const host = bashHost();
+    const inventory = kubeadmInventory({ etcdDataDirectory: DATA, apiPort: 8443 });
+    const cp1 = inventoryHost(inventory, "cp1");
+    const [exchange, giveBack] = [exchangeDataScript(inventory, "0a", cp1), giveDataBackScript(inventory, "0a", cp1)];
+    const ports = () =>
+        openRestoreControl(bashRemote(host), { inventory, clock: fakeClock(), timeout: Duration.seconds(9) });
+    const etc = () => [...host().tree()].filter(([path]) => path.startsWith("/etc"));
+    const serves = () => host().read(`${DATA}/member/snap/db`);
+
+    beforeEach(() => {
+        host().fake("pgrep", "exit 1");
+        host().fake("sync");
+        host().write(MANIFEST, POD, 0o640);
+        host().write(`${DATA}/member/snap/db`, "today");
+        host().write(`${DATA}/restored-0a/member/snap/db`, "then");
+    });
+
+    it("swaps the data in its directory, and leaves /etc as it was", async () => {
+        const before = etc();
+        await ports().exchangeData("cp1", "0a");
+        assert.deepEqual([serves(), (await ports().traces("cp1")).kept, etc()], ["then", ["0a"], before]);
+        await ports().giveDataBack("cp1", "0a");
+        assert.deepEqual([serves(), etc()], ["today", before]);
+    });
+
+    it("adds nothing to /etc, wherever the swap or its rollback is killed @simulation", () => {
+        const before = etc();
+        const between = () => {
+            assert.ok(etc().every(([path]) => before.some(([known]) => known === path)));
+            assert.ok(host().exists(`${DATA}/member`) || !host().exists(MANIFEST));
+        };
+        for (const script of [exchange, giveBack])
+            assertSameEndWhenKilled(host(), script, { between, check: () => assert.deepEqual(etc(), before) });
+        assert.equal(serves(), "today");
+    });
+
+    it("keeps the parked manifest if the one that was put back is cut short", () => {
+        host().write("/var/lib/quorate/etcd-manifest.yaml", POD);
+        host().write(MANIFEST, "");
+        assert.equal(host().run(exchange).code, 0);
+        assert.equal(host().read(MANIFEST), POD);
+    });
+
+    it("applies no add-on and no inventory, and reports Secrets that cannot be decrypted", async () => {
+        const before = etc();
+        host().fake("etcdctl");
+        host().fake("kubectl", 'case "$*" in *"get secrets"*) echo "unable to transform key" >&2; exit 1 ;; esac');
+        assert.equal((await ports().settle("cp1", "0a", 7)).undecryptable, "unable to transform key");
+        assert.doesNotMatch(host().read("/calls"), / apply /);
+        assert.ok(host().read("/calls").includes(`--server https://${cp1.address}:8443`));
+        assert.deepEqual(etc(), before);
+    });
+
+    it("is refused, with the manual procedure, where etcd is a unit", () => {
+        requireRestorable(inventory);
+        assert.throws(
+            () => requireRestorable(kubeadmInventory({ etcdUnit: "etcd" })),
+            /the unit etcd.*etcdutl snapshot restore/,
+        );
+    });
+});
