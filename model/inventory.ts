@@ -47,8 +47,8 @@ const host = z.object({
     address: storedAddress,
     instanceId: storedText("an instance ID", (text) => /^[!-~]+$/.test(text)).optional(),
     role,
-    /** Without its own `address`, SSH connects to the host's. */
-    ssh: z.object({ user: storedUser, port: storedPort, hostKey: storedHostKey, address: storedMachine.optional() }),
+    /** Without its own `address`, SSH connects to the host's. Only another installer's hosts may lack the other keys. */
+    ssh: z.object({ user: storedUser, port: storedPort, hostKey: storedHostKey, address: storedMachine }).partial(),
     zone: storedName.optional(),
     pool: storedName.optional(),
     /** True for hosts that carry the ingress proxy and stand in the balancers' ingress backends. */
@@ -173,6 +173,14 @@ const schema = z.object({
         .nullable(),
 });
 
+const pinnedSchema = schema.superRefine(({ installer, hosts }, context) => {
+    if (installer !== undefined) return;
+    hosts.forEach(({ ssh }, index) => {
+        for (const key of (["user", "port", "hostKey"] as const).filter((each) => ssh[each] === undefined))
+            context.addIssue({ code: "custom", path: ["hosts", index, "ssh", key], message: "is missing" });
+    });
+});
+
 /** The contract between the stack that creates a cluster and the program that keeps it alive. Holds no secret. */
 export type ClusterInventory = z.output<typeof schema>;
 export type InventoryHost = ClusterInventory["hosts"][number];
@@ -188,7 +196,7 @@ export type InventoryMember = ClusterInventory["etcd"]["members"][number];
  */
 export function parseInventory(input: unknown, subject = "stack output inventory"): ClusterInventory {
     refuseNewerFormat("inventory", input, subject);
-    const parsed = schema.safeParse(input);
+    const parsed = pinnedSchema.safeParse(input);
     if (parsed.success) return parsed.data;
     throw new ConfigError(
         subject,

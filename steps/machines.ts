@@ -17,7 +17,7 @@ export function formedCluster(recorded: ClusterInventory | undefined): ClusterIn
  */
 export function isRecordedMachine(recorded: ClusterInventory | undefined, host: HostConfig): boolean {
     const before = recorded?.hosts.find(({ name }) => name === host.name);
-    if (before?.address !== host.address || keyOf(before.ssh.hostKey) !== keyOf(host.hostKey)) return false;
+    if (before?.address !== host.address || keyOf(before.ssh.hostKey ?? "") !== keyOf(host.hostKey)) return false;
     return before.instanceId === undefined || host.instanceId === undefined || before.instanceId === host.instanceId;
 }
 

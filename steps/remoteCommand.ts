@@ -38,18 +38,38 @@ const WITH_SUDO = [
     "exit $status",
 ].join("; ");
 
+const FIND_BASH = [
+    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH",
+    'command -v bash >/dev/null || { echo "bash is missing on this host; install it" >&2; exit 127; }',
+];
+
 /**
  * What sshd is asked to run: the same for every step, and valid in sh, bash, dash, zsh, fish and csh, because single
  * quotes mean the same to all of them as long as neither quotes, backslashes, line ends nor "!" stand within.
  * @param user who logs in; other users than root become root by `sudo -n`
  */
 export function remoteCommand(user: string): string {
-    const start = [
-        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH",
-        'command -v bash >/dev/null || { echo "bash is missing on this host; install it" >&2; exit 127; }',
-        user === "root" ? AS_ROOT : WITH_SUDO,
-    ].join("; ");
+    const start = [...FIND_BASH, user === "root" ? AS_ROOT : WITH_SUDO].join("; ");
     return `exec /bin/sh -c '${start}' quorate '${RECEIVE}'`;
+}
+
+/** What {@link handshakeCommand} prints on standard output once it is root and waits for its input. */
+export const READY = "quorate:ready";
+/** Its sudo prompt, on standard error. */
+export const PASSWORD_PROMPT = "quorate:password";
+
+/**
+ * Like {@link remoteCommand}, for any user. Its input must not be sent before {@link READY}, or sudo would take it for a password. The
+ * text contains neither mark, because some login shells print their command.
+ */
+export function handshakeCommand({ mayPrompt }: { readonly mayPrompt: boolean }): string {
+    const start = [
+        ...FIND_BASH,
+        `[ "$(id -u)" -ne 0 ] || ${AS_ROOT}`,
+        'command -v sudo >/dev/null || { echo "sudo is missing on this host; install it, or log in as root" >&2; exit 127; }',
+        `LC_ALL=C sudo ${mayPrompt ? '-S -p "$0:password"' : "-n"} ${BASH}`,
+    ].join("; ");
+    return `exec /bin/sh -c '${start}' quorate 'echo "$0:ready"; ${RECEIVE}'`;
 }
 
 /**

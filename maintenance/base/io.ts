@@ -23,6 +23,8 @@ export interface Io {
      * input or output is no terminal.
      */
     ask?(question: string): Promise<string>;
+    /** Reads a line from the controlling terminal without echo, even if output is redirected; undefined if there is none. */
+    askSecret?(question: string): Promise<string | undefined>;
     /** Sets the exit status. */
     exit(code: number): void;
     /**

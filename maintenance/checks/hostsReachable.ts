@@ -1,4 +1,4 @@
-import { dialAddress } from "../adapters/ssh/remote";
+import { loginText } from "../adapters/ssh/remote";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
@@ -15,7 +15,7 @@ export const hostsReachable: Check<SharedFacts> = {
                 problem({
                     subject: host.name,
                     found: withoutName(unreachable[host.name] ?? "", host.name),
-                    expected: `SSH as ${host.ssh.user} at ${dialAddress(host)}:${host.ssh.port}`,
+                    expected: `SSH ${loginText(host)}`,
                     next: "check its power, console and network; if it is permanently lost, remove it from the configuration",
                 }),
             ),

@@ -26,7 +26,7 @@ export function outputsSource(
 }
 
 /** The key file, or the agent. The private key in the stack is never used. @throws ConfigError when there is neither */
-export function sshIdentity(options: ClusterOptions, environment: NodeJS.ProcessEnv): SshIdentity {
+export function sshIdentity(options: Pick<ClusterOptions, "identity">, environment: NodeJS.ProcessEnv): SshIdentity {
     if (options.identity !== undefined) return { privateKey: privateKey(options.identity) };
     const agentSocket = environment.SSH_AUTH_SOCK;
     if (agentSocket) return { agentSocket };

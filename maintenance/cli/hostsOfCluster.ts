@@ -2,11 +2,11 @@ import type { ClusterInventory } from "../../model/inventory";
 import { openSnapshots } from "../adapters/host/snapshotProgram";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
-import { openSsh } from "../adapters/ssh/ssh";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { requireSnapshotPolicy, type SnapshotCluster } from "../cluster/findSnapshot";
-import { outputsSource, sshIdentity } from "./clusterSource";
+import { outputsSource } from "./clusterSource";
+import { openRemote } from "./openRemote";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /** A cluster with open connections to its hosts alone: no API server needs to answer. */
@@ -23,11 +23,7 @@ export async function withHosts<T>(
 ): Promise<T> {
     const source = outputsSource(options);
     const { inventory } = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
-    const remote = openSsh({
-        identity: sshIdentity(options, io.environment),
-        proxy: inventory.proxy,
-        minTimeout: options.explicitTimeout,
-    });
+    const remote = await openRemote(options, io, inventory);
     try {
         return await work({ inventory, remote });
     } finally {

@@ -4,6 +4,7 @@ import type { Writable } from "node:stream";
 import { EXIT } from "../base/exitCodes";
 import type { Io } from "../base/io";
 import { systemClock } from "../base/clock";
+import { askSecret } from "./askSecret";
 import { Interrupts } from "./interrupts";
 import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
 
@@ -32,6 +33,7 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
         stderr,
         readStdin,
         ...(stdin.isTTY && stdout.isTTY && { ask }),
+        askSecret,
         exit: () => undefined,
         onInterrupt(stop, warn) {
             interrupts.handle(stop, warn);

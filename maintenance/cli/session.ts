@@ -10,14 +10,14 @@ import { openFaultControl } from "../adapters/openFaultControl";
 import { openLaneSources } from "../adapters/openLaneSources";
 import { openRecoveryPorts } from "../adapters/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
-import { openSsh } from "../adapters/ssh/ssh";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
 import { accessTo } from "./clusterAccess";
-import { outputsSource, sshIdentity } from "./clusterSource";
+import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { withHosts } from "./hostsOfCluster";
+import { openRemote } from "./openRemote";
 import { withPoolHosts } from "./poolSelection";
 import { startProber } from "./proberProcess";
 import type { RunOptions, SessionOptions } from "./options/runOptions";
@@ -37,8 +37,7 @@ export async function withCluster<T>(
     const { timeout } = options;
     let opened: ClusterAccess | undefined;
     const access = () => (opened ??= accessTo(outputs, options, io.environment));
-    const identity = sshIdentity(options, io.environment);
-    const remote = openSsh({ identity, proxy: inventory.proxy, minTimeout: options.explicitTimeout });
+    const remote = await openRemote(options, io, inventory);
     try {
         return await work({
             inventory,

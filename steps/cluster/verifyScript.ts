@@ -85,7 +85,7 @@ export function verifiedConfig(config: ClusterConfig, said: string, recorded?: C
         const before = recorded?.hosts.find(({ name }) => name === host.name);
         if (before === undefined) return seen.includes(machine(host).split(" ", 3).join(" ")) ? [host] : [];
         const { address, ssh, instanceId } = before;
-        return [{ ...host, address, sshAddress: ssh.address, hostKey: ssh.hostKey, instanceId }];
+        return [{ ...host, address, sshAddress: ssh.address, hostKey: ssh.hostKey ?? host.hostKey, instanceId }];
     });
     return { ...config, hosts };
 }

@@ -1,13 +1,18 @@
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { missingForLab } from "../runner/steps";
+import { loginPrograms } from "./maintenance/loginServer";
 import { promtool } from "./maintenance/promtool";
 import { balancerPrograms } from "./steps/balancerPrograms";
 
 /** Gets every program that a contract test needs. Without Linux and root, those tests skip themselves. */
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
-    await ensurePrograms(["zsh", "fish", "ip", "ssh-keygen", "shellcheck", "mmdebstrap"], new Progress());
+    await ensurePrograms(
+        ["zsh", "fish", "ip", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap"],
+        new Progress(),
+    );
+    await loginPrograms();
     await Promise.all([balancerPrograms(), promtool()]);
 }
 

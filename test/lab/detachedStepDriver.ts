@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { runDetached } from "../../maintenance/adapters/ssh/detachedStep";
 import type { RemoteHost } from "../../maintenance/adapters/ssh/remote";
-import { type SshProxy, openSsh } from "../../maintenance/adapters/ssh/ssh";
+import type { SshProxy } from "../../maintenance/adapters/ssh/pooledRemote";
+import { openSsh } from "../../maintenance/adapters/ssh/ssh";
 import { Duration } from "../../model/duration";
 
 /** What came of a step, and when, in milliseconds since 1970: a line of JSON on standard output. */

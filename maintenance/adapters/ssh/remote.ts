@@ -1,21 +1,32 @@
 import type { Duplex } from "node:stream";
 import type { Duration } from "../../../model/duration";
 
-/** A host as SSH reaches it. `hostKey` is a public key line without the host: `ssh-ed25519 AAAA...`. */
+/** A host as SSH reaches it. OpenSSH takes what is missing from its own configuration. */
 export interface RemoteHost {
     readonly name: string;
     readonly address: string;
     readonly ssh: {
-        readonly user: string;
-        readonly port: number;
-        readonly hostKey: string;
+        readonly user?: string | undefined;
+        readonly port?: number | undefined;
+        /** A public key line without the host: `ssh-ed25519 AAAA...`. */
+        readonly hostKey?: string | undefined;
         readonly address?: string | undefined;
     };
 }
 
-/** The address or DNS name at which a host's SSH server listens. */
+/** The address, DNS name or OpenSSH alias at which a host's SSH server listens. */
 export function dialAddress({ address, ssh }: RemoteHost): string {
     return ssh.address ?? address;
+}
+
+/** The same with its port, if that is known. */
+export function dialTarget(host: RemoteHost): string {
+    return host.ssh.port === undefined ? dialAddress(host) : `${dialAddress(host)}:${host.ssh.port}`;
+}
+
+/** For messages: `as root at 192.0.2.1:22`. */
+export function loginText(host: RemoteHost): string {
+    return `${host.ssh.user === undefined ? "" : `as ${host.ssh.user} `}at ${dialTarget(host)}`;
 }
 
 export interface ExecOptions {
@@ -88,7 +99,7 @@ export class BrokenConnectionError extends RemoteError {
     }
 }
 
-/** The host that answers has not the pinned key: it was installed anew, or it is another one. */
+/** The host does not have the pinned or known key: it was reinstalled, or it is another host. */
 export class HostKeyError extends RemoteError {
     constructor(host: string, what: string) {
         super(host, what);

@@ -3,13 +3,26 @@ import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import { Duration } from "../../../model/duration";
 import { fingerprint, hostKeyAlgorithms } from "../../../model/hostKey";
 import { systemClock } from "../../base/clock";
-import { dialAddress, HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "./remote";
+import {
+    dialAddress,
+    dialTarget,
+    HostKeyError,
+    loginText,
+    RemoteError,
+    UnreachableError,
+    type RemoteHost,
+} from "./remote";
 
 /** What proves to a host who we are. */
 export type SshIdentity = { readonly privateKey: string } | { readonly agentSocket: string };
 
 /** Opens a byte stream to a host's SSH port, for example through a bastion. The host has so many milliseconds to answer. */
 export type Transport = (milliseconds: number) => Promise<Readable>;
+
+/** As in a stack's configuration. */
+export const DEFAULT_USER = "root";
+/** Likewise. */
+export const DEFAULT_PORT = 22;
 
 const RETRY_PAUSE_MILLISECONDS = 250;
 const KEEPALIVE_MILLISECONDS = 5000;
@@ -46,7 +59,7 @@ async function dialOnce(
     milliseconds: number,
     transport?: Transport,
 ): Promise<Client> {
-    const where = `${dialAddress(host)}:${host.ssh.port}`;
+    const where = dialTarget(host);
     const pin = hostKeyPin(host);
     const sock = await transport?.(milliseconds);
     return new Promise((resolve, reject) => {
@@ -92,8 +105,8 @@ function connectConfig(
 ): ConnectConfig {
     return {
         host: dialAddress(host),
-        port: host.ssh.port,
-        username: host.ssh.user,
+        port: host.ssh.port ?? DEFAULT_PORT,
+        username: host.ssh.user ?? DEFAULT_USER,
         readyTimeout,
         keepaliveInterval: KEEPALIVE_MILLISECONDS,
         keepaliveCountMax: 2,
@@ -113,7 +126,7 @@ interface HostKeyPin {
 }
 
 function hostKeyPin(host: RemoteHost): HostKeyPin {
-    const [type = "", encoded = ""] = host.ssh.hostKey.trim().split(/\s+/);
+    const [type = "", encoded = ""] = (host.ssh.hostKey ?? "").trim().split(/\s+/);
     const pinned = Buffer.from(encoded, "base64");
     let refused: string | undefined;
     return {
@@ -142,8 +155,8 @@ function translate(error: Error & { level?: string }, host: RemoteHost, pin: Hos
     if (error.level === "client-authentication" || error.level === "agent") {
         return new RemoteError(
             host.name,
-            `login as ${host.ssh.user} at ${where} refused: ${error.message}; pass the right key with ` +
-                "--identity or load it into the SSH agent (SSH certificates and hardware security keys are not supported)",
+            `login ${loginText(host)} refused: ${error.message}; pass the right key with ` +
+                "--identity or load it into the SSH agent (SSH certificates and hardware security keys are not supported by the built-in client)",
         );
     }
     return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${error.message}`);

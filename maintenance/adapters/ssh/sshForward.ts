@@ -1,7 +1,8 @@
 import type { Readable } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { Duration } from "../../../model/duration";
-import { BrokenConnectionError, dialAddress, UnreachableError, type RemoteHost } from "./remote";
+import { BrokenConnectionError, dialAddress, dialTarget, UnreachableError, type RemoteHost } from "./remote";
+import { DEFAULT_PORT } from "./sshDial";
 
 /** For any answer of a bastion, when nothing comes from the host behind it. */
 const BASTION_ANSWER_MILLISECONDS = 5000;
@@ -21,7 +22,7 @@ export function forward(
 ): Promise<Readable> {
     return new Promise((resolve, reject) => {
         const unreachable = (why: string) => {
-            const where = `${dialAddress(host)}:${host.ssh.port} through ${through.name}`;
+            const where = `${dialTarget(host)} through ${through.name}`;
             reject(new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${why}`));
         };
         const broken = (what: string) =>
@@ -44,7 +45,7 @@ export function forward(
             resolve(stream);
         };
         try {
-            bastion.forwardOut("127.0.0.1", 0, dialAddress(host), host.ssh.port, forwarded);
+            bastion.forwardOut("127.0.0.1", 0, dialAddress(host), host.ssh.port ?? DEFAULT_PORT, forwarded);
         } catch {
             clearTimeout(timer);
             lost();

@@ -1,5 +1,5 @@
 import { accessTo } from "../clusterAccess";
-import { sshIdentity } from "../clusterSource";
+import { openRemote } from "../openRemote";
 import { dataFormat, type ClusterOptions } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -17,7 +17,6 @@ import { openKubernetes } from "../../adapters/kubernetes/kubernetes";
 import { openAllBalancers } from "../../adapters/pound/loadBalancers";
 import { openOwnBalancer } from "../../adapters/ownBalancer/ownBalancer";
 import type { Remote } from "../../adapters/ssh/remote";
-import { openSsh } from "../../adapters/ssh/ssh";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { openSnapshotLooks } from "../../adapters/host/snapshotLooks";
 import { openHostInspection } from "../../adapters/host/hostInspection";
@@ -61,12 +60,8 @@ export async function withStatus<T>(
     work: (report: StatusReport, remote: Remote, access: ClusterAccess) => T | Promise<T>,
 ): Promise<T> {
     const access = accessTo(outputs, options, io.environment);
-    const remote = openSsh({
-        identity: sshIdentity(options, io.environment),
-        proxy: outputs.inventory.proxy,
-        dialTimeout: options.timeout.times(DIAL_SHARE),
-        minTimeout: options.explicitTimeout,
-    });
+    const dialTimeout = options.timeout.times(DIAL_SHARE);
+    const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {
         const inventory = inService(outputs.inventory);
         const ports = openPorts(inventory, remote, access, options.timeout);

@@ -9,6 +9,10 @@ export interface ClusterOptions {
     readonly stack?: string;
     readonly cwd: string;
     readonly identity?: string;
+    readonly ssh?: "builtin" | "openssh";
+    readonly sshConfig?: string;
+    readonly askSudoPassword?: boolean;
+    readonly sudoPasswordFile?: string;
     readonly kubeconfig?: string;
     readonly context?: string;
     readonly json: boolean;
@@ -44,6 +48,12 @@ export function addClusterOptions(
         ).argParser(contextName),
         timeoutOption(timeout),
     ]).forEach((option) => command.addOption(option));
+    inGroup("SSH:", [
+        new Option("--ssh <client>", "SSH client (default: openssh with --cluster or --ssh-config, else builtin)")
+            .choices(["builtin", "openssh"])
+            .env("QUORATE_SSH"),
+        ...loginOptions(),
+    ]).forEach((option) => command.addOption(option));
     command.on("option:timeout", () => command.setOptionValue("explicitTimeout", command.getOptionValue("timeout")));
     return addFormatOptions(command, moreFormats);
 }
@@ -66,6 +76,20 @@ export function addSourceOptions(command: Command): void {
     ]).forEach((option) => command.addOption(option));
     giveWay(command, "stack", "outputs");
     giveWay(command, "outputs", "stack");
+}
+
+/** The options about OpenSSH's configuration and sudo. */
+export function loginOptions(): Option[] {
+    return [
+        new Option("--ssh-config <file>", "configuration file for --ssh openssh (default: ~/.ssh/config)").env(
+            "QUORATE_SSH_CONFIG",
+        ),
+        new Option("--ask-sudo-password", "ask for the hosts' sudo password on the terminal"),
+        new Option(
+            "--sudo-password-file <file>",
+            "read that password from the first line of a file; `-` is standard input",
+        ).env("QUORATE_SUDO_PASSWORD_FILE"),
+    ];
 }
 
 /** Adds `-o` and its other spellings. */

@@ -13,22 +13,24 @@ const USER_ID = 1;
 export const HOST_KEY_TYPES = ["rsa", "ecdsa", "ed25519"] as const;
 
 /** The root below which the machine's distribution has sshd. The package is unpacked, because installing it would open port 22. */
-export async function sshdRoot(): Promise<string> {
-    if (existsSync("/usr/sbin/sshd")) return "/";
+export const sshdRoot = (): Promise<string> => packageRoot("openssh-server", "/usr/sbin/sshd");
+
+/** `/` if the machine has the file, else a directory with the unpacked package and the libraries that the machine lacks. */
+export async function packageRoot(name: string, file: string): Promise<string> {
+    if (existsSync(file)) return "/";
     const run = (cwd: string, program: string, ...words: string[]) =>
         execFileSync(program, words, { cwd, encoding: "utf8", stdio: "pipe" });
-    return ensureCached(`artifacts/openssh-server-${process.arch}`, async (directory) => {
-        const plan = () =>
-            run(directory, "apt-get", "install", "--simulate", "--no-install-recommends", "openssh-server");
-        const download = () =>
-            run(directory, "apt-get", "download", ...(plan().match(/(?<=^Inst )(openssh-server|lib\S+)/gm) ?? []));
+    return ensureCached(`artifacts/${name}-${process.arch}`, async (directory) => {
+        const plan = () => run(directory, "apt-get", "install", "--simulate", "--no-install-recommends", name);
+        const wanted = new RegExp(`(?<=^Inst )(${name}|lib\\S+)`, "gm");
+        const download = () => run(directory, "apt-get", "download", ...(plan().match(wanted) ?? []));
         try {
             download();
         } catch {
             run(directory, "apt-get", "update");
             download();
         }
-        for (const file of readdirSync(directory)) run(directory, "dpkg-deb", "--extract", file, ".");
+        for (const each of readdirSync(directory)) run(directory, "dpkg-deb", "--extract", each, ".");
         return Promise.resolve();
     });
 }

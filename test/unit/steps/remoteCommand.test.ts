@@ -1,5 +1,15 @@
 import assert from "node:assert/strict";
-import { answerOf, errorsOf, MARK_ERRORS, readAnswer, remoteCommand, remoteInput } from "../../../steps/remoteCommand";
+import {
+    answerOf,
+    errorsOf,
+    handshakeCommand,
+    MARK_ERRORS,
+    PASSWORD_PROMPT,
+    READY,
+    readAnswer,
+    remoteCommand,
+    remoteInput,
+} from "../../../steps/remoteCommand";
 import { LoginHost, loginShells, REFUSING_SUDO, SUDO } from "./shells";
 
 const SECRET = "token abc\nkey déf\n";
@@ -13,11 +23,15 @@ describe("the command that every host is sent", () => {
     afterEach(() => host.remove());
 
     it("has nothing in its quotes that some login shell would read otherwise", () => {
-        for (const user of ["root", "deploy"]) {
-            const command = remoteCommand(user);
+        const withHandshake = [true, false].map((mayPrompt) => handshakeCommand({ mayPrompt }));
+        for (const command of [remoteCommand("root"), remoteCommand("deploy"), ...withHandshake]) {
             assert.match(command, /^exec \/bin\/sh -c '[^'\\!\n]+' quorate '[^'\\!\n]+'$/);
             for (const word of command.split("'")) assert.ok(word.length < 1000, "old csh: Word too long");
         }
+    });
+
+    it("cannot be taken for sudo's prompt, or for root, if a login shell prints it", () => {
+        for (const mark of [PASSWORD_PROMPT, READY]) assert.ok(!handshakeCommand({ mayPrompt: true }).includes(mark));
     });
 
     it("is the same for all users but root", () => {

@@ -66,7 +66,7 @@ describe("a command over SSH", () => {
             assert.equal(error.exit, 1);
             assert.match(
                 error.message,
-                /^w1: the login shell of deploy exited with status 1 before it started a command:/,
+                /^w1: sudo needs a password; pass --ask-sudo-password/,
             );
             assert.match(error.message, /needs sudo without a password; write into/);
             return true;

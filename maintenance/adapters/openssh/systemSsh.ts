@@ -1,0 +1,169 @@
+import { type ChildProcessWithoutNullStreams as Client, spawn } from "node:child_process";
+import { Duplex } from "node:stream";
+import { setTimeout as pause } from "node:timers/promises";
+import { Duration } from "../../../model/duration";
+import { readAnswer } from "../../../steps/remoteCommand";
+import { systemClock } from "../../base/clock";
+import { type Bastion, type Connection, type PoolOptions, pooledRemote } from "../ssh/pooledRemote";
+import {
+    BrokenConnectionError,
+    RemoteError,
+    UnreachableError,
+    type Remote,
+    type RemoteHost,
+    type Tunnels,
+} from "../ssh/remote";
+import { Output, type Session } from "../ssh/runCommand";
+import { loginFailure } from "./loginFailure";
+import { clientArguments, Master, type OpenSshSettings } from "./master";
+
+const RETRY_PAUSE_MILLISECONDS = 250;
+const BASTION_ANSWER_MILLISECONDS = 5000;
+/** ssh's own failures; a command may have this status, too. */
+const SSH_FAILED = 255;
+const SESSION_REFUSED = "Session open refused by peer";
+/** The only sign that a forwarding is open, printed with -v. */
+const FORWARDING_OPEN = "master session id";
+
+/**
+ * Runs commands with the system's OpenSSH, which reads the user's configuration and known hosts. A pinned host key and a bastion take
+ * precedence over those. Never prompts.
+ */
+export function openSystemSsh(options: PoolOptions & OpenSshSettings): Remote & Tunnels {
+    return pooledRemote<MasterConnection>((host, timeout, bastion) => dial(host, timeout, options, bastion), options);
+}
+
+/** Retries failed connections until the time is over, but not a refused login or a wrong key. */
+async function dial(
+    host: RemoteHost,
+    timeout: Duration,
+    settings: OpenSshSettings,
+    bastion: Bastion<MasterConnection> | undefined,
+): Promise<MasterConnection> {
+    const end = systemClock.monotonic() + timeout.milliseconds;
+    let seen: RemoteError | undefined;
+    for (;;) {
+        const through = await bastion?.connect();
+        const left = Duration.milliseconds(Math.max(1, Math.round(end - systemClock.monotonic())));
+        const master = new Master(host, left, settings, through?.master);
+        if (await master.login()) return new MasterConnection(master, host, settings);
+        const error = loginFailure(host, master.errors);
+        if (!(error instanceof UnreachableError || error instanceof BrokenConnectionError)) throw error;
+        if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= end) {
+            // The last attempt often has no time left; the one before has seen more.
+            const last = seen ?? error;
+            throw through === undefined ? last : await through.blame(last);
+        }
+        seen = error;
+        await pause(RETRY_PAUSE_MILLISECONDS);
+    }
+}
+
+class MasterConnection implements Connection {
+    constructor(
+        readonly master: Master,
+        private readonly host: RemoteHost,
+        private readonly settings: OpenSshSettings,
+    ) {}
+
+    start(command: string, output: Output): Session {
+        const child = this.client("--", "master", command);
+        for (const stream of ["stdout", "stderr"] as const)
+            child[stream].on("data", (chunk: Buffer) => output.add(stream, chunk));
+        const exit = new Promise<number | undefined>((resolve, reject) => {
+            const refuse = (why: string) => reject(new RemoteError(this.host.name, `cannot start a command: ${why}`));
+            child.on("error", (error) => refuse(error.message));
+            child.on("close", (code) => {
+                if (code !== SSH_FAILED) return resolve(code ?? undefined);
+                const { kind } = readAnswer(output.text("stdout"));
+                if (kind === "none" && output.text("stderr").includes(SESSION_REFUSED))
+                    return refuse("sshd refused another session; raise its MaxSessions to 10");
+                resolve(kind === "whole" ? code : undefined);
+            });
+        });
+        return {
+            opened: Promise.resolve(),
+            exit,
+            write: (text) => void child.stdin.write(text),
+            end: (text) => void child.stdin.end(text),
+            abort: () => stop(child),
+        };
+    }
+
+    forward(port: number): Promise<Duplex> {
+        const child = this.client("-v", "-W", `127.0.0.1:${port}`, "master");
+        return new Promise((resolve, reject) => {
+            let errors = "";
+            const fail = (why: string) =>
+                reject(new RemoteError(this.host.name, `cannot connect to port ${port} through SSH: ${why}`));
+            const stream = streamOf(child);
+            child.stderr.on("data", (chunk: Buffer) => {
+                errors += chunk.toString();
+                if (errors.includes(FORWARDING_OPEN)) resolve(stream);
+            });
+            child.on("error", (error) => fail(error.message));
+            child.on("close", () =>
+                fail(
+                    errors.includes(SESSION_REFUSED)
+                        ? "nothing listens there, or its sshd lacks AllowTcpForwarding"
+                        : "its SSH connection has closed",
+                ),
+            );
+        });
+    }
+
+    /** For a bastion: a host behind it is unreachable only if the bastion itself responds, if only to refuse a command. */
+    async blame(failure: RemoteError): Promise<RemoteError> {
+        const session = this.start("true", new Output());
+        const responds = session.exit.then((code) => code !== undefined).catch(() => true);
+        const isUp = await Promise.race([responds, pause(BASTION_ANSWER_MILLISECONDS, false, { ref: false })]);
+        session.abort();
+        if (isUp) return new UnreachableError(failure.host, failure.what);
+        return new BrokenConnectionError(this.host.name, "it has stopped responding; no host is reachable");
+    }
+
+    onClose(listener: () => void): void {
+        void this.master.ended.then(listener);
+    }
+
+    close(): void {
+        this.master.stop();
+    }
+
+    destroy(): void {
+        this.master.stop();
+    }
+
+    /** Detached, so that Ctrl-C does not end it. It ends with the master. */
+    private client(...words: readonly string[]): Client {
+        const { environment: env } = this.settings;
+        const child = spawn("ssh", [...clientArguments(this.master.socket), ...words], { env, detached: true });
+        for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.on("error", () => undefined);
+        return child;
+    }
+}
+
+/** The master has copies of the client's pipes, and keeps them until the host responds. */
+function stop(child: Client): void {
+    child.kill();
+    for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.destroy();
+}
+
+/** Unlike `Duplex.from`, it keeps unread data when the process exits. */
+function streamOf(child: Client): Duplex {
+    const stream = new Duplex({
+        read: () => void child.stdout.resume(),
+        write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
+        final(done) {
+            child.stdin.end();
+            done();
+        },
+        destroy(error, done) {
+            stop(child);
+            done(error);
+        },
+    });
+    child.stdout.on("data", (chunk: Buffer) => void (stream.push(chunk) || child.stdout.pause()));
+    child.stdout.on("close", () => stream.push(null));
+    return stream;
+}

@@ -1,0 +1,155 @@
+import type { Duplex } from "node:stream";
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { lookFirst } from "../../base/fence";
+import { handshakeLimit, type Limit } from "../../base/staggered";
+import {
+    BrokenConnectionError,
+    dialTarget,
+    UnreachableError,
+    type ExecOptions,
+    type ExecResult,
+    type Remote,
+    type RemoteHost,
+    type Tunnels,
+} from "./remote";
+import { runCommand, type Sessions } from "./runCommand";
+import type { SudoPassword } from "./sudoPassword";
+
+/** A bastion through which every host is reached; its key is pinned as well. */
+export interface SshProxy {
+    readonly host: string;
+    readonly port: number;
+    readonly user: string;
+    readonly hostKey: string;
+}
+
+/** The options of every SSH client. */
+export interface PoolOptions {
+    readonly proxy?: SshProxy | undefined;
+    /** How long a host may take to answer a dial, retries included; 5 s when left out. */
+    readonly dialTimeout?: Duration | undefined;
+    /** For slow hosts: raises every command's timeout, and the default of `dialTimeout`, to this. */
+    readonly minTimeout?: Duration | undefined;
+    readonly sudo?: SudoPassword | undefined;
+}
+
+/** One authenticated connection to a host. */
+export interface Connection extends Sessions {
+    /** See {@link Tunnels.connect}. */
+    forward(port: number): Promise<Duplex>;
+    onClose(listener: () => void): void;
+    /** Logs out. */
+    close(): void;
+    /** Closes it without waiting for the host. */
+    destroy(): void;
+}
+
+/** The bastion, and its shared connection. */
+export interface Bastion<C> {
+    readonly host: RemoteHost;
+    /** @throws BrokenConnectionError if it is unreachable, which says nothing about the hosts behind it */
+    connect(): Promise<C>;
+}
+
+/** Connects to a host. @throws the errors of {@link Remote.exec} */
+export type Dial<C> = (host: RemoteHost, timeout: Duration, bastion: Bastion<C> | undefined) => Promise<C>;
+
+/** sshd's default MaxSessions is 10; two are left for people. */
+const MAX_CHANNELS = 8;
+/** A host that is booting is dialled again and again. */
+const DIAL_TIMEOUT = Duration.seconds(5);
+const DEFAULT_TIMEOUT = Duration.seconds(30);
+
+/** Runs commands over one connection a host, dialled at the first command and kept open until `close`. */
+export function pooledRemote<C extends Connection>(dial: Dial<C>, options: PoolOptions): Remote & Tunnels {
+    return new PooledRemote(dial, options);
+}
+
+type Pending<C> = Promise<{ readonly connection: C; readonly limit: Limit }>;
+
+class PooledRemote<C extends Connection> implements Remote, Tunnels {
+    private readonly connections = new Map<string, Pending<C>>();
+    private readonly handshakes = handshakeLimit();
+
+    constructor(
+        private readonly dial: Dial<C>,
+        private readonly options: PoolOptions,
+    ) {}
+
+    /**
+     * A connection that broke is forgotten at once: one through a bastion does not tell its end, when the host behind it has
+     * gone, before the bastion itself has noticed.
+     */
+    async exec(host: RemoteHost, command: string, options: ExecOptions = {}): Promise<ExecResult> {
+        const pending = this.connection(host, this.bastion());
+        const { connection, limit } = await pending;
+        const timeout = this.raised(options.timeout ?? DEFAULT_TIMEOUT);
+        try {
+            return await limit(async () => {
+                await lookFirst();
+                return runCommand(connection, { host, command, stdin: options.stdin, timeout }, this.options.sudo);
+            });
+        } catch (error) {
+            if (error instanceof BrokenConnectionError) this.forget(host, pending);
+            throw error;
+        }
+    }
+
+    async connect(host: RemoteHost, port: number): Promise<Duplex> {
+        return (await this.connection(host, this.bastion())).connection.forward(port);
+    }
+
+    close(): void {
+        for (const pending of this.connections.values()) {
+            pending.then(({ connection }) => connection.close()).catch(() => undefined);
+        }
+        this.connections.clear();
+    }
+
+    private raised(timeout: Duration): Duration {
+        const { minTimeout = timeout } = this.options;
+        return minTimeout.isLongerThan(timeout) ? minTimeout : timeout;
+    }
+
+    private connection(host: RemoteHost, bastion?: Bastion<C>, inTurn: Limit = this.handshakes): Pending<C> {
+        const known = this.connections.get(keyOf(host));
+        if (known) return known;
+        const timeout = this.options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
+        const pending: Pending<C> = inTurn(() => this.dial(host, timeout, bastion)).then((connection) => {
+            connection.onClose(() => this.forget(host, pending));
+            return { connection, limit: pLimit(MAX_CHANNELS) };
+        });
+        this.connections.set(keyOf(host), pending);
+        pending.catch(() => this.forget(host, pending));
+        return pending;
+    }
+
+    private forget(host: RemoteHost, pending: Pending<C>): void {
+        if (this.connections.get(keyOf(host)) !== pending) return;
+        this.connections.delete(keyOf(host));
+        pending.then(({ connection }) => connection.destroy()).catch(() => undefined);
+    }
+
+    private bastion(): Bastion<C> | undefined {
+        if (this.options.proxy === undefined) return undefined;
+        const { host: address, ...ssh } = this.options.proxy;
+        const host: RemoteHost = { name: `bastion ${address}`, address, ssh };
+        const connect = async () => {
+            try {
+                // Not in turn: the handshakes that have the slots are waiting for this one.
+                return (await this.connection(host, undefined, (work) => work())).connection;
+            } catch (error) {
+                if (error instanceof UnreachableError)
+                    throw new BrokenConnectionError(host.name, `${error.what}; no host is reachable`);
+                throw error;
+            }
+        };
+        return { host, connect };
+    }
+}
+
+/** With the host key: a removed host must not get the connection to the machine that has its address now. */
+function keyOf(host: RemoteHost): string {
+    return `${host.ssh.user}@${dialTarget(host)} ${host.ssh.hostKey}`;
+}

@@ -1,0 +1,114 @@
+import { statSync } from "node:fs";
+import { ConfigError } from "../../model/configError";
+import { type ClusterInventory, inService } from "../../model/inventory";
+import { openSystemSsh } from "../adapters/openssh/systemSsh";
+import type { PoolOptions } from "../adapters/ssh/pooledRemote";
+import type { Remote, RemoteHost, Tunnels } from "../adapters/ssh/remote";
+import { openSsh } from "../adapters/ssh/ssh";
+import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
+import type { Io } from "../base/io";
+import { RefusedError } from "../base/refusedError";
+import { readTextFile } from "../base/textFile";
+import { sshIdentity } from "./clusterSource";
+import type { ClusterOptions } from "./options/commonOptions";
+
+/** The options that say how to log in. */
+export type RemoteOptions = Pick<
+    ClusterOptions,
+    "ssh" | "sshConfig" | "identity" | "askSudoPassword" | "sudoPasswordFile" | "explicitTimeout"
+> &
+    Pick<PoolOptions, "dialTimeout">;
+
+type Open = (pool: PoolOptions) => Remote & Tunnels;
+
+/**
+ * Opens SSH as the options say. OpenSSH is the default unless quorate has created the cluster. A sudo password is tested on every
+ * reachable host of the inventory first.
+ * @throws ConfigError; RefusedError if a host rejects the password
+ */
+export async function openRemote(
+    options: RemoteOptions,
+    io: Io,
+    inventory?: ClusterInventory,
+): Promise<Remote & Tunnels> {
+    const isOwn = inventory !== undefined && inventory.installer === undefined;
+    const client = options.ssh ?? (isOwn && options.sshConfig === undefined ? "builtin" : "openssh");
+    const hosts = inventory === undefined ? [] : inService(inventory).hosts;
+    const open = client === "builtin" ? builtin(options, io, hosts) : system(options, io);
+    const password = await sudoPassword(options, io);
+    const sudo = password === undefined ? undefined : new SudoPassword(password);
+    const { dialTimeout, explicitTimeout: minTimeout } = options;
+    const remote = open({ proxy: inventory?.proxy, dialTimeout, minTimeout, sudo });
+    if (sudo !== undefined) await requirePasswordAccepted(remote, hosts);
+    return remote;
+}
+
+function usage(path: string, message: string): ConfigError {
+    return new ConfigError("command line", [{ path, message }]);
+}
+
+function builtin(options: RemoteOptions, io: Io, hosts: readonly RemoteHost[]): Open {
+    const unpinned = hosts.filter(({ ssh }) => ssh.hostKey === undefined).map(({ name }) => name);
+    if (unpinned.length > 0)
+        throw usage("--ssh builtin", `needs ssh.hostKey for ${unpinned.join(", ")}; add it, or use --ssh openssh`);
+    const identity = sshIdentity(options, io.environment);
+    return (pool) => openSsh({ ...pool, identity });
+}
+
+function system({ sshConfig: configFile, identity: identityFile }: RemoteOptions, { environment }: Io): Open {
+    for (const [option, file] of Object.entries({ "--ssh-config": configFile, "--identity": identityFile })) {
+        if (file !== undefined && !isRereadable(file))
+            throw usage(
+                option,
+                "is not the path of a file; OpenSSH reads it at every connection, so a pipe does not work",
+            );
+    }
+    return (pool) => openSystemSsh({ ...pool, environment, configFile, identityFile });
+}
+
+function isRereadable(path: string): boolean {
+    try {
+        return path === "/dev/null" || statSync(path).isFile();
+    } catch {
+        return false;
+    }
+}
+
+async function sudoPassword(options: RemoteOptions, io: Io): Promise<string | undefined> {
+    const { askSudoPassword, sudoPasswordFile } = options;
+    if (askSudoPassword === true) {
+        const typed = await io.askSecret?.("sudo password: ");
+        if (typed === undefined) throw usage("--ask-sudo-password", "needs a terminal; use --sudo-password-file");
+        if (typed === "") throw usage("--ask-sudo-password", "no password was entered");
+        return typed;
+    }
+    if (sudoPasswordFile === undefined) return undefined;
+    const source = "--sudo-password-file";
+    if (sudoPasswordFile === "-" && Object.values(options).filter((value) => value === "-").length > 1)
+        throw usage(source, "cannot share standard input with another option; give one of them a file");
+    let text: string;
+    try {
+        text = readTextFile(sudoPasswordFile, { source, maxMiB: 1 });
+    } catch {
+        // The original error quotes the path, which may be the password by mistake.
+        throw usage(source, "cannot be read; give the path of a text file whose first line is the password");
+    }
+    const [password = ""] = text.split("\n", 1);
+    if (password === "") throw usage(source, "has an empty first line; write the password there");
+    return password;
+}
+
+/** Other failures are left to the command's own checks: some commands are meant for clusters with hosts that are down. */
+async function requirePasswordAccepted(remote: Remote, hosts: readonly RemoteHost[]): Promise<void> {
+    const results = await Promise.all(hosts.map((host) => remote.exec(host, "true").catch((error: unknown) => error)));
+    const rejecting = new Set(
+        results.flatMap((result) => (result instanceof SudoPasswordError ? [result.rejectedOn] : [])),
+    );
+    if (rejecting.size === 0) return;
+    remote.close();
+    throw new RefusedError(
+        "the login",
+        [`sudo on ${[...rejecting].join(", ")} rejected the password, or the user`],
+        "nothing was changed; check `sudo true` there, and run the command again",
+    );
+}

@@ -1,0 +1,114 @@
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { until } from "../../../lab/wait";
+import { freePort } from "../steps/freePort";
+import { killAndWait } from "../steps/killAndWait";
+import { packageRoot, sshdRoot } from "../steps/openSshServer";
+
+/** With characters that shells, printf and `read` treat specially. */
+export const SUDO_PASSWORD = ` s3cret '"$(id)\\n%s ü `;
+
+/** `deploy` needs no password for sudo, and `other` has another one than `admin`. */
+const USERS = { root: 0, deploy: 61001, admin: 61002, other: 61003, sshd: 61004 };
+
+/** The roots of the distribution's sshd and sudo. */
+export async function loginPrograms(): Promise<string[]> {
+    return [await sshdRoot(), await packageRoot("sudo", "/usr/bin/sudo")];
+}
+
+/** The real sshd, sudo and PAM on loopback, with accounts that exist only in their mount namespace. Needs root. */
+export class LoginServer {
+    private child: ChildProcess | undefined;
+
+    private constructor(
+        readonly directory: string,
+        readonly port: number,
+    ) {}
+
+    /** Accepts the key `client`, and certificates of the key `ca`, which has also signed its host key. */
+    static async start(): Promise<LoginServer> {
+        const server = new LoginServer(mkdtempSync(path.join(os.tmpdir(), "quorate-login-")), await freePort());
+        chmodSync(server.directory, 0o755);
+        for (const name of ["host", "client", "ca", "certified"])
+            execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", server.file(name)]);
+        server.sign("host", "-h");
+        server.writeSystem();
+        await server.listen();
+        return server;
+    }
+
+    file(name: string): string {
+        return path.join(this.directory, name);
+    }
+
+    /** Empty for a file that does not exist. */
+    read(name: string): string {
+        return existsSync(this.file(name)) ? readFileSync(this.file(name), "utf8").trim() : "";
+    }
+
+    /** Writes NAME-cert.pub. */
+    sign(name: string, ...options: string[]): void {
+        execFileSync("ssh-keygen", ["-q", "-s", this.file("ca"), "-I", name, ...options, this.file(`${name}.pub`)]);
+    }
+
+    async stop(): Promise<void> {
+        await killAndWait(this.child);
+        rmSync(this.directory, { recursive: true, force: true });
+    }
+
+    private writeSystem(): void {
+        const hash = (input: string) =>
+            execFileSync("openssl", ["passwd", "-6", "-stdin"], { input }).toString().trim();
+        const hashes: Record<string, string> = { admin: hash(SUDO_PASSWORD), other: hash("another") };
+        const lines = (line: (name: string, id: number) => string) =>
+            Object.entries(USERS)
+                .map(([name, id]) => `${line(name, id)}\n`)
+                .join("");
+        const files = {
+            "etc/passwd": lines((name, id) => `${name}:x:${id}:${id}::${this.directory}:/bin/sh`),
+            "etc/group": lines((name, id) => `${name}:x:${id}:`),
+            "etc/shadow": lines((name) => `${name}:${hashes[name] ?? "*"}:20000::::::`),
+            "etc/pam.d/sudo":
+                "auth required pam_unix.so nodelay\naccount required pam_permit.so\nsession required pam_permit.so\n",
+            "etc/sudoers": `Defaults !fqdn, !lecture, !syslog, timestamp_timeout=0, loglinelen=0, logfile=${this.file("sudo.log")}
+deploy ALL=(ALL) NOPASSWD: ALL
+admin,other ALL=(ALL) ALL\n`,
+            "etc/hosts": `127.0.0.1 localhost ${os.hostname()}\n`,
+            sshd_config: `ListenAddress 127.0.0.1:${this.port}
+HostKey ${this.file("host")}
+HostCertificate ${this.file("host-cert.pub")}
+TrustedUserCAKeys ${this.file("ca.pub")}
+AuthorizedKeysFile ${this.file("client.pub")}
+AuthenticationMethods publickey
+PermitOpen 127.0.0.1:*
+PidFile none
+StrictModes no
+LogLevel VERBOSE\n`,
+        };
+        mkdirSync(this.file("etc/pam.d"), { recursive: true });
+        mkdirSync(this.file("usr"));
+        for (const [name, text] of Object.entries(files)) writeFileSync(this.file(name), text, { mode: 0o444 });
+    }
+
+    private async listen(): Promise<void> {
+        const roots = [...new Set([this.directory, ...(await loginPrograms()), "/"])];
+        const overlay = (name: string) =>
+            `mount -t overlay -o lowerdir=${roots.map((root) => path.join(root, name)).join(":")} overlay /${name}`;
+        // Since 9.8, sshd penalizes clients that share an address.
+        const script = `${overlay("etc")}; ${overlay("usr")}; mount -t tmpfs -o mode=755 tmpfs /run; mkdir /run/sshd
+            [ ! -e /usr/lib/openssh/sshd-session ] || set -- -o PerSourcePenalties=no
+            exec /usr/sbin/sshd -D -E ${this.file("log")} -f ${this.file("sshd_config")} "$@"`;
+        const child = spawn("unshare", ["--mount", "sh", "-ec", script], { stdio: ["ignore", "ignore", "inherit"] });
+        this.child = child;
+        await until({
+            what: "sshd to listen",
+            deadlineMs: 60_000,
+            observe: () => this.read("log"),
+            satisfied: (log) => log.includes("Server listening") || child.exitCode !== null,
+            describe: (log) => log,
+        });
+        if (child.exitCode !== null) throw new Error(`sshd exited with ${child.exitCode}: ${this.read("log")}`);
+    }
+}
