@@ -18,6 +18,8 @@ export interface Profile {
     readonly stateful?: boolean;
     /** Whether its Pulumi program also installs Cilium; see `lab/cilium`. */
     readonly cilium?: boolean;
+    /** Set if `lab/kubeadm` creates the cluster in this tool's manner, without quorate or Pulumi. */
+    readonly installer?: "kubeadm" | "kubespray";
 }
 
 /**
@@ -28,6 +30,8 @@ const ON_A_FULL_DISK = {
     evictionHard: { "nodefs.available": "1Gi", "imagefs.available": "1Gi" },
     imageGCHighThresholdPercent: 100,
 };
+
+const EXISTING_CLUSTER_HOSTS = defaultHostNames.filter((name) => name !== "w3");
 
 const compact = {
     about: "three control planes that also run the load balancers and all pods",
@@ -90,6 +94,16 @@ export const profiles = {
             kubeProxy: { enabled: false },
             kubelet: { ...cluster.kubelet, extraConfig: ON_A_FULL_DISK },
         }),
+    },
+    kubeadm: {
+        about: "two load balancers, three control planes and two workers, set up by hand with kubeadm",
+        hosts: EXISTING_CLUSTER_HOSTS,
+        installer: "kubeadm",
+    },
+    kubespray: {
+        about: "the same with etcd as a systemd unit, and Kubespray's paths",
+        hosts: EXISTING_CLUSTER_HOSTS,
+        installer: "kubespray",
     },
 } as const satisfies Readonly<Record<string, Profile>>;
 

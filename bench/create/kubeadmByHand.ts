@@ -1,11 +1,8 @@
-import { randomBytes } from "node:crypto";
-import { stringify } from "yaml";
+import { caHashFrom, newSecrets, podNetwork, renderInit, renderJoin } from "../../lab/kubeadm/kubeadmConfig";
 import { throwIfStopping } from "../../lab/process";
 import { execOk, type Remote } from "../../maintenance/adapters/ssh/remote";
 import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { Duration } from "../../model/duration";
-import { flannelObjects } from "../../steps/network/flannel";
-import { type JoinSecrets, caHashFrom, renderInit, renderJoin } from "./kubeadmConfig";
 import { nodeNames, remoteHost, withSsh } from "./labHosts";
 import { awaitComplete } from "./readiness";
 import { type Creation, Stopwatch } from "./stopwatch";
@@ -48,18 +45,4 @@ const APPLY = "kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f -";
 
 function complete(remote: Remote, first: HostConfig, config: ClusterConfig): Promise<void> {
     return awaitComplete(remote, remoteHost(first, config), nodeNames(config));
-}
-
-/** The same flannel that quorate applies. */
-function podNetwork(config: ClusterConfig): string {
-    return flannelObjects(config)
-        .map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }))
-        .join("---\n");
-}
-
-function newSecrets(): JoinSecrets {
-    return {
-        token: `${randomBytes(3).toString("hex")}.${randomBytes(8).toString("hex")}`,
-        certificateKey: randomBytes(32).toString("hex"),
-    };
 }

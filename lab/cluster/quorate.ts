@@ -1,15 +1,24 @@
 import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { ClusterInventory } from "../../model/inventory";
+import { kubeconfigPath } from "../environment";
 import { privateKeyPath } from "../hosts";
-import { type Finished, finish, runInteractive, throwIfStopping } from "../process";
+import { sshConfigPath } from "../hosts/keys";
+import { type Finished, finish, run, runInteractive, throwIfStopping } from "../process";
+import { statePath } from "../settings";
 import { outputsPath } from "./cluster";
 import { isHealthy } from "./health";
 import { projectDirectory } from "./pulumi";
 import { applicationHost, probeOptions } from "./workloadsConfig";
 
 const PAUSE_MS = 1_000;
+const PROGRAM = path.join(projectDirectory, "dist/maintenance/cli/main.js");
+
+/** Exists only for a cluster that quorate has not created. */
+const clusterFilePath = (): string => statePath("cluster.yaml");
+const ownAccess = (): string[] => ["--kubeconfig", kubeconfigPath(), "--ssh-config", sshConfigPath()];
 
 /** The body of the lab's POSTs. Without one, Skipper would retry a POST that finds no pod. */
 export const PROBE_BODY_FILE: string = path.join(projectDirectory, "lab/cluster/probeBody.json");
@@ -22,7 +31,13 @@ export const GETS_AND_POSTS: readonly string[] = [
 
 /** Whether an `up` of the lab has ended once, so that there is a cluster to ask. */
 export function hasCluster(): boolean {
-    return existsSync(outputsPath());
+    return existsSync(outputsPath()) || existsSync(clusterFilePath());
+}
+
+/** Writes the cluster file of a cluster that quorate has not created, for the other functions here. */
+export async function discoverCluster(): Promise<void> {
+    const words = [PROGRAM, "discover", "--balancer", "lb1", "--balancer", "lb2", ...ownAccess()];
+    await writeFile(clusterFilePath(), await run(process.execPath, words));
 }
 
 /** `quorate status` of the lab's cluster on this terminal. @returns its exit code: 0 healthy, 4 not */
@@ -82,6 +97,8 @@ async function quorate(command: string, ...options: readonly string[]): Promise<
 }
 
 function quorateWords(command: string, ...options: readonly string[]): string[] {
-    const program = path.join(projectDirectory, "dist/maintenance/cli/main.js");
-    return [program, command, "--outputs", outputsPath(), "--identity", privateKeyPath(), ...options];
+    const source = existsSync(clusterFilePath())
+        ? ["--cluster", clusterFilePath(), ...ownAccess()]
+        : ["--outputs", outputsPath(), "--identity", privateKeyPath()];
+    return [PROGRAM, command, ...source, ...options];
 }

@@ -1,6 +1,6 @@
 import { writeCiliumManifest } from "../cilium/manifest";
 import { ensureCiliumSoftware } from "../cilium/software";
-import { awaitHealthy } from "../cluster/quorate";
+import { awaitHealthy, discoverCluster } from "../cluster/quorate";
 import { bringUp, bringUpWorkloads } from "../cluster/cluster";
 import { forgetApplied, isApplied, programHash, recordApplied } from "../cluster/applied";
 import { ensureCompiled } from "../cluster/compiled";
@@ -9,6 +9,7 @@ import { labClusterConfig } from "../cluster/stackConfig";
 import { applicationHost, labWorkloadsConfig } from "../cluster/workloadsConfig";
 import { exitCode } from "../errors";
 import { hostInventory } from "../hosts";
+import { ensureKubeadmCluster } from "../kubeadm/create";
 import { whileLocked } from "../lock";
 import { machineFacts } from "../machine";
 import { type PreparedLab, prepareLab, startHosts } from "../prepare";
@@ -72,6 +73,11 @@ async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progr
         await labProfile(),
         await labReleaseName(),
     );
+    const { installer } = await labProfile();
+    if (installer !== undefined) {
+        await ensureKubeadmCluster(config, installer, lab.image, progress);
+        return progress.during("quorate discover", discoverCluster);
+    }
     const workloads = labWorkloadsConfig(config, await labProfile());
     if (hostsAreFresh) await forgetApplied();
     const { cilium } = await labProfile();

@@ -7,6 +7,7 @@ import { readClusterStack } from "../cluster/stack";
 import { ensureReleaseConfig } from "../cluster/stackConfig";
 import { LabError } from "../errors";
 import { whileLocked } from "../lock";
+import { labProfile } from "../profiles";
 import { Progress } from "../progress";
 import { labReleaseName, recordRelease } from "../releaseChoice";
 import { withProfileLoad } from "./profileLoad";
@@ -21,7 +22,8 @@ export async function upgrade(options: readonly string[]): Promise<number> {
     }
     const progress = new Progress();
     await ensureCompiled(progress);
-    if (options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
+    const { installer } = await labProfile();
+    if (installer !== undefined || options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
     await whileLocked(async () => {
         const { next } = labReleases[await labReleaseName()];
         // A `pulumi up` outside the lab's commands may have changed the outputs.

@@ -15,6 +15,11 @@ export function knownHostsPath(): string {
     return statePath("keys", "known_hosts");
 }
 
+/** An OpenSSH configuration for the hosts; only the profiles that quorate does not create have one. */
+export function sshConfigPath(): string {
+    return statePath("keys", "ssh_config");
+}
+
 /** The private host key of one host; kept when the host is thrown away, so that pinned keys stay right. */
 export function hostKeyPath(name: string): string {
     return statePath("keys", `host_${name}`);

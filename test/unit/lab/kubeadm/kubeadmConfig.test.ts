@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { parseAllDocuments } from "yaml";
-import { caHashFrom, renderInit, renderJoin } from "../../../bench/create/kubeadmConfig";
-import { labClusterConfig } from "../../../lab/cluster/stackConfig";
-import { labHosts } from "../../../lab/topology";
-import { type ClusterConfig, parseClusterConfig } from "../../../model/clusterConfig";
-import { artifactVersions } from "../../../lab/artifacts/versions";
-import { HOST_KEY } from "../model/sampleConfig";
+import { caHashFrom, renderInit, renderJoin } from "../../../../lab/kubeadm/kubeadmConfig";
+import { labClusterConfig } from "../../../../lab/cluster/stackConfig";
+import { labHosts } from "../../../../lab/topology";
+import { type ClusterConfig, parseClusterConfig } from "../../../../model/clusterConfig";
+import { artifactVersions } from "../../../../lab/artifacts/versions";
+import { HOST_KEY } from "../../model/sampleConfig";
 
 const secrets = { token: "abcdef.0123456789abcdef", certificateKey: "0".repeat(64) };
 const hash = `sha256:${"a".repeat(64)}`;
@@ -24,7 +24,7 @@ function documents(text: string): Record<string, Record<string, unknown>> {
     return Object.fromEntries(all.map((document) => [document["kind"], document]));
 }
 
-describe("bench kubeadm by hand", () => {
+describe("kubeadm by hand", () => {
     it("is given kubeadm's defaults, the lab's addresses and the images that the hosts hold", () => {
         const config = clusterConfig(true);
         const init = documents(renderInit(config, find(config, "cp1"), secrets));

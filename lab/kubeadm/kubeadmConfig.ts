@@ -1,6 +1,8 @@
+import { randomBytes } from "node:crypto";
 import { stringify } from "yaml";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { etcdImageTag } from "../../steps/artifacts/catalogue";
+import { flannelObjects } from "../../steps/network/flannel";
 
 const API_VERSION = "kubeadm.k8s.io/v1beta4";
 
@@ -9,6 +11,20 @@ export interface JoinSecrets {
     readonly token: string;
     /** Key under which `--upload-certs` leaves the certificates for further control planes; 64 hex digits. */
     readonly certificateKey: string;
+}
+
+/** Random ones. */
+export function newSecrets(): JoinSecrets {
+    return {
+        token: `${randomBytes(3).toString("hex")}.${randomBytes(8).toString("hex")}`,
+        certificateKey: randomBytes(32).toString("hex"),
+    };
+}
+
+/** Fields that replace or extend those of the ClusterConfiguration and the KubeletConfiguration. */
+export interface InitChanges {
+    readonly cluster?: object;
+    readonly kubelet?: object;
 }
 
 /**
@@ -21,7 +37,12 @@ const UNSATISFIABLE = ["SystemVerification"];
  * For `kubeadm init` on the first control plane: kubeadm's defaults, the addresses, the image tags that the hosts hold,
  * and what the lab's machine needs (cgroup v1, connection tracking that containers may not set).
  */
-export function renderInit(config: ClusterConfig, host: HostConfig, secrets: JoinSecrets): string {
+export function renderInit(
+    config: ClusterConfig,
+    host: HostConfig,
+    secrets: JoinSecrets,
+    changes: InitChanges = {},
+): string {
     const { versions, endpoint, network, kubelet } = config;
     return documents(
         {
@@ -40,11 +61,13 @@ export function renderInit(config: ClusterConfig, host: HostConfig, secrets: Joi
             networking: { podSubnet: network.pods.toString() },
             dns: { imageTag: versions.coredns.toString() },
             etcd: { local: { imageTag: etcdImageTag(versions) } },
+            ...changes.cluster,
         },
         {
             apiVersion: "kubelet.config.k8s.io/v1beta1",
             kind: "KubeletConfiguration",
             ...(kubelet.allowCgroupV1 && { failCgroupV1: false }),
+            ...changes.kubelet,
         },
         {
             apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
@@ -85,6 +108,11 @@ export function caHashFrom(output: string): string {
     return hash;
 }
 
+/** The manifest of the same flannel that quorate applies. */
+export function podNetwork(config: ClusterConfig): string {
+    return documents(...flannelObjects(config));
+}
+
 function nodeRegistration(host: HostConfig) {
     return {
         name: host.name,
@@ -94,6 +122,7 @@ function nodeRegistration(host: HostConfig) {
     };
 }
 
-function documents(...items: readonly object[]): string {
+/** The objects as one YAML text. */
+export function documents(...items: readonly object[]): string {
     return items.map((item) => stringify(item, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
 }

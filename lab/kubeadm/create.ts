@@ -1,0 +1,101 @@
+import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import {
+    type ClusterConfig,
+    type ClusterConfigInput,
+    type HostConfig,
+    hostsWithRole,
+    nodeHosts,
+    parseClusterConfig,
+} from "../../model/clusterConfig";
+import { isApplied, recordApplied } from "../cluster/applied";
+import { kubectl } from "../cluster/kubectl";
+import { kubeconfigPath } from "../environment";
+import { LabError } from "../errors";
+import { resetHosts } from "../hosts";
+import { sshConfigPath } from "../hosts/keys";
+import { type HostImage, releaseOnHost } from "../image/hostImage";
+import type { Progress } from "../progress";
+import { labReleaseName } from "../releaseChoice";
+import { statePath } from "../settings";
+import { untilSucceeds } from "../wait";
+import { webManifest } from "./application";
+import { balancerScript } from "./balancers";
+import { nodeName, onHost, putFile, renderSshConfig } from "./hostShell";
+import { caHashFrom, newSecrets, podNetwork, renderInit, renderJoin } from "./kubeadmConfig";
+import { cniScript, nodeScript } from "./nodes";
+import { type Variant, VARIANTS } from "./variants";
+
+const DEADLINE_MS = 300_000;
+
+/**
+ * Creates the cluster as an operator would who follows kubeadm's guide to high availability, unless it exists. kubeadm cannot resume,
+ * so after a failure or a reset it starts again on new hosts.
+ * @param input gives the hosts, addresses and versions
+ */
+export async function ensureKubeadmCluster(
+    input: ClusterConfigInput,
+    installer: keyof typeof VARIANTS,
+    image: HostImage,
+    progress: Progress,
+): Promise<void> {
+    await writeFile(sshConfigPath(), renderSshConfig(), { mode: 0o600 });
+    if (await isApplied("cluster", installer)) return progress.note("the cluster exists");
+    const config = parseClusterConfig(input);
+    const started = statePath("kubeadm-started");
+    const names = config.hosts.map(({ name }) => name);
+    if (existsSync(started)) await progress.during("new hosts", () => resetHosts(names, image));
+    await writeFile(started, "");
+    const bundle = releaseOnHost(await labReleaseName());
+    const prepare = (host: HostConfig) =>
+        onHost(host, host.role === "load-balancer" ? balancerScript(config, host) : nodeScript(config, bundle));
+    await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
+    await initAndJoin(config, VARIANTS[installer], bundle, progress);
+    await progress.during("pod network and application", () => startWorkloads(config));
+    await recordApplied("cluster", installer);
+}
+
+async function initAndJoin(config: ClusterConfig, variant: Variant, bundle: string, progress: Progress): Promise<void> {
+    const [first, ...others] = hostsWithRole(config, "control-plane");
+    if (first === undefined) throw new LabError("the profile has no control plane");
+    const secrets = newSecrets();
+    const node = (host: HostConfig) => ({ ...host, name: nodeName(host) });
+    const kubeadm = (host: HostConfig, command: string, settings: string) =>
+        onHost(
+            host,
+            `${putFile("/root/kubeadm.yaml", settings, "0600")}\nkubeadm ${command} --config /root/kubeadm.yaml`,
+        );
+    const caHash = await progress.during("kubeadm init", async () => {
+        const settings = renderInit(config, node(first), secrets, await variant.beforeInit(config, bundle));
+        return caHashFrom(await kubeadm(first, "init --upload-certs", settings));
+    });
+    await writeFile(kubeconfigPath(), await onHost(first, "cat /etc/kubernetes/admin.conf"), { mode: 0o600 });
+    const join = (host: HostConfig) => kubeadm(host, "join", renderJoin(config, node(host), secrets, caHash));
+    await progress.during("kubeadm join", async () => {
+        await Promise.all(hostsWithRole(config, "worker").map(join));
+        // etcd accepts one new member at a time.
+        for (const host of others) await join(host);
+    });
+    await untilSucceeds("the installer's own objects", DEADLINE_MS, async () => variant.afterInit?.());
+}
+
+async function startWorkloads(config: ClusterConfig): Promise<void> {
+    const retried = (words: readonly string[], input = "") =>
+        untilSucceeds(`kubectl ${words.join(" ")}`, DEADLINE_MS, () => kubectl(words, { input }));
+    const rollout = (verb: string, object: string, namespace = "kube-system") =>
+        retried(["--namespace", namespace, "rollout", verb, object, ...(verb === "status" ? ["--timeout=60s"] : [])]);
+    await retried(["apply", "--filename", "-"], podNetwork(config));
+    await rollout("status", "daemonset/flannel");
+    await Promise.all(
+        nodeHosts(config).map(async (host) => {
+            const subnet = await retried(["get", "node", nodeName(host), "--output", "jsonpath={.spec.podCIDR}"]);
+            await onHost(host, cniScript(subnet));
+        }),
+    );
+    await retried(["wait", "--for=condition=Ready", "nodes", "--all", "--timeout=60s"]);
+    // Both pods were placed on the first node that was Ready.
+    await rollout("restart", "deployment/coredns");
+    await retried(["apply", "--filename", "-"], webManifest());
+    await rollout("status", "deployment/coredns");
+    await rollout("status", "deployment/web", "default");
+}

@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { labClusterConfig } from "../../../../lab/cluster/stackConfig";
+import { balancerScript } from "../../../../lab/kubeadm/balancers";
+import { certificatesScript } from "../../../../lab/kubeadm/etcdUnits";
+import { cniScript, nodeScript } from "../../../../lab/kubeadm/nodes";
+import { profiles } from "../../../../lab/profiles";
+import { statePath } from "../../../../lab/settings";
+import { labHosts } from "../../../../lab/topology";
+import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConfig";
+import { HOST_KEY } from "../../model/sampleConfig";
+import { temporaryLab } from "../support";
+
+describe("lab: a cluster that quorate has not created", () => {
+    temporaryLab();
+    const hosts = labHosts.map((host) => ({ ...host, hostKey: HOST_KEY }));
+    const config = parseClusterConfig(labClusterConfig(hosts, "b".repeat(64), true, profiles.kubeadm));
+    const balancers = hostsWithRole(config, "load-balancer").map((host) => balancerScript(config, host));
+
+    it("is set up by valid scripts that install nothing of quorate's", () => {
+        for (const input of [...balancers, nodeScript(config, "/opt/bundle"), cniScript("10.244.1.0/24")]) {
+            const { status, stderr } = spawnSync("bash", ["-n"], { input, encoding: "utf8" });
+            assert.deepEqual({ status, stderr }, { status: 0, stderr: "" });
+            assert.doesNotMatch(input, /quorate|etcdctl|stats socket|nopreempt/);
+        }
+        assert.deepEqual(
+            balancers.map((script) => /state (\w+)/.exec(script)?.[1]),
+            ["MASTER", "BACKUP"],
+        );
+    });
+
+    it("gives Kubespray's members certificates for their addresses", () => {
+        const directory = statePath("ssl");
+        const script = certificatesScript(hostsWithRole(config, "control-plane").slice(1, 2));
+        execFileSync("bash", ["-ec", script.replaceAll("/etc/ssl/etcd/ssl", directory)], { stdio: "pipe" });
+        const read = (name: string) => new X509Certificate(readFileSync(`${directory}/${name}.pem`));
+        const member = read("member-cp2.lab.test");
+        assert.deepEqual([member.verify(read("ca").publicKey), member.ca], [true, false]);
+        assert.equal(member.checkIP("10.89.0.22"), "10.89.0.22");
+    });
+});
