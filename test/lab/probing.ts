@@ -41,13 +41,13 @@ export const APPLICATION: readonly string[] = [
 export const API: readonly string[] = ["--api-rate", "20"];
 
 /** What the prober beside the newest run counted. */
-export function countedInRun(lab: ClusterLab): Counted {
+export function countedInRun(lab: Pick<ClusterLab, "runs">): Counted {
     const text = readFileSync(path.join(newestRun(lab), "availability/report.json"), "utf8");
     return counted(probeReportSchema.parse(JSON.parse(text)));
 }
 
 /** The same in words. */
-export function countedText(lab: ClusterLab): string {
+export function countedText(lab: Pick<ClusterLab, "runs">): string {
     const { sent, failed, seconds, stalled } = countedInRun(lab);
     return `${failed} of ${sent} requests failed in ${Math.round(seconds)} s; the prober stalled for ${Math.round(stalled)} ms at most`;
 }

@@ -4,17 +4,17 @@ import { parseJournal, type JournalEntry } from "../../../maintenance/engine/jou
 import type { ClusterLab } from "../clusterLab";
 
 /** Ids of all runs on this machine, the newest last. */
-export function runs(lab: ClusterLab): string[] {
+export function runs(lab: Pick<ClusterLab, "runs">): string[] {
     return existsSync(lab.runs) ? readdirSync(lab.runs).sort() : [];
 }
 
 /** Folder of the run that was begun last. */
-export function newestRun(lab: ClusterLab): string {
+export function newestRun(lab: Pick<ClusterLab, "runs">): string {
     return path.join(lab.runs, runs(lab).at(-1) ?? "");
 }
 
 /** What that run has written so far. */
-export function journal(lab: ClusterLab): JournalEntry[] {
+export function journal(lab: Pick<ClusterLab, "runs">): JournalEntry[] {
     const file = path.join(newestRun(lab), "journal.ndjson");
     return existsSync(file) ? parseJournal(readFileSync(file, "utf8")) : [];
 }

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { putFile } from "../../../lab/kubeadm/hostShell";
+import { profiles } from "../../../lab/profiles";
+import { untilSucceeds } from "../../../lab/wait";
+import { edited, printedGaps } from "../../fakes/printedGaps";
+import type { ClusterLab } from "../clusterLab";
+import type { Operator } from "./operator";
+
+export const HOSTS = [...profiles.kubeadm.hosts];
+export const CONTROL_PLANES = HOSTS.filter((host) => host.startsWith("cp"));
+export const NODES = HOSTS.filter((host) => !host.startsWith("lb"));
+
+/** The output of a command, by host. */
+export async function onEach(
+    lab: ClusterLab,
+    hosts: readonly string[],
+    command: string,
+): Promise<Record<string, string>> {
+    return Object.fromEntries(
+        await Promise.all(hosts.map(async (host) => [host, await lab.on(host, command)] as const)),
+    );
+}
+
+/** Every entry of every host's /etc, with its mode, owner and content. */
+export async function etcOfHosts(lab: ClusterLab): Promise<string[]> {
+    const list = "{ find /etc -printf '%p %y %m %u %l\\n'; find /etc -type f -exec sha256sum {} +; } | sort";
+    const lists = Object.entries(await onEach(lab, HOSTS, list));
+    return lists.flatMap(([host, text]) => text.split("\n").map((line) => `${host} ${line}`));
+}
+
+export async function assertEtcUnchanged(lab: ClusterLab, before: readonly string[]): Promise<void> {
+    const [then, now] = [new Set(before), new Set(await etcOfHosts(lab))];
+    const differences = {
+        gone: [...then].filter((line) => !now.has(line)),
+        added: [...now].filter((line) => !then.has(line)),
+    };
+    assert.deepEqual(differences, { gone: [], added: [] });
+}
+
+/** Adds the lines and installs the packages that discovery prints, one host at a time, until it prints no more. */
+export async function closeGaps(operator: Operator): Promise<void> {
+    const { lab } = operator;
+    const gaps = printedGaps(await operator.discover());
+    if (gaps.length === 0) return;
+    for (const host of HOSTS) {
+        const own = gaps.filter(({ hosts }) => hosts.some((name) => name.split(".")[0] === host));
+        for (const { install } of own) if (install !== undefined) await lab.install(host, install);
+        const edits = own.flatMap((gap) => gap.edits);
+        for (const file of new Set(edits.map((edit) => edit.file))) {
+            const content = edits
+                .filter((edit) => edit.file === file)
+                .reduce(edited, await lab.on(host, `cat ${file}`));
+            // kubelet ignores a manifest whose name starts with a dot.
+            const staged = file.replace(/[^/]+$/, ".new");
+            await lab.on(
+                host,
+                `set -e\n${putFile(staged, content)}\nchmod --reference=${file} ${staged}; mv ${staged} ${file}`,
+            );
+            await activate(lab, host, file);
+            await operator.awaitHealthy();
+        }
+    }
+    assert.deepEqual(printedGaps(await operator.discover()), []);
+}
+
+async function activate(lab: ClusterLab, host: string, file: string): Promise<void> {
+    const unit = /^\/etc\/(haproxy|keepalived)\//.exec(file)?.[1];
+    if (unit !== undefined) return void (await lab.on(host, `systemctl reload ${unit}`));
+    const isRestarted = "pgrep -f '^kube-apiserver.*--shutdown-delay' && curl -fsk https://127.0.0.1:6443/readyz";
+    await untilSucceeds(`the API server of ${host} to restart`, 300_000, () => lab.on(host, isRestarted));
+}

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import type { ChildProcess } from "node:child_process";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { parse } from "yaml";
+import type { Finished } from "../../../lab/process";
+import { type InstalledPackage, installPackage } from "../../contract/support/installedPackage";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
+
+const FILE = "cluster.yaml";
+
+/** Someone who has only the installed package, a kubeconfig and an SSH configuration. */
+export class Operator {
+    private readonly installed: InstalledPackage = installPackage();
+    /** OpenSSH ignores HOME, so its configuration is named by a variable. */
+    environment: Readonly<Record<string, string>>;
+
+    constructor(readonly lab: ClusterLab) {
+        const home = this.file("home");
+        mkdirSync(path.join(home, ".kube"), { recursive: true });
+        copyFileSync(lab.kubeconfig, path.join(home, ".kube/config"));
+        this.environment = {
+            HOME: home,
+            PATH: `${path.dirname(process.execPath)}:/usr/bin:/bin`,
+            QUORATE_SSH_CONFIG: path.join(lab.state, "keys/ssh_config"),
+            XDG_STATE_HOME: path.join(lab.state, "runs"),
+            npm_config_offline: "true",
+        };
+    }
+
+    remove(): void {
+        this.installed.remove();
+    }
+
+    /** The path of a file in the operator's directory. */
+    file(name: string): string {
+        return path.join(this.installed.folder, name);
+    }
+
+    get clusterFile(): string {
+        return readFileSync(this.file(FILE), "utf8");
+    }
+
+    set clusterFile(text: string) {
+        writeFileSync(this.file(FILE), text);
+    }
+
+    /** Where the cluster's runs are. */
+    get runs(): string {
+        const { name } = parse(this.clusterFile) as { name: string };
+        return path.join(this.lab.state, "runs/quorate", name, "runs");
+    }
+
+    shell(commands: string): Promise<Finished> {
+        return this.lab.inNamespace(this.words("bash", "-ec", commands));
+    }
+
+    /** Writes the cluster file, and returns what discovery has reported. */
+    async discover(): Promise<string> {
+        const words = this.words("node_modules/.bin/quorate", "discover", "--balancer", "lb1", "--balancer", "lb2");
+        const { status, stdout, stderr } = await this.lab.inNamespace(words);
+        assert.equal(status, 0, stderr);
+        this.clusterFile = stdout;
+        return stderr;
+    }
+
+    quorate(...words: readonly string[]): Promise<Finished> {
+        return this.lab.inNamespace(this.quorateWords(words));
+    }
+
+    /** The same, for a command that must succeed. */
+    async succeeds(...words: readonly string[]): Promise<Finished> {
+        const result = await this.quorate(...words);
+        assert.equal(result.status, 0, result.stderr + result.stdout);
+        return result;
+    }
+
+    startQuorate(...words: readonly string[]): ChildProcess {
+        return this.lab.startProgram(...this.quorateWords(words));
+    }
+
+    async awaitHealthy(): Promise<void> {
+        await untilPrinted("a healthy cluster", 300_000, () => this.quorate("status"), /./);
+    }
+
+    private quorateWords(words: readonly string[]): string[] {
+        return this.words("node_modules/.bin/quorate", ...words, "--cluster", FILE);
+    }
+
+    private words(...command: readonly string[]): string[] {
+        const variables = Object.entries(this.environment).map(([name, value]) => `${name}=${value}`);
+        return ["env", "-i", "-C", this.installed.folder, ...variables, ...command];
+    }
+}

@@ -1,0 +1,276 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { parse, stringify } from "yaml";
+import { finish } from "../../../lab/process";
+import { ensurePrograms } from "../../../lab/programs";
+import { Progress } from "../../../lab/progress";
+import { findHost } from "../../../lab/topology";
+import { until } from "../../../lab/wait";
+import { ageKeys } from "../../contract/steps/snapshotHost";
+import { printedGaps } from "../../fakes/printedGaps";
+import { root } from "../../unit/docs/manualText";
+import { kubectlOk } from "../cluster/pods";
+import { journal, newestRun, runs } from "../cluster/runFolders";
+import { bootIds, lockHolder } from "../cluster/traces";
+import { type ClusterLab, suiteCluster } from "../clusterLab";
+import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
+import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
+import { Operator } from "../existing/operator";
+import { countedInRun, countedText, RATE, ROUTE, underLoad } from "../probing";
+
+const GUIDE = path.join(root, "docs/guide/existing-cluster.md");
+const LOAD = underLoad(RATE.light);
+
+let operator: Operator;
+
+for (const profile of ["kubeadm", "kubespray"] as const) {
+    describe(`a cluster of ${profile}`, function () {
+        this.timeout(60 * 60_000);
+        const lab = suiteCluster("--profile", profile);
+        let environment: Operator["environment"] | undefined;
+
+        before(function () {
+            const chosen = path.join(lab.state, "profile");
+            if (!existsSync(chosen) || readFileSync(chosen, "utf8") !== profile) return this.skip();
+            operator = new Operator(lab);
+            environment = operator.environment;
+        });
+        beforeEach(async () => {
+            operator.environment = environment!;
+            await operator.discover();
+            await operator.awaitHealthy();
+        });
+        after(() => environment && operator.remove());
+
+        discovery(lab, profile);
+        availability(lab, profile === "kubeadm" ? 3 : 1);
+        packages(lab);
+        if (profile !== "kubeadm") return;
+        data(lab);
+        ssh(lab);
+    });
+}
+
+function discovery(lab: ClusterLab, installer: string): void {
+    it("discovery: the guide's commands work without Pulumi and without an edit, and change nothing", async () => {
+        assert.notEqual((await operator.shell("command -v pulumi")).status, 0);
+        const [, commands] = /```sh\n(npx quorate discover[^`]*--dry-run\n)```/.exec(readFileSync(GUIDE, "utf8")) ?? [];
+        assert.ok(commands, `no such commands in ${GUIDE}`);
+        const [etc, boots] = [await etcOfHosts(lab), await bootIds(lab, HOSTS)];
+        const { status, stdout, stderr } = await operator.shell(commands);
+        assert.equal(status, 0, stderr + stdout);
+        assert.doesNotMatch(stdout + stderr, /pulumi/i);
+        const file = parse(operator.clusterFile) as { installer: string; hosts: { name: string }[] };
+        assert.equal(file.installer, installer);
+        const names = HOSTS.map((host) => (NODES.includes(host) ? `${host}.lab.test` : host));
+        assert.deepEqual(file.hosts.map(({ name }) => name).sort(), names.sort());
+        assert.deepEqual(await bootIds(lab, HOSTS), boots);
+        await assertEtcUnchanged(lab, etc);
+    });
+}
+
+function availability(lab: ClusterLab, rounds: number): void {
+    it("availability: without the printed lines, the plan says what will fail, and a reboot finishes", async function () {
+        const ids = printedGaps(await operator.discover()).map(({ id }) => id);
+        // An earlier run on this lab has added them.
+        if (lab.isExisting && ids.length === 0) return this.skip();
+        for (const id of ["admin-socket", "nopreempt", "shutdown-delay"]) assert.ok(ids.includes(id), ids.join());
+        const { stdout, stderr } = await operator.succeeds("reboot", "--dry-run");
+        for (const warning of [/no usable admin socket/, /take the VIP back/, /stops before its clients have left/])
+            assert.match((stdout + stderr).replace(/\s+/g, " "), warning);
+        await rebootsAll(lab, () => operator.succeeds("reboot", ...ROUTE, ...LOAD, "--budget-failed", "100000"));
+        console.log(`      ${countedText(operator)}`);
+    });
+
+    for (let round = 1; round <= rounds; round++) {
+        it(`availability: with the printed lines, a reboot of all hosts fails no request (${round} of ${rounds})`, async () => {
+            await closeGaps(operator);
+            await rebootsAll(lab, () => withoutFailedRequest("reboot", ...ROUTE));
+        });
+    }
+}
+
+function packages(lab: ClusterLab): void {
+    it("packages: an upgrade patches every host, and leaves kubelet and held packages alone", async () => {
+        await closeGaps(operator);
+        const updates = readFileSync(path.join(root, "test/lab/cluster/updates.sh"), "utf8");
+        await onEach(lab, HOSTS, `rm -rf /srv/updates; apt-mark unhold kept\n${updates}`);
+        const versions = "dpkg-query --show kubelet kubeadm kubectl";
+        const before = await onEach(lab, NODES, versions);
+        await withoutFailedRequest("upgrade", "--packages", "all", ...ROUTE);
+        assert.deepEqual(await onEach(lab, NODES, versions), before);
+        for (const host of HOSTS)
+            assert.equal(
+                await lab.on(host, "dpkg-query --show kept patched; apt-mark showhold"),
+                "kept\t1\npatched\t2\nkept",
+                host,
+            );
+        for (const host of NODES)
+            assert.match(await lab.on(host, "apt-get --simulate upgrade"), /^Inst kubelet /m, host);
+    });
+
+    it("packages: /etc is unchanged after a reboot that is killed in the middle of each kind of host", async () => {
+        await closeGaps(operator);
+        const etc = await etcOfHosts(lab);
+        const hosts = ["lb1", "lb2", "cp2.lab.test", "w1.lab.test"];
+        const before = await bootIds(lab, HOSTS);
+        const earlier = runs(operator).length;
+        const rebooting = () =>
+            runs(operator).length === earlier
+                ? 0
+                : new Set(
+                      journal(operator).flatMap((entry) =>
+                          entry.kind === "note" && entry.key === "boot-id" ? [entry.host] : [],
+                      ),
+                  ).size;
+        for (const [index] of hosts.entries()) {
+            const words = index === 0 ? ["reboot", "--host", hosts.join(), ...ROUTE] : ["resume"];
+            await killWhen(() => rebooting() > index, words);
+        }
+        await operator.succeeds("resume", "--no-probe");
+        const after = await bootIds(lab, HOSTS);
+        assert.deepEqual(
+            HOSTS.filter((host) => after.get(host) !== before.get(host)),
+            ["lb1", "lb2", "cp2", "w1"],
+        );
+        await assertEtcUnchanged(lab, etc);
+        await nothingLeft(lab);
+    });
+}
+
+function data(lab: ClusterLab): void {
+    it("data: certificates are renewed without a failed request", async () => {
+        await closeGaps(operator);
+        const served = `curl -sk -o /dev/null -w '%{certs}' https://127.0.0.1:6443/readyz | grep -i '^Serial Number'`;
+        const stored = (name: string) => `openssl x509 -noout -serial -in /etc/kubernetes/pki/${name}.crt`;
+        const serials = async () => {
+            const commands = [
+                served,
+                ...["apiserver", "apiserver-etcd-client", "etcd/server", "etcd/peer"].map(stored),
+            ];
+            return Object.values(await onEach(lab, CONTROL_PLANES, commands.join(" && "))).flatMap((text) =>
+                text.split("\n"),
+            );
+        };
+        const before = await serials();
+        await withoutFailedRequest("certs", "renew");
+        assert.deepEqual(
+            (await serials()).filter((serial) => before.includes(serial)),
+            [],
+        );
+        await nothingLeft(lab);
+    });
+
+    it("data: a snapshot is restored, and its encrypted Secrets are readable", async () => {
+        await ensurePrograms(["age"], new Progress());
+        for (const host of CONTROL_PLANES) await lab.install(host, "age", "zstd");
+        const { identity, recipient } = ageKeys();
+        writeFileSync(operator.file("snapshots.key"), identity, { mode: 0o600 });
+        operator.clusterFile += stringify({ snapshots: { recipients: [recipient] } });
+        const name = `test-${Date.now()}`;
+        await kubectlOk(lab, "create", "secret", "generic", name, "--from-literal=key=readable");
+        await lab.on("cp1", "grep -rqa k8s:enc:aescbc /var/lib/etcd/member");
+        const snapshot = (await operator.succeeds("snapshot", "create")).stdout.trim();
+        await kubectlOk(lab, "delete", "secret", name);
+        await kubectlOk(lab, "create", "configmap", name);
+        await operator.succeeds("restore", snapshot, "--key", "snapshots.key");
+        await operator.awaitHealthy();
+        const value = await kubectlOk(lab, "get", "secret", name, "--output=jsonpath={.data.key}");
+        assert.equal(Buffer.from(value, "base64").toString(), "readable");
+        assert.equal((await kubectlOk(lab, "get", "configmap", name, "--ignore-not-found")).trim(), "");
+    });
+}
+
+function ssh(lab: ClusterLab): void {
+    for (const [alias, other] of [
+        ["w1.lab.test", "w2"],
+        ["cp1.lab.test", "cp2"],
+        ["lb1", "lb2"],
+    ] as const) {
+        it(`SSH: an alias ${alias} that points at ${other} is refused before anything changes`, async () => {
+            const right = readFileSync(operator.environment["QUORATE_SSH_CONFIG"]!, "utf8");
+            const wrong = operator.file("wrong_config");
+            writeFileSync(wrong, `Host ${alias}\n    HostName ${findHost(other).address}\n${right}`);
+            const state = async () => [await bootIds(lab, HOSTS), await kubectlOk(lab, "get", "pods", "--output=name")];
+            const before = await state();
+            const { status, stdout, stderr } = await operator.quorate(
+                "reboot",
+                "--host",
+                alias,
+                "--no-probe",
+                "--ssh-config",
+                wrong,
+            );
+            assert.equal(status, 4, stderr + stdout);
+            assert.match(stdout + stderr, /SSH (reache[sd]|destination)/);
+            assert.deepEqual(await state(), before);
+            await nothingLeft(lab);
+        });
+    }
+
+    it("SSH: a certificate works through a jump host, with a sudo password that no log gets", async () => {
+        operator.environment = { ...operator.environment, ...(await certifiedLogin(operator)) };
+        await operator.discover();
+        writeFileSync(operator.file("wrong"), "wrong\n");
+        const refused = await operator.quorate("reboot", "--no-probe", "--sudo-password-file", "wrong");
+        assert.equal(refused.status, 4, refused.stderr);
+        assert.match(refused.stderr, /rejected the password/);
+        const before = await bootIds(lab, ["w2"]);
+        const { stdout, stderr } = await operator.succeeds("reboot", "--host", "w2.lab.test", ...ROUTE, ...LOAD);
+        assert.notDeepEqual(await bootIds(lab, ["w2"]), before);
+        const logs = await onEach(
+            lab,
+            HOSTS,
+            "journalctl --identifier sudo --identifier sshd --identifier sshd-session",
+        );
+        assert.match(logs["w2"]!, /Accepted publickey for maintainer from 10\.89\.0\.5 .*-CERT/);
+        assert.ok(![stdout, stderr, ...Object.values(logs)].join().includes(SUDO_PASSWORD));
+        assert.equal((await finish("grep", ["-rF", SUDO_PASSWORD, newestRun(operator)])).status, 1);
+    });
+}
+
+async function withoutFailedRequest(...words: readonly string[]): Promise<void> {
+    await operator.succeeds(...words, ...LOAD);
+    console.log(`      ${countedText(operator)}`);
+    assert.equal(countedInRun(operator).failed, 0);
+}
+
+/** The work reboots every host, and changes nothing in /etc. */
+async function rebootsAll(lab: ClusterLab, work: () => Promise<unknown>): Promise<void> {
+    const [etc, before] = [await etcOfHosts(lab), await bootIds(lab, HOSTS)];
+    await work();
+    const after = await bootIds(lab, HOSTS);
+    for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
+    await assertEtcUnchanged(lab, etc);
+    await nothingLeft(lab);
+}
+
+async function nothingLeft(lab: ClusterLab): Promise<void> {
+    await operator.awaitHealthy();
+    assert.doesNotMatch(await kubectlOk(lab, "get", "nodes"), /SchedulingDisabled/);
+    assert.equal(await lockHolder(lab), "");
+    await onEach(lab, HOSTS, "test ! -e /var/lib/quorate/owner");
+}
+
+/** Runs quorate, and kills it once the condition holds. */
+async function killWhen(holds: () => boolean, words: readonly string[]): Promise<void> {
+    const child = operator.startQuorate(...words, "--no-probe");
+    const closed = once(child, "close");
+    let said = "";
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => (said += String(data)));
+    try {
+        await until({
+            what: `quorate ${words[0]} to reach the next reboot`,
+            deadlineMs: 15 * 60_000,
+            observe: () => holds() || child.exitCode !== null,
+            satisfied: Boolean,
+            describe: () => said,
+        });
+        assert.equal(child.exitCode, null, said);
+    } finally {
+        child.kill("SIGKILL");
+        await closed;
+    }
+}
