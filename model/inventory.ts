@@ -12,7 +12,9 @@ import {
     parses,
     storedAddress,
     storedDomain,
+    storedEtcdUrl,
     storedHostKey,
+    storedLabel,
     storedMachine,
     storedName,
     storedPort,
@@ -37,10 +39,6 @@ const role = z.enum(ROLES);
 const version = storedText("a version", (text) => parses(() => Version.parse(text)));
 const cidr = storedText("an IPv4 network", (text) => parses(() => Cidr.parse(text)));
 const socketPath = storedText("the path of a socket", (text) => /^(\/[\w.-]+)+$/.test(text));
-const memberUrl = storedText("a URL of etcd", (text) => {
-    const [, address = "", port] = /^https:\/\/([\d.]+):(\d{1,5})$/.exec(text) ?? [];
-    return storedAddress.safeParse(address).success && storedPort.safeParse(Number(port)).success;
-});
 
 const host = z.object({
     name: storedName,
@@ -98,11 +96,11 @@ const loadBalancer = z.discriminatedUnion("kind", [
     }),
 ]);
 
-const member = z.object({ name: storedName, host: storedName, clientUrl: memberUrl, peerUrl: memberUrl });
+const member = z.object({ name: storedName, host: storedName, clientUrl: storedEtcdUrl, peerUrl: storedEtcdUrl });
 
 const schema = z.object({
     schemaVersion: z.literal(INVENTORY_SCHEMA_VERSION).default(INVENTORY_SCHEMA_VERSION),
-    clusterName: storedName,
+    clusterName: storedLabel,
     /** The tool that created the cluster and owns its hosts' configuration; missing if that is quorate. */
     installer: z.enum(["kubeadm", "kubespray"]).optional(),
     /** As declared: hosts run other ones until `quorate upgrade` has activated them. */

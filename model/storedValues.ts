@@ -24,7 +24,10 @@ export function parses(parse: () => unknown): boolean {
     }
 }
 
-export const storedName = matching("a name", /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
+/** The name of a cluster, which is part of file names and patterns. */
+export const storedLabel = matching("a name", /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
+/** Includes the names that others have chosen, such as the node `cp1.example.org` and the backend `kube_api`. */
+export const storedName = matching("a name", /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/);
 export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);

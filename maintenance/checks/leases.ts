@@ -1,4 +1,4 @@
-import { inventoryHosts } from "../../model/inventory";
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import type { LeaseFacts } from "../cluster/leaders";
@@ -16,10 +16,18 @@ export const leases: Check<Observation> = {
         (valueOf(observation.facts.kubernetes)?.leases ?? []).flatMap((lease) => judge(observation, lease)),
 };
 
-/** The host part of a holder's identity `<host>_<uuid>`. */
-export function holderHost({ holder }: LeaseFacts): string {
+/**
+ * The host part of a holder's identity `<hostname>_<uuid>`.
+ * @param inventory to return the name of the control plane instead, which may differ from its hostname in case and domain
+ */
+export function holderHost({ holder }: LeaseFacts, inventory?: ClusterInventory): string {
     const underscore = holder.lastIndexOf("_");
-    return underscore < 0 ? holder : holder.slice(0, underscore);
+    const hostname = underscore < 0 ? holder : holder.slice(0, underscore);
+    const lower = hostname.toLowerCase();
+    const isSame = ({ name }: { readonly name: string }) =>
+        `${name}.`.startsWith(`${lower}.`) || lower.startsWith(`${name}.`);
+    const [only, other] = inventory === undefined ? [] : inventoryHosts(inventory, "control-plane").filter(isSame);
+    return only !== undefined && other === undefined ? only.name : hostname;
 }
 
 /** Seconds since the last renewal, never negative; undefined before the first one. */
@@ -40,8 +48,10 @@ function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] 
     if (lease.holder === "" || age === undefined) {
         return fault("its lease has no holder", `read the logs of the ${lease.name} static pods on the control planes`);
     }
-    const host = holderHost(lease);
-    if (!inventoryHosts(inventory, "control-plane").some(({ name }) => name === host)) {
+    const host = holderHost(lease, inventory);
+    // Other installers allow node names that are unrelated to the hostname.
+    const isKnown = inventoryHosts(inventory, "control-plane").some(({ name }) => name === host);
+    if (!isKnown && inventory.installer === undefined) {
         return fault(
             `its lease is held by ${lease.holder}`,
             "find out what else runs it; only declared control planes should",

@@ -120,8 +120,12 @@ async function apiServerFacts(
     timeout: Duration,
 ): Promise<ApiServerFacts> {
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    const { address: identity, name: endpointName, port } = inventory.endpoint;
-    const through = (address: string) => ask(() => apiServers.readiness({ address, port, identity: address }), timeout);
+    const { address: endpointAddress, name, port } = inventory.endpoint;
+    // Another installer's certificate may have only the endpoint's name, which may resolve only on the nodes.
+    const isOwn = inventory.installer === undefined;
+    const [identity, endpointName] = isOwn ? [endpointAddress, name] : [name ?? endpointAddress, undefined];
+    const through = (address: string, identity: string) =>
+        ask(() => apiServers.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([
         askEach(controlPlanes, timeout, ({ name, address }) =>
             apiServers.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
@@ -129,8 +133,8 @@ async function apiServerFacts(
         askEach(directBalancers(inventory), timeout, ({ name, address }) =>
             apiServers.readiness({ address, port: apiFrontendPort(inventory, name), identity }),
         ),
-        through(identity),
-        endpointName === undefined ? undefined : through(endpointName),
+        through(endpointAddress, identity),
+        endpointName === undefined ? undefined : through(endpointName, endpointName),
         askEach(controlPlanes, timeout, (host) => kubernetes.version(directServer(inventory, host))),
     ]);
     return { direct, throughBalancer, endpoint, ...(byName && { byName }), versions };

@@ -34,7 +34,7 @@ export function statusReport(observation: Observation): StatusReport {
         virtualAddress: { address: inventory.endpoint.address, owners: ownersOf(facts, inventory.endpoint.address) },
         leases: (kubernetes?.leases ?? []).map((lease) => ({
             name: lease.name,
-            holder: holderHost(lease),
+            holder: holderHost(lease, inventory),
             ageSeconds: leaseAge(lease, facts.observedAt) ?? null,
             durationSeconds: lease.durationSeconds,
         })),

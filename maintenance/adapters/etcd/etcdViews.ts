@@ -76,7 +76,8 @@ export class EtcdViews {
 /** Host in the inventory at whose address a member is; empty for a member that is on none of them. */
 export function hostOfMember(inventory: ClusterInventory, { peerUrls }: EtcdMember): string {
     const at = (address: string) => peerUrls.some((url) => new URL(url).hostname === address);
-    return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
+    const declared = inventory.etcd.members.find(({ peerUrl }) => peerUrls.includes(peerUrl))?.host;
+    return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? declared ?? "";
 }
 
 /** @param answers a text says why there are none */
