@@ -15,6 +15,7 @@ const ANNOTATION = "quorate.dev/format-version";
 /** Everything that one quorate stores and another one reads. docs/development/stored-formats.md has the rules for changing one. */
 export const STORED_FORMATS = {
     inventory: { field: "schemaVersion", version: 1, next: "use the quorate that belongs to the stack" },
+    clusterFile: { field: "formatVersion", version: 1 },
     leaveRequest: { field: "formatVersion", version: 1 },
     journal: { field: "formatVersion", version: 1 },
     lease: {

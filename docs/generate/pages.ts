@@ -7,12 +7,13 @@ import { drillRows, failoverTable } from "./drills";
 import { exportsPage } from "./exports";
 import { policiesPage } from "./policies";
 import { phasesPage } from "./phases";
-import { stackSchema } from "./stackSchema";
+import { clusterFileJsonSchema, stackSchema } from "./stackSchema";
 
 /** Where generated pages stand, and nothing else. */
 export const REFERENCE = "docs/reference";
 
 const PAGES: Readonly<Record<string, () => string>> = {
+    "cluster.schema.json": () => JSON.stringify(clusterFileJsonSchema()),
     "command-line.md": commandLinePage,
     "components.md": componentsPage,
     "configuration.md": configurationPage,

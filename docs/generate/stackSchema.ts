@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { EXTENSIBLE } from "../../model/cluster/extraSettings";
 import { clusterSchema } from "../../model/clusterConfig";
+import { clusterFileSchema } from "../../model/clusterFile";
 import type { Later } from "../../model/later";
 import { workloadsSchema } from "../../model/workloadsConfig";
 
@@ -127,6 +128,11 @@ export function stackSchema(): object {
             },
         },
     };
+}
+
+/** The JSON schema of the file that `quorate discover` prints. */
+export function clusterFileJsonSchema(): object {
+    return { title: "quorate cluster file", ...jsonSchema(clusterFileSchema, inWords) };
 }
 
 function afterColon(key: string): string {

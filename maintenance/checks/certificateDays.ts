@@ -1,7 +1,9 @@
-import { KUBECONFIG, LAST_DAYS, renewerOf, WARN_DAYS, type Renewer } from "../cluster/certificates";
+import { KUBECONFIG, LAST_DAYS, renewerOf, USER_CERTIFICATE, WARN_DAYS, type Renewer } from "../cluster/certificates";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
 import { listed, problem, warning, type Check, type Finding } from "./check";
+
+const NEW_KUBECONFIG = "get a new kubeconfig, such as /etc/kubernetes/admin.conf of a renewed control plane";
 
 const NEXT: Readonly<Record<Renewer, string>> = {
     kubelet:
@@ -74,7 +76,7 @@ function soonEnding(observation: Observation, host: string): Finding[] {
                 subject: host,
                 found: expired ? `${path} expired on ${day}` : `${path} expires in ${daysLeft} days, on ${day}`,
                 expected: `at least ${WARN_DAYS} days`,
-                next: NEXT[renewerOf(path)],
+                next: path === USER_CERTIFICATE ? NEW_KUBECONFIG : NEXT[renewerOf(path)],
             });
         });
 }

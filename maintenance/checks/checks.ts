@@ -8,6 +8,7 @@ import { balancerServers, goingServers } from "./balancerServers";
 import { certificates, expiredCertificates } from "./certificateDays";
 import type { Check } from "./check";
 import { clusterDns } from "./clusterDns";
+import { clusterFile } from "./clusterFile";
 import { hostLocks, maintenanceLease } from "./clusterLock";
 import { cordons, excludedNodes } from "./cordons";
 import { daemonSets } from "./daemonSets";
@@ -76,6 +77,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     cordons,
     excludedNodes,
     undeclared,
+    clusterFile,
     versions,
     kubeletSettings,
     packageInstallation,

@@ -14,6 +14,8 @@ export const undeclared: Check<Observation> = {
 };
 
 function nodes({ inventory, facts }: Observation): Finding[] {
+    // The check cluster-file reports them.
+    if (inventory.installer !== undefined) return [];
     const declared = inventoryNodes(inventory).map(({ name }) => name);
     return (valueOf(facts.kubernetes)?.nodes ?? [])
         .filter(({ name }) => !declared.includes(name))

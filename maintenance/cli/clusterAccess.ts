@@ -1,9 +1,8 @@
-import { createHash } from "node:crypto";
 import { ConfigError } from "../../model/configError";
-import { certificatesIn } from "../adapters/host/certificateFiles";
+import { keyHashes } from "../adapters/kubernetes/keyHashes";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
-import { kubeconfigSource } from "./clusterSource";
+import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /**
@@ -15,7 +14,10 @@ export function accessTo(
     options: ClusterOptions,
     environment: NodeJS.ProcessEnv,
 ): ClusterAccess {
-    const source = kubeconfigSource(options, outputs, environment);
+    const source =
+        outputs.inventory.installer === undefined
+            ? kubeconfigSource(options, outputs, environment)
+            : userKubeconfig(options, environment, outputs.context);
     const access = readKubeconfig(source);
     const { caHash, clusterName } = outputs.inventory;
     if (caHash === "") return access;
@@ -26,12 +28,4 @@ export function accessTo(
             ? "is not a PEM certificate; it may be truncated, so save the kubeconfig again"
             : `is not the authority of ${clusterName}, so this kubeconfig is another cluster's; write that of ${clusterName} after --kubeconfig`;
     throw new ConfigError(source.subject, [{ path: "certificate-authority-data", message }]);
-}
-
-/** Of the public key of each certificate, as kubeadm writes them and the inventory has that of the cluster's. */
-function keyHashes(pem: string): readonly string[] {
-    return certificatesIn(pem).map(({ publicKey }) => {
-        const key = publicKey.export({ type: "spki", format: "der" });
-        return `sha256:${createHash("sha256").update(key).digest("hex")}`;
-    });
 }

@@ -18,11 +18,8 @@ export interface ClusterApi extends ApiCaller {
  * @throws ConfigError
  */
 export async function openClusterApi(options: ClusterOptions, { environment }: Io): Promise<ClusterApi> {
-    if (
-        (options.kubeconfig ?? options.context) !== undefined &&
-        options.outputs === undefined &&
-        options.stack === undefined
-    ) {
+    const described = options.cluster ?? options.outputs ?? options.stack;
+    if ((options.kubeconfig ?? options.context) !== undefined && described === undefined) {
         const access = readKubeconfig(kubeconfigSource(options, { kubeconfig: undefined }, environment));
         return open(access, [access.server], options);
     }

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { delimiter, dirname } from "node:path";
 import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
+import { combinedKubeconfig } from "../adapters/kubernetes/combinedKubeconfig";
 import type { KubeconfigSource } from "../adapters/kubernetes/kubeconfig";
 import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../adapters/kubernetes/kubeconfigFile";
 import type { SshIdentity } from "../adapters/ssh/sshDial";
@@ -11,8 +12,9 @@ import type { ClusterOptions } from "./options/commonOptions";
 
 /** Where the options say that the cluster's description is. @throws ConfigError when they say nothing */
 export function outputsSource(
-    options: Pick<ClusterOptions, "outputs" | "stack" | "cwd" | "kubeconfig">,
+    options: Pick<ClusterOptions, "cluster" | "outputs" | "stack" | "cwd" | "kubeconfig">,
 ): OutputsSource {
+    if (options.cluster !== undefined) return { kind: "cluster", path: options.cluster };
     if (options.outputs !== undefined) return { kind: "file", path: options.outputs };
     if (options.stack !== undefined) {
         return { kind: "stack", stack: options.stack, cwd: options.cwd, showSecrets: options.kubeconfig === undefined };
@@ -20,7 +22,8 @@ export function outputsSource(
     throw new ConfigError("command line", [
         {
             path: "--outputs or --stack",
-            message: "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME",
+            message:
+                "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME; for a kubeadm or Kubespray cluster, write --cluster FILE (from `quorate discover`)",
         },
     ]);
 }
@@ -61,6 +64,32 @@ export function kubeconfigSource(
             ? "the outputs hide theirs; write --kubeconfig FILE, or make the outputs with --show-secrets"
             : `the stack's is a secret, and pulumi says: ${outputs.whyHidden}; or write --kubeconfig FILE`;
     throw new ConfigError("command line", [{ path: "--kubeconfig", message: `no kubeconfig: ${message}` }]);
+}
+
+/**
+ * The kubeconfig as kubectl finds it: `--kubeconfig`, else the files of `$KUBECONFIG` merged, else `~/.kube/config`.
+ * @param preferred the context to use without `--context`, if the kubeconfig has it: another operator's may name it differently
+ * @throws ConfigError when there is none
+ */
+export function userKubeconfig(
+    { kubeconfig, context }: Pick<ClusterOptions, "kubeconfig" | "context">,
+    environment: NodeJS.ProcessEnv,
+    preferred?: string,
+): KubeconfigSource {
+    const paths = kubeconfigPaths(environment);
+    const sources =
+        kubeconfig === undefined
+            ? paths.filter((path) => existsSync(path)).map((path) => file(path, "kubeconfig"))
+            : [file(kubeconfig, "--kubeconfig")];
+    if (sources.length === 0) {
+        const message = `no kubeconfig at ${paths.join(", ")}; write --kubeconfig FILE, or set $KUBECONFIG`;
+        throw new ConfigError("command line", [{ path: "--kubeconfig", message }]);
+    }
+    const source = combinedKubeconfig(sources);
+    const data = parseKubeconfig(source);
+    const names = entriesOf(data, "contexts").map(({ name }) => name);
+    const chosen = [preferred, data["current-context"]].map((wanted) => names.find((name) => name === wanted));
+    return { ...source, context: context ?? chosen[0] ?? chosen[1] };
 }
 
 function withContext(

@@ -9,6 +9,7 @@ import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
 import { completionCommand } from "./commands/completionCommand";
 import { diffCommand, reconcileCommand } from "./commands/diffCommand";
+import { discoverCommand } from "./commands/discoverCommand";
 import { doctorCommand } from "./commands/doctorCommand";
 import { drillCommand } from "./commands/drillCommand";
 import { etcdCommand } from "./commands/etcdCommand";
@@ -26,6 +27,7 @@ import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
+import { installerLimits } from "./installerLimits";
 import { PACKAGE_FOLDER } from "./packageFolder";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
@@ -37,12 +39,13 @@ const ENVIRONMENT =
 export function program(io: Io): Command {
     const version = packageVersion();
     const quorate = new Command("quorate")
-        .description("Maintains highly available Kubernetes clusters that `pulumi up` has created.")
+        .description("Maintains highly available Kubernetes clusters that `pulumi up`, kubeadm or Kubespray has created.")
         .version(version)
         .enablePositionalOptions()
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
+        ["Use an existing cluster:", [discoverCommand(io)]],
         [
             "Inspect a cluster:",
             [statusCommand(io), doctorCommand(io), diffCommand(io), probeCommand(io), drillCommand(io)],
@@ -87,11 +90,17 @@ function withSubcommands(command: Command): Command[] {
 /** Runs one command line and returns its exit status; every error ends here. */
 export async function run(args: readonly string[], given: Io): Promise<number> {
     const { stdout, stderr, environment } = given;
-    const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
+    const limits = installerLimits();
+    const io = {
+        ...given,
+        stdout: safeOutput(stdout, environment, limits.rewordResult),
+        stderr: safeOutput(stderr, environment, limits.reword),
+    };
     let code: number = EXIT.ok;
     try {
         const quorate = program({ ...io, exit: (status) => (code = status) });
         checkArguments(quorate, args);
+        quorate.hook("preAction", (_, command) => limits.admit(command));
         await quorate.parseAsync(args, { from: "user" });
         return code;
     } catch (error) {

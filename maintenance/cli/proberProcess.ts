@@ -16,7 +16,7 @@ import type { RunOptions } from "./options/runOptions";
 export function startProber(folder: string, options: RunOptions, write: (text: string) => unknown): Promise<Prober> {
     const out = availabilityFolder(folder);
     // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
-    const piped = (["outputs", "kubeconfig", "probeBodyFile"] as const).flatMap((name) => {
+    const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile"] as const).flatMap((name) => {
         const bytes = streamedBytes(options[name] ?? "");
         return bytes === undefined ? [] : [{ name, bytes }];
     });
@@ -72,6 +72,7 @@ function availabilityFolder(folder: string): string {
 export function commandLine(folder: string, out: string, options: RunOptions): string[] {
     const main = join(__dirname, __filename.endsWith(".ts") ? "main.ts" : "main.js");
     const given: readonly (readonly [string, string | number | Duration | undefined])[] = [
+        ["--cluster", options.cluster],
         ["--outputs", options.outputs],
         ["--stack", options.stack],
         ["--cwd", options.stack === undefined ? undefined : options.cwd],

@@ -17,6 +17,7 @@ import { accessTo } from "./clusterAccess";
 import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { withHosts } from "./hostsOfCluster";
+import { compareClusterFile, REFUSES, requireMatch } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { withPoolHosts } from "./poolSelection";
 import { startProber } from "./proberProcess";
@@ -26,11 +27,15 @@ import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 
-/** Works on the cluster that the options name, and then closes its connections. Its API is opened at first use. @throws ConfigError */
+/**
+ * Works on the cluster that the options name, and then closes its connections. Its API is opened at first use.
+ * @throws ConfigError; RefusedError for a cluster file that does not match
+ */
 export async function withCluster<T>(
     options: ClusterOptions,
     io: Io,
     work: (cluster: MaintenanceCluster) => Promise<T>,
+    refuses: (typeof REFUSES)["all" | "none"] = REFUSES.all,
 ): Promise<T> {
     const outputs = await readStackOutputs(outputsSource(options));
     const { inventory } = outputs;
@@ -39,6 +44,7 @@ export async function withCluster<T>(
     const access = () => (opened ??= accessTo(outputs, options, io.environment));
     const remote = await openRemote(options, io, inventory);
     try {
+        requireMatch(await compareClusterFile(outputs, remote, options, io), refuses, io);
         return await work({
             inventory,
             recovery: openRecoveryPorts(remote, inventory, timeout),
@@ -47,7 +53,7 @@ export async function withCluster<T>(
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             nodeEvents: () => openNodeEvents(access(), inventory),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
-            ownCertificates: () => ownCertificates(access()),
+            ownCertificates: () => ownCertificates(access(), inventory.installer),
         });
     } finally {
         remote.close();

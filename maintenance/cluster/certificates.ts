@@ -84,6 +84,8 @@ export interface CertificateControl extends CertificateReadings, CertificateChan
 /** Under this name the operator's own kubeconfig stands among the hosts, with the certificate that it shows to the cluster. */
 export const KUBECONFIG = "(kubeconfig)";
 export const CLIENT_CERTIFICATE = "client certificate";
+/** The same in the kubeconfig of another installer's cluster, where no stack renews it. */
+export const USER_CERTIFICATE = "user certificate";
 
 /** Who sees to it that a certificate does not end. */
 export type Renewer = "kubelet" | "quorate certs renew" | "pulumi up" | "whoever made it" | "nobody";

@@ -13,6 +13,7 @@ import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
 import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
 import type { ControlPlaneServices, UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";
+import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
 
 /** By the host's name in the inventory. */
@@ -21,6 +22,8 @@ export type ByHost<T> = Readonly<Record<string, Answer<T>>>;
 /** What the hosts, members, servers and balancers answered at one moment. Plain data: checks and reports read only this. */
 export interface ClusterFacts {
     readonly observedAt: Date;
+    /** Only for a cluster file. */
+    readonly fileDifferences?: readonly FileDifference[];
     /** Units of every host; unanswered means no SSH. */
     readonly units: ByHost<UnitStates>;
     /** Of every host; empty unless it is a control plane. */

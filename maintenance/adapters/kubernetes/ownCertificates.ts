@@ -1,14 +1,17 @@
 import { X509Certificate } from "node:crypto";
-import { CLIENT_CERTIFICATE, type CertificateFacts } from "../../cluster/certificates";
+import type { Installer } from "../../../model/installers";
+import { CLIENT_CERTIFICATE, type CertificateFacts, USER_CERTIFICATE } from "../../cluster/certificates";
 import type { ClusterAccess } from "./kubeconfig";
 
 /** The certificate that a kubeconfig shows to the cluster; none where it has a token or the like. */
-export function ownCertificates({
-    clientCertificate,
-}: Pick<ClusterAccess, "clientCertificate">): readonly CertificateFacts[] {
+export function ownCertificates(
+    { clientCertificate }: Pick<ClusterAccess, "clientCertificate">,
+    installer?: Installer,
+): readonly CertificateFacts[] {
     if (clientCertificate === undefined) return [];
     const { validTo, serialNumber: serial } = new X509Certificate(clientCertificate);
-    return [{ path: CLIENT_CERTIFICATE, notAfter: new Date(Date.parse(validTo)), serial }];
+    const path = installer === undefined ? CLIENT_CERTIFICATE : USER_CERTIFICATE;
+    return [{ path, notAfter: new Date(Date.parse(validTo)), serial }];
 }
 
 /** What to do about a kubeconfig whose certificate has ended, which the API refuses with a mere "Unauthorized"; empty for any other. */

@@ -14,11 +14,14 @@ export interface StackOutputs {
     readonly kubeconfig: string | undefined;
     /** Why Pulumi did not show its secrets although it was asked to, with what to do. */
     readonly whyHidden?: string;
+    /** The kubeconfig context that a cluster file names. */
+    readonly context?: string | undefined;
 }
 
 /** Where the outputs come from. */
 export type OutputsSource =
     | { readonly kind: "file"; readonly path: string }
+    | { readonly kind: "cluster"; readonly path: string }
     | { readonly kind: "stack"; readonly stack: string; readonly cwd: string; readonly showSecrets: boolean };
 
 /** What Pulumi writes in place of a secret. */
@@ -45,6 +48,11 @@ const SET_PASSPHRASE = "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRAS
 
 /** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
 export async function readStackOutputs(source: OutputsSource): Promise<StackOutputs> {
+    if (source.kind === "cluster") {
+        // Loaded late, so that it does not delay the start of Pulumi.
+        // eslint-disable-next-line @typescript-eslint/no-require-imports
+        return (require("../readClusterFile") as typeof import("../readClusterFile")).readClusterFile(source.path);
+    }
     if (source.kind === "file")
         return parseOutputs(readTextFile(source.path, OUTPUTS_FILE), `--outputs ${source.path}`);
     const { text, whyHidden } = await askPulumi(source);
@@ -111,6 +119,7 @@ function readJson(text: string, subject: string): z.output<typeof outputsSchema>
 function whyNotJson(text: string): string {
     const command = "`pulumi stack output --json`";
     if (text === "") return `is empty; check that ${command} succeeds, and save its output again`;
+    if (/^kind: ClusterFile$/m.test(text)) return "is a cluster file; pass it with --cluster";
     if (text.startsWith("Current stack outputs")) return "is the table of `pulumi stack output`; add --json";
     if (text.startsWith("{")) return `is truncated or damaged; save the output of ${command} again`;
     if (/^\{/m.test(text)) return `has other text before the JSON; save only the standard output of ${command}`;

@@ -1,4 +1,5 @@
 import { ConfigError } from "../../../model/configError";
+import { reworded } from "../../../model/installers";
 import { availabilityGaps } from "../../adapters/handWritten/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/openClusterPorts";
@@ -32,7 +33,8 @@ export async function runDoctor(
     return withStatus(outputs, options, io, async (status, remote, access) => {
         const api = openApiCaller(access, apiServers(access, inventory), options.timeout);
         const cluster = await examine(inventory, remote, api);
-        const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
+        const diagnoses = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
+        const findings = diagnoses.map((each) => ({ ...each, next: reworded(each.next, inventory.installer) }));
         const format = dataFormat(options);
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.

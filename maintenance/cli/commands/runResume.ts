@@ -9,6 +9,7 @@ import { parseHolder } from "../../cluster/lockHolder";
 import type { Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
 import { readAgeKeyFile } from "../ageKeyFile";
+import { REFUSES } from "../matchClusterFile";
 import type { ClusterOptions } from "../options/commonOptions";
 import type { ContinueOptions } from "../options/runOptions";
 import { carryOut, type Execution, takeBack } from "../../engine/execution";
@@ -28,7 +29,7 @@ import { sessionOf, withCluster } from "../session";
 
 /** Finishes or rolls back a run, and returns the exit status. @throws ConfigError, LockHeldError, LockLostError */
 export function runResume(verb: "resume" | "abort", options: ContinueOptions, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => continueRun(cluster, verb, options, io));
+    return withCluster(options, io, (cluster) => continueRun(cluster, verb, options, io), REFUSES.none);
 }
 
 /** The same on a cluster that is open. A host lock comes before any journal: the API that a rolling run needs may be down because of it. */
@@ -85,7 +86,7 @@ export async function workOnRun(
 
 /** Releases the lock of a run, and reports what that run may have left. @throws ConfigError, RefusedError */
 export function runUnlock(options: ClusterOptions & { readonly run: string }, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => unlockRun(cluster, options.run, io));
+    return withCluster(options, io, (cluster) => unlockRun(cluster, options.run, io), REFUSES.none);
 }
 
 /** The same on a cluster that is open. */

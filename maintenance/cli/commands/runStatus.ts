@@ -27,6 +27,7 @@ import { paintFor } from "../../report/paint";
 import { statusMetrics } from "../../report/statusMetrics";
 import type { StatusReport } from "../../report/statusShape";
 import type { StatusOptions } from "./statusCommand";
+import { compareClusterFile } from "../matchClusterFile";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
 import type { Duration } from "../../../model/duration";
@@ -65,8 +66,12 @@ export async function withStatus<T>(
     try {
         const inventory = inService(outputs.inventory);
         const ports = openPorts(inventory, remote, access, options.timeout);
-        const facts = await gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock });
-        const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access)) };
+        const [gathered, { differences }] = await Promise.all([
+            gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock }),
+            compareClusterFile(outputs, remote, options, io),
+        ]);
+        const facts = { ...gathered, fileDifferences: differences };
+        const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access, inventory.installer)) };
         return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access);
     } finally {
         remote.close();

@@ -5,6 +5,7 @@ import { limitOption, oneOf } from "./optionValues";
 
 /** Options that every command about a cluster has. */
 export interface ClusterOptions {
+    readonly cluster?: string;
     readonly outputs?: string;
     readonly stack?: string;
     readonly cwd: string;
@@ -40,11 +41,11 @@ export function addClusterOptions(
         ),
         new Option(
             "--kubeconfig <file>",
-            "kubeconfig, at most 16 MiB (default: the stack's output when it shows secrets, else $KUBECONFIG)",
+            "kubeconfig, at most 16 MiB (default: the stack's output when it shows secrets, else $KUBECONFIG; with --cluster, as kubectl finds it)",
         ).env("QUORATE_KUBECONFIG"),
         new Option(
             "--context <name>",
-            "kubeconfig context; without --kubeconfig it is looked up in the stack's kubeconfig, then in $KUBECONFIG or ~/.kube/config (default: the current context)",
+            "kubeconfig context; without --kubeconfig it is looked up in the stack's kubeconfig, then in $KUBECONFIG or ~/.kube/config (default: that of the cluster file, else the current context)",
         ).argParser(contextName),
         timeoutOption(timeout),
     ]).forEach((option) => command.addOption(option));
@@ -58,7 +59,9 @@ export function addClusterOptions(
     return addFormatOptions(command, moreFormats);
 }
 
-/** Adds the options that say where the stack's outputs are. */
+const SOURCES = ["stack", "outputs", "cluster"];
+
+/** Adds the options that say where the cluster's description is. */
 export function addSourceOptions(command: Command): void {
     inGroup("The cluster:", [
         new Option("--stack <name>", "read the cluster from this Pulumi stack")
@@ -73,9 +76,16 @@ export function addSourceOptions(command: Command): void {
         )
             .conflicts("stack")
             .env("QUORATE_OUTPUTS"),
+        new Option(
+            "--cluster <file>",
+            "read a kubeadm or Kubespray cluster from the file that `quorate discover` printed: UTF-8 or UTF-16, at most 4 MiB; `-` is standard input",
+        )
+            .conflicts(["stack", "outputs"])
+            .env("QUORATE_CLUSTER"),
     ]).forEach((option) => command.addOption(option));
-    giveWay(command, "stack", "outputs");
-    giveWay(command, "outputs", "stack");
+    for (const source of SOURCES) {
+        for (const other of SOURCES.filter((each) => each !== source)) giveWay(command, source, other);
+    }
 }
 
 /** The options about OpenSSH's configuration and sudo. */
@@ -110,8 +120,7 @@ export function addFormatOptions(command: Command, more: readonly string[] = [])
 /** For a command to which a kubeconfig or context alone names the cluster: one that is written counts before a stack of the environment. */
 export function takeKubeconfigAlone(command: Command): void {
     for (const written of ["kubeconfig", "context"]) {
-        giveWay(command, "stack", written);
-        giveWay(command, "outputs", written);
+        for (const source of SOURCES) giveWay(command, source, written);
     }
 }
 

@@ -21,6 +21,7 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
+import { describeScript, resolveScript } from "../../../steps/discover/discoverScripts";
 import { connectScript, dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
@@ -173,6 +174,8 @@ export const SENT: readonly string[] = [
     CLEAR_FAULT,
     COMPARE,
     reconcileScript(["prepare"], ["kubelet.service"]),
+    describeScript("10.89.0.21"),
+    resolveScript("api.example.org"),
     examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
     dnsScript(sampleInventory()),
     showServicesScript(["kubelet"], true),

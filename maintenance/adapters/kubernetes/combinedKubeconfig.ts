@@ -1,0 +1,37 @@
+import { resolve } from "node:path";
+import type { KubeconfigSource } from "./kubeconfig";
+import { entriesOf, type KubeconfigEntry, LISTS, parseKubeconfig } from "./kubeconfigFile";
+
+const FILE_KEYS = ["certificate-authority", "client-certificate", "client-key", "tokenFile", "token-file"];
+
+/**
+ * One or more kubeconfigs as one, by kubectl's rules: the first entry of a name and the first current context count, and a relative
+ * path starts at its own file.
+ * @throws ConfigError for a file that is no kubeconfig
+ */
+export function combinedKubeconfig(sources: readonly KubeconfigSource[]): KubeconfigSource {
+    const [only, second] = sources;
+    if (only !== undefined && second === undefined) return only;
+    const files = sources.map((source) => ({ directory: source.directory ?? "", data: parseKubeconfig(source) }));
+    const lists = (Object.keys(LISTS) as (keyof typeof LISTS)[]).map((list) => [
+        list,
+        // The reader takes the first entry of a name.
+        files.flatMap(({ data, directory }) =>
+            entriesOf(data, list).map(({ name, settings }) => ({ name, [LISTS[list]]: anchored(settings, directory) })),
+        ),
+    ]);
+    const current = files.map(({ data }) => data["current-context"]).find(Boolean);
+    return {
+        subject: sources.map(({ subject }) => subject).join(", "),
+        text: JSON.stringify({ ...Object.fromEntries(lists), "current-context": current }),
+    };
+}
+
+function anchored(settings: KubeconfigEntry["settings"], directory: string): KubeconfigEntry["settings"] {
+    return Object.fromEntries(
+        Object.entries(settings).map(([key, value]) => [
+            key,
+            FILE_KEYS.includes(key) && typeof value === "string" && value !== "" ? resolve(directory, value) : value,
+        ]),
+    );
+}

@@ -1,0 +1,45 @@
+import { parseDocument } from "yaml";
+import { CLUSTER_FILE_KIND, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
+import { ConfigError } from "../../model/configError";
+import { readTextFile } from "../base/textFile";
+import type { StackOutputs } from "./pulumi/stackOutputs";
+
+const CREATE = "create it with `quorate discover > FILE`";
+
+/** Keys by which the files that are easily confused with a cluster file are recognized. */
+const OTHER_FILES: Readonly<Record<string, string>> = {
+    inventory: "contains a stack's outputs; pass it with --outputs",
+    clusters: `is a kubeconfig; pass it with --kubeconfig, and for the cluster file, ${CREATE}`,
+    config: "is a Pulumi stack file; pass the stack's name with --stack",
+};
+
+/** The cluster of `--cluster FILE`. @throws ConfigError with every problem at once */
+export function readClusterFile(path: string): StackOutputs {
+    const subject = `--cluster ${path}`;
+    const text = readTextFile(path, { source: "--cluster", maxMiB: 4, remedy: CREATE, lenient: true });
+    const file = parseClusterFile(parseYaml(text, subject), subject);
+    return { inventory: clusterFileInventory(file, subject), kubeconfig: undefined, context: file.context };
+}
+
+/** Never quotes the text: it may be a kubeconfig. */
+function parseYaml(text: string, subject: string): object {
+    const refuse = (message: string) => new ConfigError(subject, [{ path: "(whole)", message }]);
+    const document = parseDocument(text, { merge: true, logLevel: "error" });
+    const problems = document.errors.map(({ linePos, code }) => ({
+        path: `line ${linePos?.[0].line}`,
+        message: `is not valid YAML (${code.toLowerCase().replaceAll("_", " ")}); fix that line`,
+    }));
+    if (problems.length > 0) throw new ConfigError(subject, problems);
+    let data: unknown;
+    try {
+        data = document.toJS({ maxAliasCount: 10_000 });
+    } catch {
+        throw refuse("has a YAML alias that cannot be resolved; fix it");
+    }
+    if (data === null) throw refuse(`is empty; ${CREATE}, and check that the command succeeds`);
+    if (typeof data !== "object" || Array.isArray(data)) throw refuse(`is not a cluster file; ${CREATE}`);
+    if (Reflect.get(data, "kind") === CLUSTER_FILE_KIND || "formatVersion" in data) return data;
+    const keys = Object.keys(data);
+    const other = Object.entries(OTHER_FILES).find(([key]) => keys.includes(key))?.[1];
+    throw refuse(other ?? `is not a cluster file, which has \`kind: ${CLUSTER_FILE_KIND}\`; ${CREATE}`);
+}

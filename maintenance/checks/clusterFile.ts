@@ -1,0 +1,14 @@
+import { UPDATE_FILE } from "../cluster/fileDifference";
+import type { Observation } from "../facts/clusterFacts";
+import { problem, type Check } from "./check";
+
+/** A cluster file still describes its cluster. Runs are refused while it does not. */
+export const clusterFile: Check<Observation> = {
+    name: "cluster-file",
+    title: "the cluster file matches the cluster",
+
+    findings: ({ facts }) =>
+        (facts.fileDifferences ?? []).map(({ subject, found }) =>
+            problem({ subject, found, expected: "what the cluster file says", next: UPDATE_FILE }),
+        ),
+};

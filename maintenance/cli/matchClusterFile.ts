@@ -1,0 +1,53 @@
+import { Duration } from "../../model/duration";
+import { openApiCaller } from "../adapters/kubernetes/apiCaller";
+import { apiServers } from "../adapters/openClusterPorts";
+import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
+import type { Remote } from "../adapters/ssh/remote";
+import type { Io } from "../base/io";
+import { RefusedError } from "../base/refusedError";
+import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
+import { compareWithCluster, type Comparison } from "../discover/differences";
+import { accessTo } from "./clusterAccess";
+import type { ClusterOptions } from "./options/commonOptions";
+
+/** Which differences stop a command; the others are warnings. */
+export const REFUSES = {
+    all: () => true,
+    /** For commands that need only SSH: the Nodes may be what a restore has to repair. */
+    data: ({ affectsData }: FileDifference) => affectsData,
+    /** An interrupted run must be able to end. */
+    none: () => false,
+} as const;
+
+/** Short, because snapshots and restores do not wait for an API that is down. */
+const API_TIMEOUT = Duration.seconds(3);
+
+/** Compares a cluster file with its cluster; a stack has no differences. Never fails. */
+export async function compareClusterFile(
+    outputs: StackOutputs,
+    remote: Remote,
+    options: Omit<ClusterOptions, "format">,
+    io: Io,
+): Promise<Comparison> {
+    const { inventory } = outputs;
+    if (inventory.installer === undefined) return { differences: [] };
+    const api = () => {
+        const access = accessTo(outputs, options, io.environment);
+        return openApiCaller(access, apiServers(access, inventory), options.explicitTimeout ?? API_TIMEOUT);
+    };
+    return compareWithCluster(inventory, { remote, api, timeout: options.timeout });
+}
+
+/** Reports a comparison. @throws RefusedError with the differences that `refuses` selects */
+export function requireMatch(
+    { differences, apiFailure }: Comparison,
+    refuses: (difference: FileDifference) => boolean,
+    { stderr }: Io,
+): void {
+    const inWords = ({ subject, found }: FileDifference) => `${subject}: ${found}`;
+    if (differences.some(refuses))
+        throw new RefusedError("the cluster file", ["it does not match the cluster", ...differences.map(inWords)], UPDATE_FILE);
+    for (const difference of differences) stderr.write(`quorate: warning: ${inWords(difference)}\n`);
+    if (apiFailure !== undefined)
+        stderr.write(`quorate: warning: the nodes were not compared with the cluster file: ${apiFailure}\n`);
+}

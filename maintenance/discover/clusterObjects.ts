@@ -1,0 +1,124 @@
+import { isIPv4 } from "node:net";
+import type { V1ConfigMap, V1Namespace, V1Node, V1Service } from "@kubernetes/client-node";
+import { parse } from "yaml";
+import { z } from "zod";
+import { INVENTORY_RECORD } from "../../model/inventory";
+import { type ApiCaller, orUndefined } from "../adapters/kubernetes/apiCaller";
+import { readJson } from "../adapters/kubernetes/apiRead";
+import { listPages } from "../adapters/kubernetes/listPages";
+import { RefusedError } from "../base/refusedError";
+
+/** A Node, in the terms of a cluster file. */
+export interface ListedNode {
+    readonly name: string;
+    readonly role: "control-plane" | "worker";
+    /** Its first IPv4 InternalIP. */
+    readonly address: string | undefined;
+    readonly bootId: string | undefined;
+    /** As in `containerd` or `cri-o`. */
+    readonly runtime: string;
+}
+
+/** What identifies a cluster. */
+export interface ClusterIdentity {
+    /** UID of kube-system. */
+    readonly id: string;
+    readonly nodes: readonly ListedNode[];
+}
+
+const text = z.string().optional();
+const kubeadmSchema = z.object({
+    clusterName: text,
+    controlPlaneEndpoint: text,
+    networking: z.object({ podSubnet: text, serviceSubnet: text, dnsDomain: text }).optional(),
+});
+
+/** What the API says about a cluster that kubeadm has created. */
+export interface ClusterObjects extends ClusterIdentity {
+    readonly version: string;
+    readonly kubeadm: z.output<typeof kubeadmSchema>;
+    readonly dnsService: { readonly name: string; readonly address: string } | undefined;
+    /** The CA that pods trust, in PEM. */
+    readonly rootCa: string | undefined;
+}
+
+const SYSTEM = "/api/v1/namespaces/kube-system";
+const NOT_KUBEADM = "quorate maintains only clusters of kubeadm and Kubespray";
+const REPLACED = "such nodes may be replaced in the middle of a reboot, so maintain them with that tool";
+
+/** Tools that own nodes, by what they leave in the kubelet's version, the OS image, labels or annotations. */
+const OTHER_TOOLS: readonly (readonly [name: string, mark: RegExp, next: string])[] = [
+    ["k3s", /^version .*\+k3s/m, `${NOT_KUBEADM}; use system-upgrade-controller`],
+    ["RKE2", /^version .*\+rke2/m, `${NOT_KUBEADM}; use system-upgrade-controller`],
+    ["k0s", /^version .*\+k0s/m, `${NOT_KUBEADM}; use k0sctl`],
+    ["Talos", /^image Talos/m, `${NOT_KUBEADM}; use talosctl`],
+    ["Cluster API", /^key cluster\.(x-)?k8s\.io\/machine$/m, REPLACED],
+    ["OpenShift", /^key machine(configuration)?\.openshift\.io\//m, REPLACED],
+    ["EKS", /^version .*-eks-|^key eks\.amazonaws\.com\//m, REPLACED],
+    ["GKE", /^version .*-gke\./m, REPLACED],
+    ["AKS", /^key kubernetes\.azure\.com\/cluster$/m, REPLACED],
+    ["kOps", /^key kops\.k8s\.io\/instancegroup$/m, REPLACED],
+    ["Karpenter", /^key karpenter\.sh\/nodepool$/m, REPLACED],
+];
+
+/** The refusal for a cluster that quorate has created. */
+export function ownClusterError(): RefusedError {
+    return new RefusedError("discover", ["quorate created this cluster"], "pass --stack NAME or --outputs FILE to each command");
+}
+
+/** @throws ApiError, NoAnswerError */
+export async function readIdentity(api: ApiCaller): Promise<ClusterIdentity> {
+    const [id, nodes] = await Promise.all([readId(api), listPages<V1Node>(api, { path: "/api/v1/nodes" })]);
+    return { id, nodes: nodes.map(listed) };
+}
+
+/** @throws RefusedError for a cluster of quorate or of an unsupported tool; ApiError, NoAnswerError */
+export async function readClusterObjects(api: ApiCaller): Promise<ClusterObjects> {
+    const nodes = await listPages<V1Node>(api, { path: "/api/v1/nodes" });
+    refuseOtherTools(nodes);
+    const configMap = (name: string) => orUndefined(readJson<V1ConfigMap>(api, `${SYSTEM}/configmaps/${name}`));
+    const [id, record, config, root, services, { gitVersion }] = await Promise.all([
+        readId(api),
+        configMap(INVENTORY_RECORD.name),
+        configMap("kubeadm-config"),
+        configMap("kube-root-ca.crt"),
+        listPages<V1Service>(api, { path: `${SYSTEM}/services`, query: { labelSelector: "k8s-app=kube-dns" } }),
+        readJson<{ gitVersion: string }>(api, "/version"),
+    ]);
+    if (record !== undefined) throw ownClusterError();
+    const kubeadm = kubeadmSchema.safeParse(parse(config?.data?.["ClusterConfiguration"] ?? "")).data;
+    if (kubeadm === undefined)
+        throw new RefusedError("discover", ["kube-system has no usable ConfigMap kubeadm-config"], NOT_KUBEADM);
+    const dnsServices = services.flatMap(({ metadata, spec }) => {
+        const address = [spec?.clusterIP ?? "", ...(spec?.clusterIPs ?? [])].find((each) => isIPv4(each));
+        return address === undefined ? [] : [{ name: metadata?.name ?? "", address }];
+    });
+    // NodeLocal DNSCache adds kube-dns-upstream, with the same label.
+    const dnsService = dnsServices.find(({ name }) => ["kube-dns", "coredns"].includes(name)) ?? dnsServices[0];
+    return { id, nodes: nodes.map(listed), version: gitVersion, kubeadm, dnsService, rootCa: root?.data?.["ca.crt"] };
+}
+
+async function readId(api: ApiCaller): Promise<string> {
+    return (await readJson<V1Namespace>(api, SYSTEM)).metadata?.uid ?? "";
+}
+
+function listed({ metadata, status }: V1Node): ListedNode {
+    const { name = "", labels = {} } = metadata ?? {};
+    const roles = ["control-plane", "master"].map((role) => `node-role.kubernetes.io/${role}`);
+    return {
+        name,
+        role: roles.some((role) => role in labels) ? "control-plane" : "worker",
+        address: status?.addresses?.find(({ type, address }) => type === "InternalIP" && isIPv4(address))?.address,
+        bootId: status?.nodeInfo?.bootID,
+        runtime: status?.nodeInfo?.containerRuntimeVersion.split(":")[0] ?? "",
+    };
+}
+
+function refuseOtherTools(nodes: readonly V1Node[]): void {
+    for (const { metadata, status } of nodes) {
+        const keys = Object.keys({ ...metadata?.labels, ...metadata?.annotations }).map((key) => `key ${key}`);
+        const marks = [`version ${status?.nodeInfo?.kubeletVersion}`, `image ${status?.nodeInfo?.osImage}`, ...keys];
+        const tool = OTHER_TOOLS.find(([, mark]) => mark.test(marks.join("\n")));
+        if (tool !== undefined) throw new RefusedError("discover", [`${tool[0]} manages node ${metadata?.name}`], tool[2]);
+    }
+}

@@ -1,0 +1,75 @@
+import { isIPv4 } from "node:net";
+import type { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
+import { type ClusterInventory, type InventoryHost, inventoryNodes } from "../../model/inventory";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import type { Remote } from "../adapters/ssh/remote";
+import { errorLine } from "../base/errorLine";
+import type { FileDifference } from "../cluster/fileDifference";
+import { type ClusterIdentity, readIdentity } from "./clusterObjects";
+import { describeHost, type HostDescription, observedLayout } from "./hostDescription";
+
+/** The result of comparing a cluster file with its cluster. */
+export interface Comparison {
+    readonly differences: readonly FileDifference[];
+    /** Why the nodes were not compared. */
+    readonly apiFailure?: string;
+}
+
+/** An operator may choose another client certificate for etcd, so those keys are not compared. */
+const COMPARED = ["apiPort", "pkiDirectory", "encryptionFile", "etcdUnit", "etcdDataDirectory"] as const;
+
+/**
+ * Compares the file with the Nodes, and with the processes on control planes and etcd hosts. Whatever is down is not compared, so this
+ * never fails. The members of etcd are compared by the preflight checks of each run.
+ */
+export async function compareWithCluster(
+    inventory: ClusterInventory,
+    { remote, api, timeout }: { readonly remote: Remote; readonly api: () => ApiCaller; readonly timeout: Duration },
+): Promise<Comparison> {
+    const servers = inventory.hosts.filter(({ role }) => role === "control-plane" || role === "etcd");
+    const identify = async () => readIdentity(api());
+    const compare = async (host: InventoryHost) =>
+        hostDifferences(inventory, host, await describeHost(remote, host, { timeout }).catch(() => ({})));
+    const [live, ...onHosts] = await Promise.all([identify().catch(errorLine), ...servers.map(compare)]);
+    if (typeof live === "string") return { differences: onHosts.flat(), apiFailure: live };
+    return { differences: [...nodeDifferences(inventory, live), ...onHosts.flat()] };
+}
+
+function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIdentity): FileDifference[] {
+    const declared = inventoryNodes(inventory);
+    const skipped = inventory.outOfService ?? [];
+    const differ = (subject: string, found: string, affectsData = false) => [{ subject, found, affectsData }];
+    const isRecreated = id.replaceAll("-", "") !== inventory.foundingId;
+    return [
+        ...(isRecreated ? differ("kube-system", `its UID is ${id}, which is not the file's id`) : []),
+        ...nodes.flatMap(({ name, role, address }) => {
+            const host = declared.find((each) => each.name === name);
+            const isControlPlane = role === "control-plane";
+            if (host === undefined)
+                return skipped.includes(name) ? [] : differ(name, `this ${role} node is not in the file`, isControlPlane);
+            if (host.role !== role) return differ(name, `its role is ${role}, but ${host.role} in the file`, isControlPlane);
+            // A control plane's address is that of its API server.
+            if (isControlPlane || address === undefined || address === host.address) return [];
+            return differ(name, `its address is ${address}, but ${host.address} in the file`);
+        }),
+        ...declared
+            .filter(({ name }) => !skipped.includes(name) && !nodes.some((node) => node.name === name))
+            .flatMap(({ name }) => differ(name, "it is in the file, but the cluster has no such node")),
+    ];
+}
+
+function hostDifferences({ etcd }: ClusterInventory, host: InventoryHost, found: HostDescription): FileDifference[] {
+    const differ = (what: string) => [{ subject: host.name, found: what, affectsData: true }];
+    const advertised = found["api.advertise-address"] ?? "";
+    if (isIPv4(advertised) && advertised !== host.address)
+        return differ(`SSH reaches a host whose API server is at ${advertised}, but the file has ${host.address}`);
+    const [observed, declared] = [observedLayout(found), layoutOf(host)];
+    const isMember = etcd.members.some((member) => member.host === host.name);
+    // The API server names the path in its container. Where the host has no such file, the operator has written the host's path.
+    const isMounted = observed.encryptionFile !== undefined && found["api.encryption-on-host"] === undefined;
+    return COMPARED.filter((key) => key in observed && (observed[key] ?? layoutOf({})[key]) !== declared[key])
+        .filter((key) => isMember || !key.startsWith("etcd"))
+        .filter((key) => !(key === "encryptionFile" && isMounted && declared.encryptionFile !== undefined))
+        .flatMap((key) => differ(`layout.${key} is ${observed[key] ?? "not set"}, but ${declared[key] ?? "not set"} in the file`));
+}

@@ -1,0 +1,203 @@
+import { isIP } from "node:net";
+import { Cidr } from "../../model/address";
+import {
+    CLUSTER_FILE_KIND,
+    clusterFileInventory,
+    type ClusterFileInput,
+    defaultMember,
+    type HostInput,
+    parseClusterFile,
+} from "../../model/clusterFile";
+import { layoutOf } from "../../model/hostLayout";
+import { type ClusterInventory, inService, inventoryHosts, inventoryMembers } from "../../model/inventory";
+import { STORED_FORMATS } from "../../model/storedFormat";
+import { openEtcd } from "../adapters/etcd/etcdctl";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { keyHashes } from "../adapters/kubernetes/keyHashes";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import type { Remote } from "../adapters/ssh/remote";
+import { errorLine } from "../base/errorLine";
+import { RefusedError } from "../base/refusedError";
+import { discoverBalancers } from "./balancers";
+import { clusterFileText, withoutDefaults } from "./clusterFileText";
+import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
+import { findBalancerHosts, findEtcdHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
+import { type Login, resolveOn } from "./reachHosts";
+
+/** Where to look, and what only the operator knows. */
+export interface DiscoveryRequest {
+    readonly api: ApiCaller;
+    readonly access: Pick<ClusterAccess, "server" | "certificateAuthority">;
+    readonly login: Login;
+    readonly context?: string | undefined;
+    readonly name?: string | undefined;
+    /** SSH destinations. */
+    readonly balancers: readonly string[];
+}
+
+/** A discovered cluster. */
+export interface Discovery {
+    /** The cluster file. */
+    readonly text: string;
+    /** Without the workers that SSH did not reach. */
+    readonly inventory: ClusterInventory;
+    readonly warnings: readonly string[];
+}
+
+const SUBJECT = "the discovered cluster";
+const NETWORK_DEFAULTS = { services: "10.96.0.0/12", domain: "cluster.local" };
+
+/** Reads a cluster, and changes nothing. @throws RefusedError; ConfigError for a discovered value that is not safe to use */
+export async function discover(request: DiscoveryRequest): Promise<Discovery> {
+    const { login } = request;
+    const objects = await readClusterObjects(request.api);
+    const caHash = caHashOf(objects, request.access);
+    const nodes = await findNodes(login, objects.nodes);
+    const servers = [...nodes, ...(await findEtcdHosts(login, nodes))];
+    refuseAny(
+        servers
+            .filter(({ entry, found }) => entry.role !== "worker" && found["etcd"] && !found["etcd.data-dir"])
+            .map(({ entry }) => `etcd on ${entry.name} has neither --data-dir nor ETCD_DATA_DIR`),
+        "quorate reads etcd's flags and variables, not its --config-file",
+    );
+    const found = [...servers, ...(await findBalancerHosts(login, request.balancers, servers))];
+    const draft: ClusterFileInput = {
+        kind: CLUSTER_FILE_KIND,
+        formatVersion: STORED_FORMATS.clusterFile.version,
+        name: request.name ?? defaultName(objects),
+        installer: found.some(hasKubesprayPaths) ? "kubespray" : "kubeadm",
+        context: request.context,
+        id: objects.id,
+        caHash,
+        versions: { kubernetes: objects.version, etcd: "0.0.0" },
+        endpoint: await endpointOf(objects, request, nodes[0]),
+        network: networkOf(objects),
+        ssh: withoutDefaults(login.ssh, {}),
+        hosts: found.map(entryOf),
+    };
+    const failures = found.flatMap(({ entry, failure }) => (failure === undefined ? [] : [[entry.name, failure] as const]));
+    const unreached = failures.map(([name]) => name);
+    const inventoryOf = (file: ClusterFileInput) =>
+        inService(clusterFileInventory(parseClusterFile(file, SUBJECT), SUBJECT), unreached);
+    // Validated before any discovered value reaches a host.
+    const first = inventoryOf(draft);
+    const [etcd, balancers] = await Promise.all([
+        readMembers(login.remote, first),
+        discoverBalancers(
+            login.remote,
+            first.hosts.filter(({ role }) => role !== "etcd"),
+            inventoryHosts(first, "control-plane"),
+            first.endpoint,
+        ),
+    ]);
+    const idle = inventoryHosts(first, "load-balancer").filter(
+        ({ name }) => !balancers.haproxy.some(({ hosts }) => hosts.includes(name)),
+    );
+    refuseAny(
+        idle.map(({ name }) => `${name} runs no HAProxy for ${first.endpoint.address}:${first.endpoint.port}`),
+        "start HAProxy there, or leave out that --balancer",
+    );
+    const file: ClusterFileInput = {
+        ...draft,
+        versions: { ...draft.versions, etcd: etcd.version },
+        hosts: draft.hosts.map((host) => ({ ...host, etcd: withoutDefaults(etcd.members.get(host.name), defaultMember(host)) })),
+        balancers: balancers.haproxy.length === 0 ? undefined : balancers,
+    };
+    const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));
+    const warnings = [
+        ...failures.map(
+            ([name, failure]) =>
+                `SSH does not reach worker ${name} (${failure}). It is in the file, but not among the load balancers' servers: run discover again when it is back, and until then pass --out-of-service ${name} to runs`,
+        ),
+        ...found.flatMap(encryptionWarning),
+    ];
+    return { text: clusterFileText(file, comments), inventory: inventoryOf(file), warnings };
+}
+
+function entryOf({ entry: { name, role, address, layout }, destination }: FoundHost): HostInput {
+    const ssh = withoutDefaults({ address: destination }, { address });
+    return { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})) };
+}
+
+/** kubeadm calls every cluster `kubernetes`, and runs are stored by the cluster's name. */
+function defaultName({ kubeadm, id }: ClusterObjects): string {
+    const words = (kubeadm.clusterName ?? "").toLowerCase().slice(0, 40).match(/[a-z0-9]+/g) ?? ["kubernetes"];
+    return [...words, id.slice(0, 6)].join("-");
+}
+
+function hasKubesprayPaths({ entry: { layout } }: FoundHost): boolean {
+    return layout?.pkiDirectory === "/etc/kubernetes/ssl" || layout?.etcdCaFile?.startsWith("/etc/ssl/etcd/ssl/") === true;
+}
+
+function caHashOf({ rootCa }: ClusterObjects, { certificateAuthority }: DiscoveryRequest["access"]): string {
+    const trusted = keyHashes(certificateAuthority);
+    const hash = keyHashes(rootCa ?? certificateAuthority).find((each) => trusted.includes(each));
+    if (hash !== undefined) return hash;
+    throw new RefusedError(
+        "discover",
+        ["the kubeconfig does not trust the cluster's own CA, so it leads through a proxy"],
+        "quorate contacts each API server; pass --kubeconfig with a copy of /etc/kubernetes/admin.conf",
+    );
+}
+
+function networkOf({ kubeadm: { networking }, dnsService }: ClusterObjects): ClusterFileInput["network"] {
+    const ipv4 = (list: string | undefined) => list?.split(/ *, */).find((cidr) => cidr.includes("."));
+    const services = ipv4(networking?.serviceSubnet) ?? NETWORK_DEFAULTS.services;
+    return withoutDefaults(
+        { pods: ipv4(networking?.podSubnet), services, domain: networking?.dnsDomain, dnsService },
+        { ...NETWORK_DEFAULTS, dnsService: { name: "kube-dns", address: Cidr.parse(services).addressAt(10) } },
+    );
+}
+
+/** kubeadm's endpoint, else the kubeconfig's, else the first control plane. Loopback leads to a node-local proxy or a tunnel. */
+async function endpointOf(
+    { kubeadm: { controlPlaneEndpoint } }: ClusterObjects,
+    { access, login }: DiscoveryRequest,
+    on: FoundHost,
+): Promise<ClusterFileInput["endpoint"]> {
+    const apiPort = on.entry.layout?.apiPort ?? layoutOf({}).apiPort;
+    const withPort = (port: number) => (port === layoutOf({}).apiPort ? {} : { port });
+    for (const [text, defaultPort] of [[controlPlaneEndpoint, apiPort], [access.server, 443]] as const) {
+        const [, host, port = defaultPort] = /^(?:https:\/\/)?(\w[\w.-]*)(?::(\d+))?(?:\/|$)/.exec(text ?? "") ?? [];
+        const [address] = host === undefined ? [] : await resolveOn(login, on, host);
+        if (host === undefined || address === undefined || address.startsWith("127.")) continue;
+        return { address, ...(isIP(host) === 0 && { name: host }), ...withPort(Number(port)) };
+    }
+    return { address: on.entry.address, ...withPort(apiPort) };
+}
+
+/** Asks each host for its member, as every run will. @throws RefusedError unless hosts and members match one to one */
+async function readMembers(remote: Remote, inventory: ClusterInventory) {
+    const etcd = openEtcd(remote);
+    const results = await Promise.all(
+        inventoryMembers(inventory).map(async (host) => {
+            try {
+                const [status, list] = await Promise.all([etcd.status(host), etcd.members(host, { consistent: true })]);
+                return { host: host.name, status, list };
+            } catch (error) {
+                return `etcd cannot be read: ${errorLine(error)}`;
+            }
+        }),
+    );
+    refuseAny(
+        results.filter((result) => typeof result === "string"),
+        "quorate needs etcdctl and a client certificate on the host of each member, and etcd needs quorum",
+    );
+    const read = results.filter((result) => typeof result !== "string");
+    const list = read[0]?.list ?? [];
+    const hostOf = (id: string) => read.find(({ status }) => status.id === id)?.host;
+    refuseAny(
+        list.filter(({ id }) => hostOf(id) === undefined).map(({ id, peerUrls }) => `etcd member ${id} at ${peerUrls.join()} is on none of the hosts`),
+        "remove a stale member with `etcdctl member remove`; list any other in the API servers' --etcd-servers",
+    );
+    const members = new Map(
+        list.map(({ id, name, clientUrls, peerUrls }) => [hostOf(id), { name, clientUrl: clientUrls[0], peerUrl: peerUrls[0] }]),
+    );
+    return { members, version: read[0]?.status.version ?? "" };
+}
+
+function encryptionWarning({ entry, found }: FoundHost): string[] {
+    const path = entry.layout?.encryptionFile;
+    if (path === undefined || found["api.encryption-on-host"] !== undefined) return [];
+    return [`${entry.name} has no ${path}, which its API server reads; set layout.encryptionFile to the path on the host, or snapshots are refused`];
+}

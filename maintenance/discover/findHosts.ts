@@ -1,0 +1,132 @@
+import { isIPv4 } from "node:net";
+import type { HostInput } from "../../model/clusterFile";
+import { Duration } from "../../model/duration";
+import { RefusedError } from "../base/refusedError";
+import { staggered } from "../base/staggered";
+import { type ListedNode, ownClusterError } from "./clusterObjects";
+import { type HostDescription, observedLayout } from "./hostDescription";
+import { type Login, reach, type Reached, resolveOn } from "./reachHosts";
+
+/** A host of the cluster, and what SSH found there. */
+export interface FoundHost extends Reached {
+    readonly entry: HostInput;
+    /** Why SSH did not reach it; only a worker can have this. Its destination is then a guess. */
+    readonly failure?: string;
+}
+
+/** The first is a control plane that SSH has reached. */
+export type FoundNodes = readonly [FoundHost, ...FoundHost[]];
+
+const FIX_SSH =
+    "check that `ssh HOST sudo true` works without a prompt; pass --ssh-user, --ssh-address NAME=DESTINATION or --ask-sudo-password as needed";
+const UNITS: Readonly<Record<string, string>> = { containerd: "containerd", "cri-o": "crio", docker: "docker" };
+
+/** @throws RefusedError if there is any problem */
+export function refuseAny(problems: readonly string[], next: string): void {
+    if (problems.length > 0) throw new RefusedError("discover", problems, next);
+}
+
+/** The nodes, control planes first. Each is recognized by its boot ID. @throws RefusedError unless every control plane is usable */
+export async function findNodes(login: Login, nodes: readonly ListedNode[]): Promise<FoundNodes> {
+    refuseAny(
+        nodes.filter(({ address }) => address === undefined).map(({ name }) => `${name} has no IPv4 InternalIP`),
+        "quorate needs an IPv4 address for every node",
+    );
+    const limit = staggered(16, Duration.seconds(2));
+    const find = async (node: ListedNode): Promise<FoundHost> => {
+        const mismatch = (found: HostDescription) =>
+            found["boot-id"] === node.bootId ? undefined : `is ${found["hostname"]}, whose boot ID is not the node's`;
+        const result = await limit(() => reach(login, { name: node.name, address: node.address, mismatch }));
+        if (typeof result !== "string") return nodeHost(node, result);
+        return { ...nodeHost(node, { destination: node.address ?? "", found: {} }), failure: result };
+    };
+    const controlPlanes = await Promise.all(nodes.filter(({ role }) => role === "control-plane").map(find));
+    const [first, ...others] = controlPlanes;
+    if (first === undefined) throw new RefusedError("discover", ["no node is a control plane"], "quorate needs SSH to the control planes");
+    requireControlPlanes(controlPlanes);
+    const workers = await Promise.all(nodes.filter(({ role }) => role === "worker").map(find));
+    const usesNames = controlPlanes.every(({ entry, destination }) => destination === entry.name);
+    const guessed = (host: FoundHost): FoundHost => {
+        const given = new Map(Object.entries(login.destinations)).get(host.entry.name);
+        return { ...host, destination: given ?? (usesNames ? host.entry.name : host.entry.address) };
+    };
+    return [first, ...others, ...workers.map((host) => (host.failure === undefined ? host : guessed(host)))];
+}
+
+function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Reached): FoundHost {
+    const advertised = reached.found["api.advertise-address"] ?? "";
+    // An etcd on a worker is an application's.
+    const layout = { runtimeUnit: UNITS[runtime], ...(role === "control-plane" && observedLayout(reached.found)) };
+    return { ...reached, entry: { name, role, address: isIPv4(advertised) ? advertised : address, layout } };
+}
+
+function requireControlPlanes(hosts: readonly FoundHost[]): void {
+    if (hosts.some(({ found }) => found["own"] !== undefined)) throw ownClusterError();
+    refuseAny(
+        hosts.flatMap(({ entry, failure }) => (failure === undefined ? [] : `SSH does not reach ${entry.name} (${failure})`)),
+        FIX_SSH,
+    );
+    refuseAny(
+        hosts.filter(({ found }) => !found["api"]).map(({ entry }) => `${entry.name} runs no kube-apiserver static pod`),
+        "discovery reads the running API servers, so start them first",
+    );
+}
+
+/** The hosts of an external etcd; none if etcd is stacked. @throws RefusedError for any other placement, or an unreachable host */
+export async function findEtcdHosts(login: Login, nodes: FoundNodes): Promise<FoundHost[]> {
+    const controlPlanes = nodes.filter(({ entry }) => entry.role === "control-plane");
+    const without = controlPlanes.filter(({ found }) => !found["etcd"]);
+    if (without.length === 0) return [];
+    const next = "quorate needs a running member, as a static pod or a systemd unit, on every control plane or only on hosts that are no nodes";
+    if (without.length < controlPlanes.length) refuseAny(without.map(({ entry }) => `${entry.name} runs no etcd member`), next);
+    const urls = controlPlanes.flatMap(({ found }) => found["api.etcd-servers"]?.split(",") ?? []);
+    const names = [...new Set(urls.filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname))];
+    const hosts = await Promise.all(
+        names.map(async (name): Promise<FoundHost | string> => {
+            const [address] = await resolveOn(login, nodes[0], name);
+            if (address === undefined) return `etcd server ${name} has no IPv4 address`;
+            const node = nodes.find(({ entry }) => entry.address === address);
+            if (node !== undefined || address.startsWith("127."))
+                throw new RefusedError("discover", [`the API servers use etcd on ${node?.entry.name ?? name}`], next);
+            const mismatch = (found: HostDescription) => {
+                if (!found["addresses"]?.split(" ").includes(address)) return `does not have the address ${address}`;
+                return found["etcd"] ? undefined : "runs no etcd member as a static pod or a systemd unit";
+            };
+            const result = await reach(login, { name, address, mismatch });
+            if (typeof result === "string") return `etcd server ${name} cannot be read (${result})`;
+            return { ...result, entry: { name: hostname(result), role: "etcd", address, layout: observedLayout(result.found) } };
+        }),
+    );
+    return allFound(hosts);
+}
+
+/** The hosts that `--balancer` names, unless they are known already. @throws RefusedError for an unreachable one */
+export async function findBalancerHosts(
+    login: Login,
+    names: readonly string[],
+    known: readonly FoundHost[],
+): Promise<FoundHost[]> {
+    const peer = known[0]?.entry.address;
+    const hosts = await Promise.all(
+        names.map(async (name): Promise<FoundHost | string> => {
+            const result = await reach(login, { name, peer });
+            if (typeof result === "string") return `SSH does not reach load balancer ${name} (${result})`;
+            const address = result.found["source"];
+            if (address === undefined) return `load balancer ${name} has no route to ${peer}`;
+            return { ...result, entry: { name: hostname(result), role: "load-balancer", address } };
+        }),
+    );
+    const all = [...known, ...allFound(hosts)];
+    const isFirst = (host: FoundHost) => all.find(({ found }) => found["boot-id"] === host.found["boot-id"]) === host;
+    return all.slice(known.length).filter(isFirst);
+}
+
+function hostname({ destination, found }: Reached): string {
+    const name = found["hostname"]?.toLowerCase() ?? "localhost";
+    return name.startsWith("localhost") ? destination : name;
+}
+
+function allFound(results: readonly (FoundHost | string)[]): FoundHost[] {
+    refuseAny(results.filter((result) => typeof result === "string"), FIX_SSH);
+    return results.filter((result) => typeof result !== "string");
+}

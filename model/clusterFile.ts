@@ -1,0 +1,149 @@
+import { z } from "zod";
+import { addressSchema, Cidr } from "./address";
+import { healthChecksSchema, storedCheck } from "./cluster/healthChecks";
+import { ROLES } from "./cluster/hosts";
+import { balancerInventory, balancersSchema } from "./clusterFileBalancers";
+import { nameSchema, portSchema } from "./fields";
+import { hostKeySchema } from "./hostKey";
+import { hostLayoutSchema } from "./hostLayout";
+import { type ClusterInventory, parseInventory } from "./inventory";
+import { parseConfig } from "./parseConfig";
+import { refuseNewerFormat, STORED_FORMATS } from "./storedFormat";
+import { parses, storedDomain, storedEtcdUrl, storedName, storedText, storedUser } from "./storedValues";
+import { Version } from "./version";
+
+/** The value of `kind`. */
+export const CLUSTER_FILE_KIND = "ClusterFile";
+
+const cidr = storedText("an IPv4 network, as in 10.96.0.0/12", (text) => parses(() => Cidr.parse(text)));
+const version = storedText("a version, as in v1.36.3", (text) => parses(() => Version.parse(text)));
+
+const login = {
+    user: storedUser.optional().describe("SSH user. By default, that of your SSH configuration."),
+    port: portSchema.optional().describe("SSH port. By default, that of your SSH configuration."),
+};
+
+/** What `ssh` takes as its destination: an alias, a DNS name or an address. */
+export const destinationSchema = storedText("a name, alias or address for SSH", (text) => /^[\w:][\w.:-]*$/.test(text));
+
+const host = z.strictObject({
+    name: storedName.describe("Name of the node, or of the host if it is no node."),
+    role: z.enum(ROLES).describe("`etcd` and `load-balancer` are for hosts that are no nodes."),
+    address: addressSchema.describe("IPv4 address in the cluster's network."),
+    ssh: z
+        .strictObject({
+            address: destinationSchema.optional().describe("SSH alias, DNS name or address. By default, `address`."),
+            ...login,
+            hostKey: hostKeySchema.optional().describe("The host's public key; needed only with `--ssh builtin`."),
+        })
+        .optional()
+        .describe("How SSH reaches this host."),
+    etcd: z
+        .strictObject({
+            name: storedName.optional().describe("By default, the host's name."),
+            clientUrl: storedEtcdUrl.optional().describe("By default, port 2379 of `address`."),
+            peerUrl: storedEtcdUrl.optional().describe("By default, port 2380 of `address`."),
+        })
+        .optional()
+        .describe("The etcd member of this host."),
+    layout: hostLayoutSchema.prefault({}).describe("Paths, ports and units that differ from kubeadm's defaults."),
+    pool: storedName.optional().describe("Name of a group of workers, for `--pool`."),
+    outOfService: z.boolean().optional().describe("Workers only. Commands skip the host."),
+});
+
+const hosts = z.array(host).superRefine((all, context) => {
+    const refuse = (path: PropertyKey[], message: string) => context.addIssue({ code: "custom", path, message });
+    if (!all.some(({ role }) => role === "control-plane")) refuse([], "has no control plane; run `quorate discover`");
+    all.forEach((each, index) => {
+        for (const key of ["name", "address"] as const) {
+            const first = all.findIndex((other) => other[key] === each[key]);
+            if (first < index) refuse([index, key], `${each[key]} is already hosts[${first}]; each needs its own`);
+        }
+        if (each.outOfService === true && each.role !== "worker")
+            refuse([index, "outOfService"], "is only for workers; remove it");
+    });
+});
+
+/** A cluster that another installer has created. Released keys keep accepting what they accepted. */
+export const clusterFileSchema = z.strictObject({
+    kind: z.literal(CLUSTER_FILE_KIND).describe("Marks the file as a cluster file."),
+    formatVersion: z.literal(STORED_FORMATS.clusterFile.version).describe("Version of the file's format."),
+    name: nameSchema.describe("Names the run directory and the snapshots, so each cluster needs its own."),
+    installer: z.enum(["kubeadm", "kubespray"]).describe("The tool that created the cluster."),
+    context: z.string().min(1).optional().describe("kubeconfig context; the current one is used if it is missing."),
+    id: storedText("a UID", (text) => /^[0-9a-f]+(-[0-9a-f]+)*$/.test(text)).describe("UID of kube-system."),
+    caHash: storedText("a hash, as in sha256:...", (text) => /^sha256:[0-9a-f]{64}$/.test(text)).describe(
+        "Hash of the CA's public key. A kubeconfig with another CA is refused.",
+    ),
+    versions: z
+        .strictObject({ kubernetes: version, etcd: version })
+        .describe("Versions at the time of discovery. They need no update after an upgrade."),
+    endpoint: z
+        .strictObject({
+            address: addressSchema.describe("IPv4 address."),
+            name: storedDomain.optional().describe("DNS name in the API servers' certificates."),
+            port: portSchema.default(6443).describe("TCP port."),
+        })
+        .describe("Where clients reach the API."),
+    network: z
+        .strictObject({
+            pods: cidr.default("0.0.0.0/0").describe("The IPv4 pod network, if kubeadm knows it."),
+            services: cidr.default("10.96.0.0/12").describe("The IPv4 Service network."),
+            domain: storedDomain.default("cluster.local").describe("The cluster's DNS domain."),
+            dnsService: z
+                .strictObject({ name: storedName, address: addressSchema })
+                .optional()
+                .describe("The DNS Service in kube-system. By default, kube-dns at the tenth Service address."),
+        })
+        .prefault({})
+        .describe("The cluster's networks."),
+    ssh: z.strictObject(login).optional().describe("The SSH login of every host that does not set its own."),
+    hosts: hosts.describe("Every node, etcd host and load balancer. Without `etcd` hosts, each control plane has a member."),
+    balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
+    healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
+});
+
+/** A cluster file as it is written. */
+export type ClusterFileInput = z.input<typeof clusterFileSchema>;
+/** A cluster file with its defaults. */
+export type ClusterFile = z.output<typeof clusterFileSchema>;
+/** An entry of `hosts` as it is written. */
+export type HostInput = z.input<typeof host>;
+
+/** @throws ConfigError with every problem at once */
+export function parseClusterFile(input: unknown, subject: string): ClusterFile {
+    refuseNewerFormat("clusterFile", input, subject);
+    return parseConfig(clusterFileSchema, input, subject);
+}
+
+/** The member that a host has unless the file says otherwise. */
+export function defaultMember({ name, address }: Pick<HostInput, "name" | "address">) {
+    return { name, clientUrl: `https://${address}:2379`, peerUrl: `https://${address}:2380` };
+}
+
+/** What every command works with. Each host has a layout, which marks it as another installer's. @throws ConfigError */
+export function clusterFileInventory(file: ClusterFile, subject: string): ClusterInventory {
+    const isExternal = file.hosts.some(({ role }) => role === "etcd");
+    const members = file.hosts
+        .filter(({ role }) => role === (isExternal ? "etcd" : "control-plane"))
+        .map((each) => ({ host: each.name, ...defaultMember(each), ...each.etcd }));
+    const outOfService = file.hosts.filter((each) => each.outOfService === true).map(({ name }) => name);
+    const { ingressHosts, endpoint, ...balancers } = balancerInventory(file.balancers, file.hosts);
+    const inventory = {
+        clusterName: file.name,
+        installer: file.installer,
+        // No version is declared for such a cluster; see observedVersions.
+        versions: { ...file.versions, containerd: "0.0.0" },
+        healthChecks: file.healthChecks?.map(storedCheck),
+        endpoint: { ...file.endpoint, ...endpoint },
+        hosts: file.hosts.map((each) => ({ ...each, ssh: { ...file.ssh, ...each.ssh }, ingress: ingressHosts.includes(each.name) })),
+        ...balancers,
+        ...(outOfService.length > 0 && { outOfService }),
+        etcd: { topology: isExternal ? "external" : "stacked", members },
+        network: { ...file.network, mode: "none" },
+        caHash: file.caHash,
+        foundingId: file.id.replaceAll("-", ""),
+        snapshotPolicy: null,
+    };
+    return parseInventory(inventory, subject);
+}

@@ -1,0 +1,115 @@
+import type { ClusterInventory } from "./inventory";
+
+/** A tool other than quorate that has created a cluster. */
+export type Installer = NonNullable<ClusterInventory["installer"]>;
+
+/** Something that quorate leaves to another installer. */
+interface Limit {
+    /** Without the word `quorate`. */
+    readonly commands: readonly string[];
+    readonly reason: string;
+    /** What to do instead, as a phrase that can replace advice to run one of the commands. */
+    readonly instead: string | Readonly<Record<Installer, string>>;
+}
+
+/** The commands that work on another installer's cluster. Every other one is refused, including any that is added later. */
+export const SUPPORTED_COMMANDS: readonly string[] = [
+    ...["status", "doctor", "probe", "reboot", "upgrade --packages", "resume", "abort", "unlock"],
+    ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
+    ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull"],
+];
+
+const CONFIGURATION: Limit = {
+    commands: ["diff", "reconcile"],
+    reason: "quorate does not manage the configuration of these hosts",
+    instead: { kubeadm: "use kubeadm or your configuration management", kubespray: "use Kubespray's playbooks" },
+};
+
+const CREDENTIALS: Limit = {
+    commands: ["kubeconfig"],
+    reason: "a cluster file contains no credentials",
+    instead: "copy /etc/kubernetes/admin.conf from a control plane",
+};
+
+/** Why the others are refused. */
+export const LIMITS: readonly Limit[] = [
+    CONFIGURATION,
+    CREDENTIALS,
+    {
+        commands: ["upgrade"],
+        reason: "quorate installs only operating system updates on these hosts, with --packages",
+        instead: {
+            kubeadm: "change the Kubernetes version with `kubeadm upgrade`",
+            kubespray: "change the Kubernetes version with Kubespray's upgrade-cluster.yml",
+        },
+    },
+    {
+        commands: ["etcd promote", "etcd remove", "etcd replace"],
+        reason: "quorate does not change the members of another installer's etcd",
+        instead: {
+            kubeadm: "change the member with `etcdctl member` and kubeadm",
+            kubespray: "change the member with Kubespray's remove-node.yml and cluster.yml",
+        },
+    },
+    {
+        commands: ["recover"],
+        reason: "a recovery rewrites the configuration of etcd, which quorate does not manage on these hosts",
+        instead: {
+            kubeadm: "follow the disaster recovery guide at etcd.io",
+            kubespray: "run Kubespray's recover-control-plane.yml",
+        },
+    },
+    {
+        commands: ["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
+        reason: "quorate does not maintain another installer's etcd",
+        instead: "use etcdctl as the maintenance guide at etcd.io describes",
+    },
+    {
+        commands: ["drill"],
+        reason: "drills break hosts on purpose, and their limits assume quorate's own configuration",
+        instead: "measure your own failure tests with `quorate probe`",
+    },
+    {
+        commands: ["snapshot prune"],
+        reason: "this cluster has no snapshot stores and no retention policy",
+        instead: "delete the snapshot files that you no longer need",
+    },
+];
+
+function alternative({ instead }: Limit, installer: Installer): string {
+    return typeof instead === "string" ? instead : instead[installer];
+}
+
+/** Why a command is refused on another installer's cluster, and what to do instead; undefined if it works. */
+export function limitOf(command: string, installer: Installer): { reason: string; instead: string } | undefined {
+    if (SUPPORTED_COMMANDS.includes(command)) return undefined;
+    const limit = LIMITS.find(({ commands }) => commands.includes(command)) ?? CONFIGURATION;
+    return { reason: limit.reason, instead: alternative(limit, installer) };
+}
+
+/** A terminal's escape sequence, or text up to the next punctuation or table column. Code in backticks is never split. */
+const PHRASE = /(, )?(\u001b\[[\d;?]*[A-Za-z]|(?:`[^`\n]*`|[^\s\u001b;:,.]|[:,.](?=\S)|(?<! ) (?! ))+)/g;
+/** `quorate upgrade` also names a run with --packages, so it counts only as advice with a purpose. */
+const COMMAND = /`quorate (upgrade(?=` to )|(?:etcd|snapshot) [a-z-]+|(?!upgrade)[a-z]+)/g;
+const PULUMI = /\bpulumi (up|destroy)\b/;
+
+/**
+ * A message as it applies to a cluster. For another installer's, each phrase that names `pulumi up` or a refused command is
+ * replaced by the alternative from {@link LIMITS}, so that no message needs to know about installers.
+ */
+export function reworded(message: string, installer: Installer | undefined): string {
+    if (installer === undefined || !/pulumi |`quorate /.test(message)) return message;
+    let previous = "";
+    return message.replace(PHRASE, (whole: string, comma: string | undefined, phrase: string, offset: number) => {
+        const named = [...phrase.matchAll(COMMAND)].map(([, command = ""]) => command);
+        const forPulumi = () => (/your kubeconfig[^;\n]*$/.test(message.slice(0, offset)) ? CREDENTIALS : CONFIGURATION);
+        const limit = PULUMI.test(phrase)
+            ? forPulumi()
+            : LIMITS.find(({ commands }) => commands.some((command) => named.includes(command)));
+        const advice = limit === undefined ? "" : alternative(limit, installer);
+        const isRepeated = comma !== undefined && advice === previous;
+        previous = advice;
+        if (limit === undefined) return whole;
+        return isRepeated ? "" : `${comma ?? ""}${/^ ?(?:(?:or|and|then|otherwise) )?/.exec(phrase)?.[0] ?? ""}${advice}`;
+    });
+}

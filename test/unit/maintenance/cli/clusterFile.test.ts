@@ -1,0 +1,157 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { hostOfMember } from "../../../../maintenance/adapters/etcd/etcdViews";
+import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
+import { holderHost } from "../../../../maintenance/checks/leases";
+import { userKubeconfig } from "../../../../maintenance/cli/clusterSource";
+import { installerLimits } from "../../../../maintenance/cli/installerLimits";
+import { program, run } from "../../../../maintenance/cli/main";
+import { commandLine } from "../../../../maintenance/cli/proberProcess";
+import { answered } from "../../../../maintenance/facts/answer";
+import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
+import { statusReport } from "../../../../maintenance/report/statusReport";
+import { systemClock } from "../../../../maintenance/base/clock";
+import { Duration } from "../../../../model/duration";
+import { CLUSTER_FILE } from "../../../fakes/existingCluster";
+import { fakeIo } from "../../../fakes/fakeIo";
+import { observationPorts } from "../../../fakes/observationPorts";
+import { sampleInventory } from "../../../fakes/sampleCluster";
+import { healthyFacts, observation, sampleMember } from "../../../fakes/sampleFacts";
+
+describe("--cluster", () => {
+    let folder: string;
+    before(() => (folder = mkdtempSync(join(tmpdir(), "quorate-cluster-file-"))));
+    after(() => rmSync(folder, { recursive: true, force: true }));
+
+    function saved(content: string | Buffer, name = "cluster.yaml"): string {
+        writeFileSync(join(folder, name), content);
+        return join(folder, name);
+    }
+
+    async function quorate(...args: string[]) {
+        const { io, printed } = fakeIo({ environment: { HOME: folder } });
+        return { code: await run(args, io), ...printed() };
+    }
+
+    describe("reads a file", () => {
+        it("as Windows saves it", () => {
+            const expected = readClusterFile(saved(CLUSTER_FILE));
+            const windows = `\uFEFF${CLUSTER_FILE.replaceAll("\n", "\r\n")}`;
+            for (const content of [windows, Buffer.from(windows, "utf16le")])
+                assert.deepEqual(readClusterFile(saved(content)), expected);
+            assert.equal(expected.context, "admin@prod");
+        });
+
+        it("with a login for all hosts that one host overrides", () => {
+            const text = `${CLUSTER_FILE.replace("192.0.2.31", "192.0.2.31, ssh: { user: ann }, outOfService: true")}ssh: { user: bob, port: "22" }\n`;
+            const { hosts, outOfService } = readClusterFile(saved(text)).inventory;
+            assert.deepEqual(hosts.map(({ ssh }) => ssh), [{ user: "bob", port: 22 }, { user: "ann", port: 22 }]);
+            assert.deepEqual(outOfService, ["w1.example.org"]);
+        });
+
+        for (const [what, text, message] of [
+            ["a newer format", "formatVersion: 2\nother: shape\n", /formatVersion: is 2; this quorate reads 1/],
+            ["the output of a failed discovery", "", /is empty; create it with `quorate discover > FILE`/],
+            ["a kubeconfig", "kind: Config\nclusters: []\n", /is a kubeconfig; pass it with --kubeconfig/],
+            ["a stack's outputs", '{"inventory": {}}', /pass it with --outputs/],
+            ["broken YAML, without quoting it", "a: b\nkey: secret: x\n", /line 2: is not valid YAML \([a-z ]+\); fix that line$/],
+            ["a repeated address", CLUSTER_FILE.replace(".31", ".21"), /hosts\[1\]\.address: .* is already hosts\[0\]/],
+            [
+                "two mistakes at once",
+                CLUSTER_FILE.replace("context", "Context").replace("w1.example.org", "../w1"),
+                /2 problems[^]*"\.\.\/w1" is not a name[^]*did you mean "context"/,
+            ],
+        ] as const) {
+            it(`and explains ${what}`, () => assert.throws(() => readClusterFile(saved(text)), message));
+        }
+    });
+
+    it("refuses unsupported commands with the tool that owns them", async () => {
+        const path = saved(CLUSTER_FILE.replace("kubeadm", "kubespray"));
+        for (const [args, message] of [
+            [["upgrade"], /^quorate: upgrade refused: kubespray created prod; .*--packages; .*upgrade-cluster\.yml\n$/],
+            [["etcd", "remove", "cp1"], /^quorate: etcd remove refused: .*remove-node\.yml/],
+            [["reconcile"], /Kubespray's playbooks/],
+        ] as const) {
+            const { code, err } = await quorate(...args, "--cluster", path);
+            assert.match(err, message);
+            assert.equal(code, 4);
+        }
+    });
+
+    it("admits a package upgrade, and rewords everything but data", () => {
+        const upgrade = program(fakeIo().io).commands.find((command) => command.name() === "upgrade")!;
+        upgrade.parseOptions(["--cluster", saved(CLUSTER_FILE), "--packages", "all", "--json"]);
+        const limits = installerLimits();
+        limits.admit(upgrade);
+        assert.match(limits.reword("run pulumi up"), /^use kubeadm/);
+        assert.equal(limits.rewordResult('"run pulumi up"'), '"run pulumi up"');
+    });
+
+    it("rewords the errors of a command", async () => {
+        const { code, err } = await quorate("export", join(folder, "out"), "--cluster", saved(CLUSTER_FILE), "--kubeconfig", saved("a: b", "other"));
+        assert.match(err, /is not a kubeconfig; copy \/etc\/kubernetes\/admin\.conf from a control plane/);
+        assert.equal(code, 2);
+    });
+
+    it("excludes --stack, and is passed to the prober", async () => {
+        assert.match((await quorate("status", "--cluster", "a", "--stack", "b")).err, /cannot be used with/);
+        assert.match(commandLine("run", "out", { cluster: "cluster.yaml" }).join(" "), /--cluster cluster\.yaml/);
+    });
+
+    it("finds the kubeconfig as kubectl does, and prefers the file's context", () => {
+        const context = (name: string) => `contexts: [{ name: ${name}, context: { cluster: c } }]\ncurrent-context: ${name}\n`;
+        mkdirSync(join(folder, ".kube"));
+        saved(context("home"), ".kube/config");
+        assert.equal(userKubeconfig({}, { HOME: folder }, "prod").context, "home");
+        const cluster = "clusters: [{ name: c, cluster: { certificate-authority: ca.crt } }]\n";
+        const paths = [saved(context("test"), "first"), join(folder, "missing"), saved(context("prod") + cluster, "second")];
+        const environment = { HOME: folder, KUBECONFIG: paths.join(delimiter) };
+        assert.equal(userKubeconfig({}, environment).context, "test");
+        assert.equal(userKubeconfig({ context: "other" }, environment, "prod").context, "other");
+        const source = userKubeconfig({}, environment, "prod");
+        assert.equal(source.context, "prod");
+        assert.equal(JSON.parse(source.text).clusters[0].cluster["certificate-authority"], join(folder, "ca.crt"));
+    });
+
+    describe("in quorate status", () => {
+        const inventory = { ...sampleInventory(), installer: "kubeadm" as const };
+
+        it("reports differences, and advises nothing that is refused", () => {
+            const fileDifferences = [{ subject: "w9", found: "this worker node is not in the file", affectsData: false }];
+            const withoutMembers = ({ etcd }) => ({ fileDifferences, etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } } });
+            const advice = (of) => JSON.stringify(statusReport(observation(withoutMembers, of)).findings);
+            assert.match(advice(sampleInventory()), /pulumi up/);
+            assert.doesNotMatch(advice(inventory), /pulumi|quorate etcd replace/);
+            assert.match(advice(inventory), /"check":"cluster-file".*w9: this worker node is not in the file/);
+        });
+
+        it("expects the endpoint's name in certificates, and does not resolve it", async () => {
+            const named = { ...inventory, endpoint: { ...inventory.endpoint, name: "api.example.org" } };
+            const ports = observationPorts(named, healthyFacts(named));
+            const dialed = new Map<string, string>();
+            const readiness: typeof ports.apiServers.readiness = (path) => {
+                dialed.set(path.address, path.identity);
+                return ports.apiServers.readiness(path);
+            };
+            await gatherFacts(named, { ...ports, apiServers: { readiness } }, { timeout: Duration.seconds(60), clock: systemClock });
+            assert.equal(dialed.get(named.endpoint.address), "api.example.org");
+            assert.ok(!dialed.has("api.example.org"));
+        });
+
+        it("matches a lease's hostname to a node name with a domain", () => {
+            const dotted = readClusterFile(saved(CLUSTER_FILE)).inventory;
+            const holders = ["CP1_0b9f", "cp1.example.org_0b9f", "cp10_0b9f"].map((holder) => holderHost({ holder }, dotted));
+            assert.deepEqual(holders, ["cp1.example.org", "cp1.example.org", "cp10"]);
+            assert.equal(holderHost({ holder: "cp1.example.org_0b9f" }, inventory), "cp1");
+        });
+
+        it("matches a member by a peer URL with a DNS name", () => {
+            const peerUrl = "https://etcd-1.example.org:2380";
+            const dotted = readClusterFile(saved(CLUSTER_FILE.replace("192.0.2.21", `192.0.2.21, etcd: { peerUrl: "${peerUrl}" }`)));
+            assert.equal(hostOfMember(dotted.inventory, sampleMember("cp1", { peerUrls: [peerUrl] })), "cp1.example.org");
+        });
+    });
+});

@@ -1,0 +1,226 @@
+import assert from "node:assert/strict";
+import { parse } from "yaml";
+import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
+import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { REFUSES, requireMatch } from "../../../../maintenance/cli/matchClusterFile";
+import { compareWithCluster } from "../../../../maintenance/discover/differences";
+import { discover } from "../../../../maintenance/discover/discover";
+import { clusterFileInventory, parseClusterFile } from "../../../../model/clusterFile";
+import { Duration } from "../../../../model/duration";
+import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
+import { ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
+import { fakeIo } from "../../../fakes/fakeIo";
+import { testAuthority, type TestAuthority } from "../../../fakes/testCertificates";
+import { fenced } from "../../docs/manualText";
+
+const timeout = Duration.seconds(60);
+const CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
+
+describe("a cluster of another installer", () => {
+    const answers: Record<string, Answers[string]> = {};
+    let authority: TestAuthority;
+    let server: TestApiServer;
+    let cluster: ExistingCluster;
+
+    before(async () => {
+        authority = testAuthority();
+        server = await startApiServer(authority, answers);
+    });
+    after(() => server.close());
+    beforeEach(() => {
+        cluster = new ExistingCluster(authority.pem);
+    });
+
+    function open(other: Answers = {}) {
+        Object.assign(answers, cluster.answers(), other);
+        const settings = { server: server.url, "certificate-authority-data": btoa(authority.pem) };
+        const text = JSON.stringify({
+            clusters: [{ name: "c", cluster: settings }],
+            contexts: [{ name: "c", context: { cluster: "c" } }],
+        });
+        const access = readKubeconfig({ subject: "test", text, context: "c" });
+        return { access, api: openApiCaller(access, [server.url], timeout) };
+    }
+
+    async function discovered({ destinations = {}, balancers = [] as string[], other = {} } = {}) {
+        const login = { remote: cluster, ssh: {}, destinations, timeout };
+        const found = await discover({ ...open(other), login, balancers, context: "kubernetes-admin@kubernetes" });
+        const file = parse(found.text);
+        return { ...found, file, saved: clusterFileInventory(parseClusterFile(file, "test"), "test") };
+    }
+
+    describe("when it is discovered", () => {
+        it("becomes the short file that the guide shows", async () => {
+            const { text, warnings } = await discovered();
+            const shown = fenced("docs/guide/existing-cluster.md", "cluster file");
+            assert.equal(text.replace(/sha256:\w+/, "sha256:..."), shown);
+            assert.deepEqual(warnings, []);
+        });
+
+        it("gives every host a layout, and each control plane a member", async () => {
+            const { saved } = await discovered();
+            assert.ok(saved.hosts.every(({ layout }) => layout?.runtimeUnit === "containerd"));
+            assert.equal(saved.etcd.topology, "stacked");
+            assert.deepEqual(saved.etcd.members[0], {
+                name: "cp1.example.org",
+                host: "cp1.example.org",
+                clientUrl: "https://192.0.2.21:2379",
+                peerUrl: "https://192.0.2.21:2380",
+            });
+        });
+
+        it("records Kubespray's paths, etcd unit, member names and DNS Service", async () => {
+            const ssl = "/etc/ssl/etcd/ssl";
+            for (const index of [1, 2, 3]) {
+                cluster.machine(`cp${index}`).prints = {
+                    ...{ api: "yes", "api.client-ca-file": "/etc/kubernetes/ssl/ca.crt" },
+                    ...{ etcd: "yes", "etcd.unit": "etcd", "etcd.data-dir": "/var/lib/etcd", member: `etcd${index}` },
+                    "etcd.ETCDCTL_CACERT": `${ssl}/ca.pem`,
+                    "etcd.ETCDCTL_CERT": `${ssl}/admin-cp${index}.pem`,
+                    "etcd.ETCDCTL_KEY": `${ssl}/admin-cp${index}-key.pem`,
+                };
+            }
+            cluster.machine("w1").nodeInfo = { containerRuntimeVersion: "cri-o://1.36.0" };
+            cluster.kubeadm.controlPlaneEndpoint = "lb-apiserver.kubernetes.local:8383";
+            cluster.names = { "lb-apiserver.kubernetes.local": "192.0.2.10" };
+            cluster.kubeadm.networking.serviceSubnet = "fd85::/116,10.233.0.0/18";
+            cluster.dnsServices = { "a-kube-dns-upstream": "10.233.0.9", coredns: "10.233.0.3" };
+            const { file } = await discovered();
+            assert.equal(file.installer, "kubespray");
+            assert.deepEqual(file.endpoint, { address: "192.0.2.10", name: "lb-apiserver.kubernetes.local", port: 8383 });
+            assert.equal(file.network.services, "10.233.0.0/18");
+            assert.deepEqual(file.network.dnsService, { name: "coredns", address: "10.233.0.3" });
+            assert.deepEqual(file.hosts[1].etcd, { name: "etcd2" });
+            assert.deepEqual(file.hosts[1].layout, {
+                pkiDirectory: "/etc/kubernetes/ssl",
+                etcdUnit: "etcd",
+                etcdCaFile: `${ssl}/ca.pem`,
+                etcdCertFile: `${ssl}/admin-cp2.pem`,
+                etcdKeyFile: `${ssl}/admin-cp2-key.pem`,
+            });
+            assert.deepEqual(file.hosts[3].layout, { runtimeUnit: "crio" });
+        });
+
+        it("takes a control plane for an endpoint on loopback", async () => {
+            cluster.kubeadm.controlPlaneEndpoint = "localhost:6443";
+            cluster.names = { localhost: "127.0.0.1" };
+            assert.deepEqual((await discovered()).file.endpoint, { address: "192.0.2.21" });
+        });
+
+        it("finds external etcd through the API servers' flags", async () => {
+            const prints = { ...KUBEADM_API, "api.etcd-servers": "https://etcd-a:2379" };
+            for (const name of ["cp1", "cp2", "cp3"]) cluster.machine(name).prints = prints;
+            const listens = { "etcd.listen-client-urls": "https://192.0.2.41:2379" };
+            cluster.machines.push(machine("e1", 41, "etcd", { ...KUBEADM_ETCD, ...listens }));
+            cluster.names = { "etcd-a": "192.0.2.41" };
+            const { file, saved } = await discovered();
+            const layout = { etcdEndpoint: "https://192.0.2.41:2379" };
+            assert.deepEqual(file.hosts[4], { name: "e1.example.org", role: "etcd", address: "192.0.2.41", layout });
+            assert.deepEqual([saved.etcd.topology, saved.etcd.members.length], ["external", 1]);
+        });
+
+        it("prefers a node's name, unless that leads to another machine", async () => {
+            cluster.machine("cp1").reachedAt.push("cp1.example.org", "cp2.example.org");
+            cluster.machine("cp3").reachedAt = ["third"];
+            const { file } = await discovered({ destinations: { "cp3.example.org": "third" } });
+            assert.deepEqual(
+                file.hosts.map(({ ssh }) => ssh?.address),
+                ["cp1.example.org", undefined, "third", undefined],
+            );
+        });
+
+        it("keeps an unreachable worker, with a warning and the others' kind of destination", async () => {
+            for (const each of cluster.machines) each.reachedAt = each.role === "worker" ? [] : [each.name];
+            const { text, file, warnings, saved } = await discovered();
+            assert.deepEqual(file.hosts[3].ssh, { address: "w1.example.org" });
+            assert.match(text, /# SSH did not reach this host.*\n.*w1\.example\.org/);
+            assert.match(warnings.join(), /w1\.example\.org: no route to host; 192\.0\.2\.31: no route to host/);
+            assert.equal(saved.outOfService, undefined);
+        });
+
+        const refusals: [string, () => unknown, RegExp][] = [
+            ["k3s", () => (cluster.machine("cp1").nodeInfo = { kubeletVersion: "v1.36.3+k3s1" }), /k3s manages/],
+            ["RKE2", () => (cluster.machine("cp1").nodeInfo = { kubeletVersion: "v1.36.3+rke2r1" }), /RKE2 manages/],
+            ["Talos", () => (cluster.machine("cp1").nodeInfo = { osImage: "Talos (v1.11.0)" }), /Talos manages/],
+            ["EKS", () => (cluster.machine("w1").nodeInfo = { kubeletVersion: "v1.36.3-eks-1a2b" }), /EKS manages/],
+            [
+                "Cluster API",
+                () => (cluster.machine("w1").annotations = { "cluster.x-k8s.io/machine": "w1" }),
+                /Cluster API manages node w1/,
+            ],
+            ["quorate's own hosts", () => (cluster.machine("cp2").prints["own"] = "yes"), /pass --stack/],
+            ["an unreachable control plane", () => (cluster.machine("cp2").reachedAt = []), /not reach cp2.*--ssh-user/],
+            [
+                "a control plane whose address leads to another machine",
+                () => cluster.machine("cp1").reachedAt.push("192.0.2.22"),
+                /192\.0\.2\.22 is cp1\.example\.org, whose boot ID is not the node's/,
+            ],
+            ["a control plane without etcd", () => (cluster.machine("cp3").prints = KUBEADM_API), /cp3.* runs no etcd/],
+            ["an etcd with a configuration file", () => delete cluster.machine("cp1").prints["etcd.data-dir"], /--config-file/],
+            ["a member on no host", () => cluster.staleMembers.push("https://192.0.2.9:2380"), /192\.0\.2\.9:2380 is on none/],
+            [
+                "a path with shell syntax",
+                () => (cluster.machine("cp1").prints["etcd.data-dir"] = "/var/lib/$(id)"),
+                /hosts\[0\]\.layout\.etcdDataDirectory: .* is not an absolute path/,
+            ],
+        ];
+        for (const [what, arrange, message] of refusals) {
+            it(`is refused for ${what}`, async () => {
+                arrange();
+                await assert.rejects(discovered(), message);
+            });
+        }
+
+        it("is refused if it has quorate's inventory, or no kubeadm configuration", async () => {
+            const record = { [`${CONFIG_MAPS}/quorate-inventory`]: { body: {} } };
+            await assert.rejects(discovered({ other: record }), /quorate created this cluster; pass --stack/);
+            const missing = { [`${CONFIG_MAPS}/kubeadm-config`]: { status: 404, body: {} } };
+            await assert.rejects(discovered({ other: missing }), /no usable ConfigMap kubeadm-config/);
+        });
+
+        it("is refused for a --balancer without HAProxy, but not for one that is a node", async () => {
+            cluster.machines.push(machine("lb1", 11, "load-balancer"));
+            await assert.rejects(discovered({ balancers: ["192.0.2.11"] }), /lb1\.example\.org runs no HAProxy/);
+            assert.equal((await discovered({ balancers: ["192.0.2.21"] })).file.hosts.length, 4);
+        });
+    });
+
+    describe("when it is compared with its file", () => {
+        async function compared(change: () => unknown, other: Answers = {}) {
+            const { saved } = await discovered();
+            change();
+            const { api } = open(other);
+            return compareWithCluster(saved, { remote: cluster, api: () => api, timeout });
+        }
+
+        it("has no difference while a control plane is down", async () => {
+            assert.deepEqual(await compared(() => (cluster.machine("cp2").reachedAt = [])), { differences: [] });
+        });
+
+        it("refuses a run for replaced workers, but only warns a restore and a resume", async () => {
+            const comparison = await compared(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
+            const { io, printed } = fakeIo();
+            assert.throws(
+                () => requireMatch(comparison, REFUSES.all, io),
+                /w2\.example\.org: this worker node is not in the file; w1\.example\.org: .* no such node; .*quorate discover/,
+            );
+            for (const refuses of [REFUSES.data, REFUSES.none]) requireMatch(comparison, refuses, io);
+            assert.equal(printed().err.match(/warning: w2/g)?.length, 2);
+        });
+
+        it("reports a changed address", async () => {
+            const { differences } = await compared(() => (cluster.machine("w1").address = "192.0.2.99"));
+            assert.match(differences[0]!.found, /192\.0\.2\.99, but 192\.0\.2\.31/);
+        });
+
+        it("refuses a snapshot for a new encryption file, even while the API is down", async () => {
+            const encrypt = () => (cluster.machine("cp1").prints["api.encryption-provider-config"] = "/etc/enc.yaml");
+            const comparison = await compared(encrypt, { "/api/v1/nodes": { status: 503, body: "down" } });
+            assert.match(comparison.apiFailure ?? "", /503/);
+            assert.throws(
+                () => requireMatch(comparison, REFUSES.data, fakeIo().io),
+                /cp1\.example\.org: layout\.encryptionFile is \/etc\/enc\.yaml, but not set in the file/,
+            );
+        });
+    });
+});
