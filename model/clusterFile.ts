@@ -2,6 +2,7 @@ import { z } from "zod";
 import { addressSchema, Cidr } from "./address";
 import { healthChecksSchema, storedCheck } from "./cluster/healthChecks";
 import { ROLES } from "./cluster/hosts";
+import { recipientSchema } from "./cluster/snapshots";
 import { balancerInventory, balancersSchema } from "./clusterFileBalancers";
 import { nameSchema, portSchema } from "./fields";
 import { hostKeySchema } from "./hostKey";
@@ -100,6 +101,10 @@ export const clusterFileSchema = z.strictObject({
     ssh: z.strictObject(login).optional().describe("The SSH login of every host that does not set its own."),
     hosts: hosts.describe("Every node, etcd host and load balancer. Without `etcd` hosts, each control plane has a member."),
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
+    snapshots: z
+        .strictObject({ recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot.") })
+        .optional()
+        .describe("Needed by `quorate snapshot create`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
 });
 
@@ -143,6 +148,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         network: { ...file.network, mode: "none" },
         caHash: file.caHash,
         foundingId: file.id.replaceAll("-", ""),
+        snapshotRecipients: file.snapshots?.recipients,
         snapshotPolicy: null,
     };
     return parseInventory(inventory, subject);

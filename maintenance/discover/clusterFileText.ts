@@ -6,6 +6,9 @@ import { printable } from "../base/textWidth";
 const HEADER = ` Written by \`quorate discover\`. Review it, and pass it to each command with --cluster.
  It contains no secret. Keep a copy: a restore needs it while the API is down.`;
 
+const FOOTER = ` To take snapshots, create a key with \`age-keygen -o snapshots.key\`, and add its public key:
+ snapshots: { recipients: [age1...] }`;
+
 const COMMENTS: Readonly<Record<string, string>> = {
     name: "Names the run directory and the snapshots; each cluster needs its own name.",
     id: "A kubeconfig or a snapshot of another cluster is recognized by these.",
@@ -27,6 +30,7 @@ export function withoutDefaults<T extends object>(values: T | undefined, default
 export function clusterFileText(file: ClusterFileInput, hostComments: ReadonlyMap<string, string>): string {
     const document = new Document(JSON.parse(JSON.stringify(file)));
     document.commentBefore = HEADER;
+    document.comment = FOOTER;
     visit(document, {
         Pair(_, { key }, path) {
             const comment = isScalar(key) && path.length === 2 ? COMMENTS[String(key.value)] : undefined;

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io } from "../../base/io";
-import { type ClusterOptions, inGroup, timeoutOption } from "../options/commonOptions";
+import { type ClusterOptions, inGroup, loginOptions, timeoutOption } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { addNames, listOption, numberOption } from "../options/optionValues";
 
@@ -42,6 +42,7 @@ export function discoverCommand(io: Io): Command {
                 "SSH destination of a node or etcd server; repeatable (default: its name, else its address)",
             ).argParser(addDestinations),
             new Option("--identity <file>", "SSH private key (default: that of your SSH configuration)").env("QUORATE_IDENTITY"),
+            ...loginOptions(),
         ]),
     ].forEach((option) => command.addOption(option));
     command.addHelpText(

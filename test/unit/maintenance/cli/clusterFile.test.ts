@@ -57,6 +57,7 @@ describe("--cluster", () => {
             ["a kubeconfig", "kind: Config\nclusters: []\n", /is a kubeconfig; pass it with --kubeconfig/],
             ["a stack's outputs", '{"inventory": {}}', /pass it with --outputs/],
             ["broken YAML, without quoting it", "a: b\nkey: secret: x\n", /line 2: is not valid YAML \([a-z ]+\); fix that line$/],
+            ["a wrong snapshot key", `${CLUSTER_FILE}snapshots: { recipients: [x] }\n`, /snapshots\.recipients\[0\]/],
             ["a repeated address", CLUSTER_FILE.replace(".31", ".21"), /hosts\[1\]\.address: .* is already hosts\[0\]/],
             [
                 "two mistakes at once",
