@@ -67,7 +67,7 @@ function soonEnding(observation: Observation, host: string): Finding[] {
         observation.inventory.installer !== undefined && path.endsWith("/kubelet.crt");
     return certificatesOf(observation, host)
         .filter(({ path, daysLeft }) => daysLeft < WARN_DAYS && !isUnverified(path))
-        .map(({ path, daysLeft, notAfter }) => {
+        .map(({ path, daysLeft, notAfter, isUnmanaged }) => {
             const expired = notAfter.getTime() <= observation.facts.observedAt.getTime();
             const day = notAfter.toISOString().slice(0, 10);
             // The operator's own ends for nobody else, and nothing of the cluster with it.
@@ -76,7 +76,7 @@ function soonEnding(observation: Observation, host: string): Finding[] {
                 subject: host,
                 found: expired ? `${path} expired on ${day}` : `${path} expires in ${daysLeft} days, on ${day}`,
                 expected: `at least ${WARN_DAYS} days`,
-                next: path === USER_CERTIFICATE ? NEW_KUBECONFIG : NEXT[renewerOf(path)],
+                next: path === USER_CERTIFICATE ? NEW_KUBECONFIG : NEXT[renewerOf(path, isUnmanaged)],
             });
         });
 }
