@@ -55,7 +55,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
     return merged([
         ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names)),
         ...others,
-        ...balancers.flatMap((setup) => balancerGaps(setup, anonymous)),
+        ...balancerGaps(balancers, anonymous),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice)),
         ...unknown,
     ]);

@@ -12,7 +12,7 @@ import {
     type Section,
     valueAfter,
 } from "./haproxySetup";
-import { type Block, entriesOf, type KeepalivedSetup, named, OWNER_PRIORITY } from "./keepalivedSetup";
+import { type Block, commonPriority, type KeepalivedSetup, named, OWNER_PRIORITY, takesVipBack } from "./keepalivedSetup";
 
 /** A hand-written load balancer as it runs now. */
 export interface BalancerSetup {
@@ -25,14 +25,14 @@ const INDENT = "    ";
 /** Directives that select or define a health check. */
 const CHECK = /^(option (httpchk|ssl-hello-chk|tcp-check)|http-check|tcp-check)( |$)/;
 
-/** The gaps of one load balancer. Pure. @param isAnonymous whether API servers answer `/readyz` without credentials */
-export function balancerGaps(setup: BalancerSetup, isAnonymous: boolean): AvailabilityGap[] {
-    const { balancer, haproxy, keepalived } = setup;
-    return [
+/** The gaps of the load balancers. Pure. @param isAnonymous whether API servers answer `/readyz` without credentials */
+export function balancerGaps(setups: readonly BalancerSetup[], isAnonymous: boolean): AvailabilityGap[] {
+    const all = setups.flatMap(({ keepalived }) => keepalived ?? []);
+    return setups.flatMap(({ balancer, haproxy, keepalived }) => [
         ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, isAnonymous)] : []),
         ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
-        ...(keepalived ? [...nopreempt(balancer, keepalived), ...forwarding(balancer, keepalived)] : []),
-    ];
+        ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
+    ]);
 }
 
 /** Seconds until HAProxy takes an API server out that fails its checks. */
@@ -155,40 +155,37 @@ function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): Avail
     ];
 }
 
-function nopreempt({ host }: InventoryHandWritten, keepalived: KeepalivedSetup): AvailabilityGap[] {
-    if (keepalived.nopreempt) return [];
-    const { instance, state, priority, scripts, supervisor } = keepalived;
+/**
+ * With weighted checks, equal priorities take the place of `nopreempt`. Removing the weights instead would leave the VIP without an
+ * owner whenever a check fails on every host, as one of the API does during a restore.
+ */
+function preemption(
+    { host }: InventoryHandWritten,
+    keepalived: KeepalivedSetup,
+    all: readonly KeepalivedSetup[],
+): AvailabilityGap[] {
+    if (!takesVipBack(keepalived, all)) return [];
+    const { instance, state, priority, hasWeights, supervisor } = keepalived;
     const own = (keyword: string) => named(instance.children, keyword);
-    const isWeighted = ({ words }: Block) => words.includes("weight") && valueAfter(words, "weight") !== "0";
-    const weighted = entriesOf(instance, "track_script").filter(isWeighted);
-    const edits = [
-        ...within(
-            instance,
-            [...(state === "MASTER" ? own("state") : []), ...(priority === OWNER_PRIORITY ? own("priority") : [])],
-            [
-                ...(state === "MASTER" ? ["state BACKUP"] : []),
-                ...(priority === OWNER_PRIORITY ? [`priority ${OWNER_PRIORITY - 1}`] : []),
-                ...(own("nopreempt").length === 0 ? ["nopreempt"] : []),
-            ],
-        ),
-        ...scripts.map((script) => below(script, script.children.filter(isWeighted), [])),
-        ...named(instance.children, "track_script").flatMap((list) =>
-            within(
-                list,
-                weighted,
-                weighted.map(({ words }) => `${INDENT}${words[0]} weight 0`),
-            ),
-        ),
-    ].filter(({ remove, add }) => remove.length + add.length > 0);
-    const hasWeight = weighted.length > 0 || scripts.some(({ children }) => children.some(isWeighted));
-    const why = hasWeight ? "; with nopreempt, only a check without a weight moves the VIP when it fails" : "";
+    const wanted = hasWeights ? commonPriority(all) : Math.min(priority, OWNER_PRIORITY - 1);
+    const remove = [
+        ...(state === "MASTER" ? own("state") : []),
+        ...(priority === wanted ? [] : own("priority")),
+        ...(hasWeights ? own("nopreempt") : []),
+    ];
+    const add = [
+        ...(state === "MASTER" ? ["state BACKUP"] : []),
+        ...(priority === wanted ? [] : [`priority ${wanted}`]),
+        ...(hasWeights || own("nopreempt").length > 0 ? [] : ["nopreempt"]),
+    ];
+    const why = hasWeights ? "; use equal priorities, because with nopreempt a weighted check cannot move the VIP" : "";
     return [
         {
             id: "nopreempt",
             hosts: [host],
             affects: [host],
             problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
-            edits,
+            edits: within(instance, remove, add).filter((edit) => edit.remove.length + edit.add.length > 0),
             next: reload("keepalived", supervisor) + why,
         },
     ];

@@ -16,11 +16,11 @@ export interface KeepalivedSetup {
     readonly instance: Block;
     readonly state: string;
     readonly priority: number;
-    /** Whether it leaves the VIP with another owner when it starts. */
+    /** Whether `nopreempt` is set and has an effect. */
     readonly nopreempt: boolean;
     readonly advertIntervalMs: number;
-    /** The `vrrp_script` blocks that the instance tracks. */
-    readonly scripts: readonly Block[];
+    /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
+    readonly hasWeights: boolean;
     /** Its other VIPs, of any instance. */
     readonly otherAddresses: readonly string[];
 }
@@ -46,7 +46,6 @@ export function parseKeepalived(described: Described, address: string): Keepaliv
     const value = (keyword: string) => named(instance.children, keyword).at(-1)?.words[1];
     const state = value("state")?.toUpperCase() ?? "BACKUP";
     const priority = Number(value("priority") ?? 100);
-    const tracked = entriesOf(instance, "track_script").map(({ words }) => words[0]);
     return {
         supervisor: supervisorOf(described),
         hasNft: described.has("nft"),
@@ -56,9 +55,28 @@ export function parseKeepalived(described: Described, address: string): Keepaliv
         nopreempt:
             named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
         advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
-        scripts: named(blocks, "vrrp_script").filter(({ words }) => tracked.includes(words[1])),
+        hasWeights: blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted),
         otherAddresses: instances.flatMap(addressesOf).filter((other) => other !== address),
     };
+}
+
+/** Whether it can take the VIP from a healthy owner when it starts. A backup preempts only a lower priority (RFC 9568, 6.4.2). */
+export function takesVipBack(
+    { nopreempt, state, priority }: KeepalivedSetup,
+    all: readonly KeepalivedSetup[],
+): boolean {
+    return !nopreempt && (state === "MASTER" || priority > commonPriority(all));
+}
+
+/** The highest priority that preempts none of them. */
+export function commonPriority(all: readonly KeepalivedSetup[]): number {
+    return Math.min(OWNER_PRIORITY - 1, ...all.map(({ priority }) => priority));
+}
+
+/** A tracked file has a weight by default. */
+function isWeighted({ words, children }: Block): boolean {
+    const hasWeight = words.some((word, index) => word === "weight" && words[index + 1] !== "0");
+    return hasWeight || words[0] === "track_file" || children.some(isWeighted);
 }
 
 /** The blocks that start with a keyword. */
@@ -67,7 +85,7 @@ export function named(blocks: readonly Block[], keyword: string): Block[] {
 }
 
 /** The lines of a list such as `track_script`. */
-export function entriesOf({ children }: Block, keyword: string): Block[] {
+function entriesOf({ children }: Block, keyword: string): Block[] {
     return named(children, keyword).flatMap((list) => list.children);
 }
 

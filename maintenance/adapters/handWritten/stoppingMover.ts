@@ -9,7 +9,7 @@ import { STOP_PASSING_ON, unservedScript } from "../../../steps/virtualAddress/a
 import { AddressMover, API_SECONDS, LAST_REQUESTS_SECONDS } from "../keepalived/addressMover";
 import { runningHaproxy } from "./handWrittenServers";
 import { bindsOf, frontendsOf, readsHttp } from "./haproxySetup";
-import { readKeepalived } from "./keepalivedSetup";
+import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 
 /**
  * Moves the VIP of a hand-written keepalived, which has no priority file, by stopping it on the owner. The others elect the next
@@ -83,8 +83,12 @@ export class StoppingMover extends AddressMover {
 
     /** kubelet restarts a pod's keepalived at once. */
     private async returnsAsBackup(host: string): Promise<boolean> {
-        const keepalived = await readKeepalived(this.remote, this.host(host), this.moving.address);
-        return keepalived?.supervisor.kind === "pod" && keepalived.nopreempt;
+        const found = await Promise.all(
+            this.balancers.map((each) => readKeepalived(this.remote, each, this.moving.address)),
+        );
+        const own = found[this.balancers.indexOf(this.host(host))];
+        const all = found.filter((each) => each !== undefined);
+        return own?.supervisor.kind === "pod" && !takesVipBack(own, all);
     }
 
     private declared(host: string): InventoryHandWritten {

@@ -55,6 +55,7 @@ vrrp_instance VI_1 {
 `,
     [MANIFEST]: "spec:\n  containers:\n  - command:\n    - kube-apiserver\n    - --secure-port=6443\n",
 };
+const UNWEIGHTED = FILES[KEEPALIVED]!.replace("  weight -2\n", "");
 
 /** Hosts that all have these files, as the scripts describe them. */
 function cluster(more: Record<string, string> = {}) {
@@ -67,7 +68,8 @@ function cluster(more: Record<string, string> = {}) {
             return ["api-server\tyes", ...flags, ...lines(MANIFEST)];
         }
         if (!host.startsWith("lb")) return [];
-        if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...lines(KEEPALIVED)];
+        const keepalived = lines(`${host}:${KEEPALIVED}` in files ? `${host}:${KEEPALIVED}` : KEEPALIVED);
+        if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...keepalived];
         const socket = files[HAPROXY]!.includes("stats socket") ? ["socket\t/run/haproxy.sock"] : [];
         return ["pid\t7", "supervisor\tpod", "client\tyes", ...socket, ...lines(HAPROXY)];
     };
@@ -136,22 +138,36 @@ describe("availability gaps", () => {
         );
         for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = edited(files[edit.file]!, edit);
         assert.deepEqual(await gaps(balancers), []);
-        assert.doesNotMatch(files[KEEPALIVED]!, /MASTER|weight/);
+        assert.doesNotMatch(files[KEEPALIVED]!, /MASTER/);
         // Longer than the 20 s that these health checks take.
         assert.match(files[MANIFEST]!, /--shutdown-delay-duration=25s/);
         assert.equal(parse(files[MANIFEST]!).spec.terminationGracePeriodSeconds, 85);
     });
 
+    it("keep a weighted check, and level the priorities in place of nopreempt", async () => {
+        const { files, gaps } = cluster();
+        files[`lb2:${KEEPALIVED}`] = FILES[KEEPALIVED]!.replace("MASTER", "BACKUP").replace("101", "100");
+        const preempting = async () => (await gaps()).filter(({ id }) => id === "nopreempt");
+        const found = await preempting();
+        assert.deepEqual(
+            found.map(({ hosts }) => hosts),
+            [["lb1"]],
+        );
+        files[KEEPALIVED] = found[0]!.edits.reduce(edited, files[KEEPALIVED]!);
+        assert.equal(files[KEEPALIVED], files[`lb2:${KEEPALIVED}`]);
+        assert.deepEqual(await preempting(), []);
+    });
+
     it("include a nopreempt that state MASTER disables", async () => {
         const { files, gaps } = cluster();
-        files[KEEPALIVED] = FILES[KEEPALIVED]!.replace("priority 101", "nopreempt");
+        files[KEEPALIVED] = UNWEIGHTED.replace("priority 101", "nopreempt");
         const [edit] = (await gaps()).find(({ id }) => id === "nopreempt")!.edits;
         assert.deepEqual([edit!.remove, edit!.add], [["    state MASTER"], ["    state BACKUP"]]);
     });
 
     it("put lines inside a block whose brace is on a line of its own", async () => {
         const { files, gaps } = cluster();
-        files[KEEPALIVED] = FILES[KEEPALIVED]!.replace("VI_1 {", "VI_1\n{");
+        files[KEEPALIVED] = UNWEIGHTED.replace("VI_1 {", "VI_1\n{");
         for (const edit of (await gaps()).find(({ id }) => id === "nopreempt")!.edits)
             files[KEEPALIVED] = edited(files[KEEPALIVED]!, edit);
         assert.match(files[KEEPALIVED]!, /VI_1\n\{\n +state BACKUP\n +nopreempt\n +priority 101/);

@@ -76,7 +76,7 @@ class Trio implements Remote {
         if (script === "show-haproxy") return "pid\t7\n";
         if (script === "close-connections") return "0\n";
         if (script === "show-keepalived")
-            return `supervisor\tpod\nline\tvrrp_instance a { ${this.nopreempt ? "nopreempt" : ""}\nline\tvirtual_ipaddress { ${VIP} } }`;
+            return `supervisor\tpod\nline\tvrrp_instance a { ${this.nopreempt ? "nopreempt" : "state MASTER"}\nline\tvirtual_ipaddress { ${VIP} } }`;
         if (script !== "addresses") return undefined;
         const on = [...(this.owner === host ? ["eth0"] : []), ...(this.serving.has(host) ? ["lo"] : [])];
         return JSON.stringify(on.map((ifname) => ({ ifname, addr_info: [{ local: VIP }] })));
