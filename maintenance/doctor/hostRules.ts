@@ -160,7 +160,8 @@ const clockSkew: Rule = ({ host, state: { clock }, cluster }) => {
 
 const cniMissing: Rule = ({ host, lines, cluster }) => {
     if (!isNode(host) || lines("cni").length > 0) return undefined;
-    const install = `install your CNI plugin (network.mode is none), or check its pod: ${podsOn(host)}`;
+    const why = cluster.inventory.installer === undefined ? " (network.mode is none)" : "";
+    const install = `install your CNI plugin${why}, or check its pod: ${podsOn(host)}`;
     return {
         rule: "cni-missing",
         cause: "the node has no CNI configuration, so no pod can start",
