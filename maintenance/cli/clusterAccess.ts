@@ -1,5 +1,5 @@
 import { ConfigError } from "../../model/configError";
-import { keyHashes } from "../adapters/kubernetes/keyHashes";
+import { keyHashes } from "../adapters/host/keyHashes";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { kubeconfigSource, userKubeconfig } from "./clusterSource";

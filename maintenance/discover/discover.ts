@@ -13,7 +13,7 @@ import { type ClusterInventory, inService, inventoryHosts, inventoryMembers } fr
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { openEtcd } from "../adapters/etcd/etcdctl";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { keyHashes } from "../adapters/kubernetes/keyHashes";
+import { keyHashes } from "../adapters/host/keyHashes";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";

@@ -1,5 +1,6 @@
+import type { InventoryHandWritten } from "../../../model/inventory";
 import { showHaproxyScript } from "../../../steps/handWritten/handWrittenScripts";
-import type { Remote, RemoteHost } from "../ssh/remote";
+import { type Remote, RemoteError, type RemoteHost } from "../ssh/remote";
 import { type ConfigLine, type Described, describedBy, type Supervisor, supervisorOf } from "./described";
 
 /** A line of HAProxy's configuration. */
@@ -37,6 +38,20 @@ const SECTION =
 /** The HAProxy that listens on a port of the host; undefined if none does. */
 export async function readHaproxy(remote: Remote, host: RemoteHost, port: number): Promise<HaproxySetup | undefined> {
     return parseHaproxy(await describedBy(remote, host, showHaproxyScript(port), "inspecting HAProxy"));
+}
+
+/** The balancer's HAProxy. @throws RemoteError if it is not running */
+export async function runningHaproxy(
+    remote: Remote,
+    host: RemoteHost,
+    { frontends, backends }: InventoryHandWritten,
+): Promise<HaproxySetup> {
+    const isApi = (backend: string) => backends.some(({ name, purpose }) => name === backend && purpose === "api");
+    const port = frontends.find(({ backend }) => isApi(backend))?.port;
+    if (port === undefined) throw new RemoteError(host.name, "the cluster file has no API backend with a port for it");
+    const haproxy = await readHaproxy(remote, host, port);
+    if (haproxy === undefined) throw new RemoteError(host.name, `no HAProxy listens on port ${port}`);
+    return haproxy;
 }
 
 /** See {@link readHaproxy}. Pure. */

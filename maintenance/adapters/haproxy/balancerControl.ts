@@ -2,7 +2,7 @@ import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "../
 import { Duration } from "../../../model/duration";
 import type { BalancerControl, BalancerView, ServerAdminState, ServerView } from "../../cluster/balancers";
 import { errorLine } from "../../base/errorLine";
-import { nodeServers, openHandWrittenServers } from "../handWritten/handWrittenServers";
+import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
 import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { serverViews } from "./serverViews";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { InventoryHandWritten, InventoryLoadBalancer, InventoryPound } from "../../../model/inventory";
-import { openHandWrittenServers } from "../handWritten/handWrittenServers";
+import { openHandWrittenServers } from "./handWrittenServers";
 import type { BalancerServer } from "./haproxyOutput";
 import { haproxyServers, type RuntimeSocket } from "./runtimeSocket";
 import { parseAddresses } from "../keepalived/addressOutput";

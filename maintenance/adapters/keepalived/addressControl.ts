@@ -5,7 +5,7 @@ import { renderForgetPeer } from "../../../steps/loadBalancer/forgetPeer";
 import type { AddressControl } from "../../cluster/address";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
-import { StoppingMover } from "../handWritten/stoppingMover";
+import { StoppingMover } from "./stoppingMover";
 import { AddressMover } from "./addressMover";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, unlessUnreachable, type Remote } from "../ssh/remote";

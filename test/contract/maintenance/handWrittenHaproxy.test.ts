@@ -9,7 +9,7 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
-import { runningHaproxy } from "../../../maintenance/adapters/handWritten/handWrittenServers";
+import { runningHaproxy } from "../../../maintenance/adapters/handWritten/haproxySetup";
 import { openBalancerControl } from "../../../maintenance/adapters/haproxy/balancerControl";
 import { unservedByBalancer } from "../../../maintenance/adapters/haproxy/balancerService";
 import { openLoadBalancers } from "../../../maintenance/adapters/haproxy/loadBalancer";

@@ -6,10 +6,9 @@ import {
     stopKeepalivedScript,
 } from "../../../steps/handWritten/handWrittenScripts";
 import { STOP_PASSING_ON, unservedScript } from "../../../steps/virtualAddress/addressScripts";
-import { AddressMover, API_SECONDS, LAST_REQUESTS_SECONDS } from "../keepalived/addressMover";
-import { runningHaproxy } from "./handWrittenServers";
-import { bindsOf, frontendsOf, readsHttp } from "./haproxySetup";
-import { readKeepalived, takesVipBack } from "./keepalivedSetup";
+import { AddressMover, API_SECONDS, LAST_REQUESTS_SECONDS } from "./addressMover";
+import { bindsOf, frontendsOf, readsHttp, runningHaproxy } from "../handWritten/haproxySetup";
+import { readKeepalived, takesVipBack } from "../handWritten/keepalivedSetup";
 
 /**
  * Moves the VIP of a hand-written keepalived, which has no priority file, by stopping it on the owner. The others elect the next

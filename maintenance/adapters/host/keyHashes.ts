@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { certificatesIn } from "../host/certificateFiles";
+import { certificatesIn } from "./certificateFiles";
 
 /** Of the public key of each certificate, as kubeadm writes them and the inventory has that of the cluster's. */
 export function keyHashes(pem: string): readonly string[] {

@@ -1,8 +1,8 @@
 import type { InventoryHandWritten } from "../../../model/inventory";
-import type { BalancerServer } from "../haproxy/haproxyOutput";
-import { haproxyServers } from "../haproxy/runtimeSocket";
+import { runningHaproxy } from "../handWritten/haproxySetup";
+import type { BalancerServer } from "./haproxyOutput";
+import { haproxyServers } from "./runtimeSocket";
 import { type Remote, RemoteError, type RemoteHost } from "../ssh/remote";
-import { type HaproxySetup, readHaproxy } from "./haproxySetup";
 
 /** The servers that a HAProxy runs, and the socket that has listed them. */
 export interface ListedServers {
@@ -34,20 +34,6 @@ export function openHandWrittenServers(remote: Remote): ListServers {
         const { adminSocket } = await runningHaproxy(remote, host, balancer);
         return adminSocket === undefined ? undefined : ask(host, balancer, adminSocket);
     };
-}
-
-/** The balancer's HAProxy. @throws RemoteError if it is not running */
-export async function runningHaproxy(
-    remote: Remote,
-    host: RemoteHost,
-    { frontends, backends }: InventoryHandWritten,
-): Promise<HaproxySetup> {
-    const isApi = (backend: string) => backends.some(({ name, purpose }) => name === backend && purpose === "api");
-    const port = frontends.find(({ backend }) => isApi(backend))?.port;
-    if (port === undefined) throw new RemoteError(host.name, "the cluster file has no API backend with a port for it");
-    const haproxy = await readHaproxy(remote, host, port);
-    if (haproxy === undefined) throw new RemoteError(host.name, `no HAProxy listens on port ${port}`);
-    return haproxy;
 }
 
 /** The servers that the inventory declares, matched by address and port, and named after their nodes. Pure. */
