@@ -1,5 +1,5 @@
 import { layoutOf } from "../../model/hostLayout";
-import type { ClusterInventory } from "../../model/inventory";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 
 /** Port of a control plane's own API server: what the balancers dial, or that of its layout behind an external one. */
 export function apiServerPort(inventory: ClusterInventory, controlPlane: string): number {

@@ -72,7 +72,7 @@ export function inventoryWithPound(): ClusterInventory {
     return {
         ...inventory,
         endpoint: { ...endpoint, kind: "pound" },
-        loadBalancers: loadBalancers.map((balancer) => ({ ...balancer, ...pound })),
+        loadBalancers: loadBalancers.map((balancer) => (balancer.kind === "haproxy" ? { ...balancer, ...pound } : balancer)),
     };
 }
 

@@ -2,14 +2,14 @@ import { isNode } from "../../../model/hosts";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { HostProgress } from "../../phases/hostScope";
 import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
-import { dialAddress, HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { dialAddress, HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import { ownership, proved, provenCaHash, untouched } from "./ownership";
 
 /** `installed`: it is ours. `clean`: it answers and nothing is there. `foreign`: it is somebody else's by now, or always was. */
 export type HostState = "installed" | "clean" | "foreign" | "unreachable";
 
 /** Prints what tells whose a host is. */
-export type Traces = (host: LeavingHost) => Promise<HostTraces>;
+export type Traces = (host: RemoteHost) => Promise<HostTraces>;
 
 /**
  * How a host that leaves is found, with a warning when nothing is done on it. What its own mark does not tell, the CA of a control

@@ -1,7 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
+import type { ChangeRequest } from "../../../model/leaveRequest";
 import { inventoryBalancers } from "../../../model/inventory";
-import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import { RefusedError } from "../../base/refusedError";
 import type { Traces } from "./hostState";
 import { ownership } from "./ownership";
@@ -29,7 +29,7 @@ export async function leavingBalancers(
     );
 }
 
-async function isOurs(host: LeavingHost, cluster: ChangeRequest["cluster"], traces: Traces): Promise<boolean> {
+async function isOurs(host: RemoteHost, cluster: ChangeRequest["cluster"], traces: Traces): Promise<boolean> {
     try {
         return ownership(host, await traces(host), cluster).kind === "ours";
     } catch (error) {
