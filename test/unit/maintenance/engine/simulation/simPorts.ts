@@ -277,6 +277,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             isBalancing(world, host(name)) ? [] : ["haproxy is not active"],
         ),
         podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
+        reachable: request(() => ({ pods: [], dns: true })),
         ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         ingressDoubt: request(() => ""),
         availabilityGaps: request(() => []),
