@@ -99,7 +99,9 @@ export const clusterFileSchema = z.strictObject({
         .prefault({})
         .describe("The cluster's networks."),
     ssh: z.strictObject(login).optional().describe("The SSH login of every host that does not set its own."),
-    hosts: hosts.describe("Every node, etcd host and load balancer. Without `etcd` hosts, each control plane has a member."),
+    hosts: hosts.describe(
+        "Every node, etcd host and load balancer. Without `etcd` hosts, each control plane has a member.",
+    ),
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
     snapshots: z
         .strictObject({ recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot.") })
@@ -141,7 +143,11 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         versions: { ...file.versions, containerd: "0.0.0" },
         healthChecks: file.healthChecks?.map(storedCheck),
         endpoint: { ...file.endpoint, ...endpoint },
-        hosts: file.hosts.map((each) => ({ ...each, ssh: { ...file.ssh, ...each.ssh }, ingress: ingressHosts.includes(each.name) })),
+        hosts: file.hosts.map((each) => ({
+            ...each,
+            ssh: { ...file.ssh, ...each.ssh },
+            ingress: ingressHosts.includes(each.name),
+        })),
         ...balancers,
         ...(outOfService.length > 0 && { outOfService }),
         etcd: { topology: isExternal ? "external" : "stacked", members },

@@ -102,7 +102,8 @@ export function reworded(message: string, installer: Installer | undefined): str
     let previous = "";
     return message.replace(PHRASE, (whole: string, comma: string | undefined, phrase: string, offset: number) => {
         const named = [...phrase.matchAll(COMMAND)].map(([, command = ""]) => command);
-        const forPulumi = () => (/your kubeconfig[^;\n]*$/.test(message.slice(0, offset)) ? CREDENTIALS : CONFIGURATION);
+        const forPulumi = () =>
+            /your kubeconfig[^;\n]*$/.test(message.slice(0, offset)) ? CREDENTIALS : CONFIGURATION;
         const limit = PULUMI.test(phrase)
             ? forPulumi()
             : LIMITS.find(({ commands }) => commands.some((command) => named.includes(command)));
@@ -110,6 +111,8 @@ export function reworded(message: string, installer: Installer | undefined): str
         const isRepeated = comma !== undefined && advice === previous;
         previous = advice;
         if (limit === undefined) return whole;
-        return isRepeated ? "" : `${comma ?? ""}${/^ ?(?:(?:or|and|then|otherwise) )?/.exec(phrase)?.[0] ?? ""}${advice}`;
+        return isRepeated
+            ? ""
+            : `${comma ?? ""}${/^ ?(?:(?:or|and|then|otherwise) )?/.exec(phrase)?.[0] ?? ""}${advice}`;
     });
 }

@@ -12,7 +12,12 @@ export interface NamedFinding extends Finding {
 export function judge<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): NamedFinding[] {
     const installer = (view as Going & { readonly inventory?: ClusterInventory }).inventory?.installer;
     const all = checks.flatMap(({ name, findings }) =>
-        findings(view).map((finding) => ({ check: name, ...finding, found: reworded(finding.found, installer), next: reworded(finding.next, installer) })),
+        findings(view).map((finding) => ({
+            check: name,
+            ...finding,
+            found: reworded(finding.found, installer),
+            next: reworded(finding.next, installer),
+        })),
     );
     const isCause = ({ check }: NamedFinding) => check === hostsReachable.name;
     const silent = all.filter(isCause).map(({ subject }) => subject);

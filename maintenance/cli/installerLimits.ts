@@ -30,7 +30,11 @@ export function installerLimits(): InstallerLimits {
             const name = `${nameOf(command)}${packages === undefined ? "" : " --packages"}`;
             const limit = installer && limitOf(name, installer);
             if (limit === undefined) return;
-            throw new RefusedError(name, [`${installer} created ${inventory.clusterName}`, limit.reason], limit.instead);
+            throw new RefusedError(
+                name,
+                [`${installer} created ${inventory.clusterName}`, limit.reason],
+                limit.instead,
+            );
         },
         reword: (text) => reworded(text, installer),
         rewordResult: (text) => (isData ? text : reworded(text, installer)),

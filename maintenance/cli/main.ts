@@ -39,7 +39,9 @@ const ENVIRONMENT =
 export function program(io: Io): Command {
     const version = packageVersion();
     const quorate = new Command("quorate")
-        .description("Maintains highly available Kubernetes clusters that `pulumi up`, kubeadm or Kubespray has created.")
+        .description(
+            "Maintains highly available Kubernetes clusters that `pulumi up`, kubeadm or Kubespray has created.",
+        )
         .version(version)
         .enablePositionalOptions()
         .addCommand(leaveCommand(io), { hidden: true });

@@ -46,7 +46,11 @@ export function requireMatch(
 ): void {
     const inWords = ({ subject, found }: FileDifference) => `${subject}: ${found}`;
     if (differences.some(refuses))
-        throw new RefusedError("the cluster file", ["it does not match the cluster", ...differences.map(inWords)], UPDATE_FILE);
+        throw new RefusedError(
+            "the cluster file",
+            ["it does not match the cluster", ...differences.map(inWords)],
+            UPDATE_FILE,
+        );
     for (const difference of differences) stderr.write(`quorate: warning: ${inWords(difference)}\n`);
     if (apiFailure !== undefined)
         stderr.write(`quorate: warning: the nodes were not compared with the cluster file: ${apiFailure}\n`);

@@ -63,7 +63,11 @@ const OTHER_TOOLS: readonly (readonly [name: string, mark: RegExp, next: string]
 
 /** The refusal for a cluster that quorate has created. */
 export function ownClusterError(): RefusedError {
-    return new RefusedError("discover", ["quorate created this cluster"], "pass --stack NAME or --outputs FILE to each command");
+    return new RefusedError(
+        "discover",
+        ["quorate created this cluster"],
+        "pass --stack NAME or --outputs FILE to each command",
+    );
 }
 
 /** @throws ApiError, NoAnswerError */
@@ -119,6 +123,7 @@ function refuseOtherTools(nodes: readonly V1Node[]): void {
         const keys = Object.keys({ ...metadata?.labels, ...metadata?.annotations }).map((key) => `key ${key}`);
         const marks = [`version ${status?.nodeInfo?.kubeletVersion}`, `image ${status?.nodeInfo?.osImage}`, ...keys];
         const tool = OTHER_TOOLS.find(([, mark]) => mark.test(marks.join("\n")));
-        if (tool !== undefined) throw new RefusedError("discover", [`${tool[0]} manages node ${metadata?.name}`], tool[2]);
+        if (tool !== undefined)
+            throw new RefusedError("discover", [`${tool[0]} manages node ${metadata?.name}`], tool[2]);
     }
 }

@@ -47,8 +47,11 @@ function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIden
             const host = declared.find((each) => each.name === name);
             const isControlPlane = role === "control-plane";
             if (host === undefined)
-                return skipped.includes(name) ? [] : differ(name, `this ${role} node is not in the file`, isControlPlane);
-            if (host.role !== role) return differ(name, `its role is ${role}, but ${host.role} in the file`, isControlPlane);
+                return skipped.includes(name)
+                    ? []
+                    : differ(name, `this ${role} node is not in the file`, isControlPlane);
+            if (host.role !== role)
+                return differ(name, `its role is ${role}, but ${host.role} in the file`, isControlPlane);
             // A control plane's address is that of its API server.
             if (isControlPlane || address === undefined || address === host.address) return [];
             return differ(name, `its address is ${address}, but ${host.address} in the file`);
@@ -71,5 +74,7 @@ function hostDifferences({ etcd }: ClusterInventory, host: InventoryHost, found:
     return COMPARED.filter((key) => key in observed && (observed[key] ?? layoutOf({})[key]) !== declared[key])
         .filter((key) => isMember || !key.startsWith("etcd"))
         .filter((key) => !(key === "encryptionFile" && isMounted && declared.encryptionFile !== undefined))
-        .flatMap((key) => differ(`layout.${key} is ${observed[key] ?? "not set"}, but ${declared[key] ?? "not set"} in the file`));
+        .flatMap((key) =>
+            differ(`layout.${key} is ${observed[key] ?? "not set"}, but ${declared[key] ?? "not set"} in the file`),
+        );
 }

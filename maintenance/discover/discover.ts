@@ -75,7 +75,9 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         ssh: withoutDefaults(login.ssh, {}),
         hosts: found.map(entryOf),
     };
-    const failures = found.flatMap(({ entry, failure }) => (failure === undefined ? [] : [[entry.name, failure] as const]));
+    const failures = found.flatMap(({ entry, failure }) =>
+        failure === undefined ? [] : [[entry.name, failure] as const],
+    );
     const unreached = failures.map(([name]) => name);
     const inventoryOf = (file: ClusterFileInput) =>
         inService(clusterFileInventory(parseClusterFile(file, SUBJECT), SUBJECT), unreached);
@@ -100,7 +102,10 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const file: ClusterFileInput = {
         ...draft,
         versions: { ...draft.versions, etcd: etcd.version },
-        hosts: draft.hosts.map((host) => ({ ...host, etcd: withoutDefaults(etcd.members.get(host.name), defaultMember(host)) })),
+        hosts: draft.hosts.map((host) => ({
+            ...host,
+            etcd: withoutDefaults(etcd.members.get(host.name), defaultMember(host)),
+        })),
         balancers: balancers.haproxy.length === 0 ? undefined : balancers,
     };
     const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));
@@ -121,12 +126,17 @@ function entryOf({ entry: { name, role, address, layout }, destination }: FoundH
 
 /** kubeadm calls every cluster `kubernetes`, and runs are stored by the cluster's name. */
 function defaultName({ kubeadm, id }: ClusterObjects): string {
-    const words = (kubeadm.clusterName ?? "").toLowerCase().slice(0, 40).match(/[a-z0-9]+/g) ?? ["kubernetes"];
+    const words = (kubeadm.clusterName ?? "")
+        .toLowerCase()
+        .slice(0, 40)
+        .match(/[a-z0-9]+/g) ?? ["kubernetes"];
     return [...words, id.slice(0, 6)].join("-");
 }
 
 function hasKubesprayPaths({ entry: { layout } }: FoundHost): boolean {
-    return layout?.pkiDirectory === "/etc/kubernetes/ssl" || layout?.etcdCaFile?.startsWith("/etc/ssl/etcd/ssl/") === true;
+    return (
+        layout?.pkiDirectory === "/etc/kubernetes/ssl" || layout?.etcdCaFile?.startsWith("/etc/ssl/etcd/ssl/") === true
+    );
 }
 
 function caHashOf({ rootCa }: ClusterObjects, { certificateAuthority }: DiscoveryRequest["access"]): string {
@@ -157,7 +167,10 @@ async function endpointOf(
 ): Promise<ClusterFileInput["endpoint"]> {
     const apiPort = on.entry.layout?.apiPort ?? layoutOf({}).apiPort;
     const withPort = (port: number) => (port === layoutOf({}).apiPort ? {} : { port });
-    for (const [text, defaultPort] of [[controlPlaneEndpoint, apiPort], [access.server, 443]] as const) {
+    for (const [text, defaultPort] of [
+        [controlPlaneEndpoint, apiPort],
+        [access.server, 443],
+    ] as const) {
         const [, host, port = defaultPort] = /^(?:https:\/\/)?(\w[\w.-]*)(?::(\d+))?(?:\/|$)/.exec(text ?? "") ?? [];
         const [address] = host === undefined ? [] : await resolveOn(login, on, host);
         if (host === undefined || address === undefined || address.startsWith("127.")) continue;
@@ -187,11 +200,16 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
     const list = read[0]?.list ?? [];
     const hostOf = (id: string) => read.find(({ status }) => status.id === id)?.host;
     refuseAny(
-        list.filter(({ id }) => hostOf(id) === undefined).map(({ id, peerUrls }) => `etcd member ${id} at ${peerUrls.join()} is on none of the hosts`),
+        list
+            .filter(({ id }) => hostOf(id) === undefined)
+            .map(({ id, peerUrls }) => `etcd member ${id} at ${peerUrls.join()} is on none of the hosts`),
         "remove a stale member with `etcdctl member remove`; list any other in the API servers' --etcd-servers",
     );
     const members = new Map(
-        list.map(({ id, name, clientUrls, peerUrls }) => [hostOf(id), { name, clientUrl: clientUrls[0], peerUrl: peerUrls[0] }]),
+        list.map(({ id, name, clientUrls, peerUrls }) => [
+            hostOf(id),
+            { name, clientUrl: clientUrls[0], peerUrl: peerUrls[0] },
+        ]),
     );
     return { members, version: read[0]?.status.version ?? "" };
 }
@@ -199,5 +217,7 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
 function encryptionWarning({ entry, found }: FoundHost): string[] {
     const path = entry.layout?.encryptionFile;
     if (path === undefined || found["api.encryption-on-host"] !== undefined) return [];
-    return [`${entry.name} has no ${path}, which its API server reads; set layout.encryptionFile to the path on the host, or snapshots are refused`];
+    return [
+        `${entry.name} has no ${path}, which its API server reads; set layout.encryptionFile to the path on the host, or snapshots are refused`,
+    ];
 }

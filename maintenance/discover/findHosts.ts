@@ -42,7 +42,8 @@ export async function findNodes(login: Login, nodes: readonly ListedNode[]): Pro
     };
     const controlPlanes = await Promise.all(nodes.filter(({ role }) => role === "control-plane").map(find));
     const [first, ...others] = controlPlanes;
-    if (first === undefined) throw new RefusedError("discover", ["no node is a control plane"], "quorate needs SSH to the control planes");
+    if (first === undefined)
+        throw new RefusedError("discover", ["no node is a control plane"], "quorate needs SSH to the control planes");
     requireControlPlanes(controlPlanes);
     const workers = await Promise.all(nodes.filter(({ role }) => role === "worker").map(find));
     const usesNames = controlPlanes.every(({ entry, destination }) => destination === entry.name);
@@ -63,11 +64,15 @@ function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Re
 function requireControlPlanes(hosts: readonly FoundHost[]): void {
     if (hosts.some(({ found }) => found["own"] !== undefined)) throw ownClusterError();
     refuseAny(
-        hosts.flatMap(({ entry, failure }) => (failure === undefined ? [] : `SSH does not reach ${entry.name} (${failure})`)),
+        hosts.flatMap(({ entry, failure }) =>
+            failure === undefined ? [] : `SSH does not reach ${entry.name} (${failure})`,
+        ),
         FIX_SSH,
     );
     refuseAny(
-        hosts.filter(({ found }) => !found["api"]).map(({ entry }) => `${entry.name} runs no kube-apiserver static pod`),
+        hosts
+            .filter(({ found }) => !found["api"])
+            .map(({ entry }) => `${entry.name} runs no kube-apiserver static pod`),
         "discovery reads the running API servers, so start them first",
     );
 }
@@ -77,8 +82,13 @@ export async function findEtcdHosts(login: Login, nodes: FoundNodes): Promise<Fo
     const controlPlanes = nodes.filter(({ entry }) => entry.role === "control-plane");
     const without = controlPlanes.filter(({ found }) => !found["etcd"]);
     if (without.length === 0) return [];
-    const next = "quorate needs a running member, as a static pod or a systemd unit, on every control plane or only on hosts that are no nodes";
-    if (without.length < controlPlanes.length) refuseAny(without.map(({ entry }) => `${entry.name} runs no etcd member`), next);
+    const next =
+        "quorate needs a running member, as a static pod or a systemd unit, on every control plane or only on hosts that are no nodes";
+    if (without.length < controlPlanes.length)
+        refuseAny(
+            without.map(({ entry }) => `${entry.name} runs no etcd member`),
+            next,
+        );
     const urls = controlPlanes.flatMap(({ found }) => found["api.etcd-servers"]?.split(",") ?? []);
     const names = [...new Set(urls.filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname))];
     const hosts = await Promise.all(
@@ -94,7 +104,10 @@ export async function findEtcdHosts(login: Login, nodes: FoundNodes): Promise<Fo
             };
             const result = await reach(login, { name, address, mismatch });
             if (typeof result === "string") return `etcd server ${name} cannot be read (${result})`;
-            return { ...result, entry: { name: hostname(result), role: "etcd", address, layout: observedLayout(result.found) } };
+            return {
+                ...result,
+                entry: { name: hostname(result), role: "etcd", address, layout: observedLayout(result.found) },
+            };
         }),
     );
     return allFound(hosts);
@@ -127,6 +140,9 @@ function hostname({ destination, found }: Reached): string {
 }
 
 function allFound(results: readonly (FoundHost | string)[]): FoundHost[] {
-    refuseAny(results.filter((result) => typeof result === "string"), FIX_SSH);
+    refuseAny(
+        results.filter((result) => typeof result === "string"),
+        FIX_SSH,
+    );
     return results.filter((result) => typeof result !== "string");
 }

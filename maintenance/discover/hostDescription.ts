@@ -14,7 +14,9 @@ export async function describeHost(
     { timeout, peer }: { readonly timeout: Duration; readonly peer?: string | undefined },
 ): Promise<HostDescription> {
     const output = await execOk(remote, host, describeScript(peer), { timeout, what: "reading its settings" });
-    return Object.fromEntries([...output.matchAll(/^(\S+) +(\S.*)$/gm)].map(([, key = "", value = ""]) => [key, value]));
+    return Object.fromEntries(
+        [...output.matchAll(/^(\S+) +(\S.*)$/gm)].map(([, key = "", value = ""]) => [key, value]),
+    );
 }
 
 /** The parts of the layout that the host's running processes show. */

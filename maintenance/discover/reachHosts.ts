@@ -38,7 +38,10 @@ export async function reach(login: Login, { name, address, mismatch, peer }: Wan
     const failures: string[] = [];
     for (const destination of new Set(given === undefined ? [name, address ?? name] : [given])) {
         try {
-            const found = await describeHost(login.remote, hostAt(login, destination), { timeout: login.timeout, peer });
+            const found = await describeHost(login.remote, hostAt(login, destination), {
+                timeout: login.timeout,
+                peer,
+            });
             const problem = mismatch?.(found);
             if (problem === undefined) return { destination, found };
             failures.push(`${destination} ${problem}`);

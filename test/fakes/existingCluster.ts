@@ -1,10 +1,5 @@
 import { stringify } from "yaml";
-import {
-    type ExecResult,
-    type Remote,
-    type RemoteHost,
-    UnreachableError,
-} from "../../maintenance/adapters/ssh/remote";
+import { type ExecResult, type Remote, type RemoteHost, UnreachableError } from "../../maintenance/adapters/ssh/remote";
 import type { Answers } from "./apiServer";
 
 const SYSTEM = "/api/v1/namespaces/kube-system";
@@ -24,7 +19,11 @@ export interface Machine {
     annotations?: object;
 }
 
-export const KUBEADM_API = { api: "yes", "api.secure-port": "6443", "api.client-ca-file": "/etc/kubernetes/pki/ca.crt" };
+export const KUBEADM_API = {
+    api: "yes",
+    "api.secure-port": "6443",
+    "api.client-ca-file": "/etc/kubernetes/pki/ca.crt",
+};
 export const KUBEADM_ETCD = {
     etcd: "yes",
     "etcd.data-dir": "/var/lib/etcd",
@@ -41,7 +40,9 @@ export function machine(name: string, last: number, role: Machine["role"], print
 /** Three control planes with stacked etcd and a worker, as kubeadm creates them: the API's responses, and the hosts behind SSH. */
 export class ExistingCluster implements Remote {
     machines = [
-        ...[1, 2, 3].map((index) => machine(`cp${index}`, 20 + index, "control-plane", { ...KUBEADM_API, ...KUBEADM_ETCD })),
+        ...[1, 2, 3].map((index) =>
+            machine(`cp${index}`, 20 + index, "control-plane", { ...KUBEADM_API, ...KUBEADM_ETCD }),
+        ),
         machine("w1", 31, "worker"),
     ];
     kubeadm = {
@@ -64,7 +65,10 @@ export class ExistingCluster implements Remote {
 
     answers(): Answers {
         const nodes = this.machines.filter(({ role }) => role === "control-plane" || role === "worker");
-        const services = Object.entries(this.dnsServices).map(([name, clusterIP]) => ({ metadata: { name }, spec: { clusterIP } }));
+        const services = Object.entries(this.dnsServices).map(([name, clusterIP]) => ({
+            metadata: { name },
+            spec: { clusterIP },
+        }));
         return {
             "/version": { body: { gitVersion: "v1.36.3" } },
             "/api/v1/nodes": { body: { items: nodes.map(nodeOf) } },
@@ -72,7 +76,9 @@ export class ExistingCluster implements Remote {
             [`${SYSTEM}/services`]: { body: { items: services } },
             [`${SYSTEM}/configmaps/quorate-inventory`]: { status: 404, body: {} },
             [`${SYSTEM}/configmaps/kube-root-ca.crt`]: { body: { data: { "ca.crt": this.ca } } },
-            [`${SYSTEM}/configmaps/kubeadm-config`]: { body: { data: { ClusterConfiguration: stringify(this.kubeadm) } } },
+            [`${SYSTEM}/configmaps/kubeadm-config`]: {
+                body: { data: { ClusterConfiguration: stringify(this.kubeadm) } },
+            },
         };
     }
 
@@ -88,10 +94,18 @@ export class ExistingCluster implements Remote {
     private output(on: Machine, command: string): string {
         if (command.startsWith("# quorate: describe-host")) {
             const { name, address, prints } = on;
-            const identity = { "boot-id": `boot-${name}`, hostname: name, addresses: `127.0.0.1 ${address} `, source: address };
-            return Object.entries({ ...identity, ...prints }).map((pair) => `${pair.join(" ")}\n`).join("");
+            const identity = {
+                "boot-id": `boot-${name}`,
+                hostname: name,
+                addresses: `127.0.0.1 ${address} `,
+                source: address,
+            };
+            return Object.entries({ ...identity, ...prints })
+                .map((pair) => `${pair.join(" ")}\n`)
+                .join("");
         }
-        if (command.startsWith("# quorate: resolve-name")) return this.names[/^name='?([^'\n]*)/m.exec(command)![1]!] ?? "";
+        if (command.startsWith("# quorate: resolve-name"))
+            return this.names[/^name='?([^'\n]*)/m.exec(command)![1]!] ?? "";
         const members = this.machines.filter(({ prints }) => "etcd" in prints);
         if (command.includes(" endpoint status "))
             return JSON.stringify([{ Status: { header: { member_id: members.indexOf(on) + 1 }, version: "3.6.10" } }]);
@@ -114,7 +128,12 @@ function nodeOf({ name, address, role, nodeInfo, annotations }: Machine): object
                 { type: "InternalIP", address: "2001:db8::1" },
                 { type: "InternalIP", address },
             ],
-            nodeInfo: { bootID: `boot-${name}`, kubeletVersion: "v1.36.3", containerRuntimeVersion: "containerd://2.2.3", ...nodeInfo },
+            nodeInfo: {
+                bootID: `boot-${name}`,
+                kubeletVersion: "v1.36.3",
+                containerRuntimeVersion: "containerd://2.2.3",
+                ...nodeInfo,
+            },
         },
     };
 }

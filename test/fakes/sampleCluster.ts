@@ -72,7 +72,9 @@ export function inventoryWithPound(): ClusterInventory {
     return {
         ...inventory,
         endpoint: { ...endpoint, kind: "pound" },
-        loadBalancers: loadBalancers.map((balancer) => (balancer.kind === "haproxy" ? { ...balancer, ...pound } : balancer)),
+        loadBalancers: loadBalancers.map((balancer) =>
+            balancer.kind === "haproxy" ? { ...balancer, ...pound } : balancer,
+        ),
     };
 }
 

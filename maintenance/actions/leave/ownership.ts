@@ -19,7 +19,11 @@ export interface Proof {
 }
 
 /** @param cluster undefined in requests that an earlier version wrote, which knew no marks */
-export function ownership(host: Pick<LeavingHost, "name">, traces: HostTraces, cluster: RequestingCluster | undefined): Ownership {
+export function ownership(
+    host: Pick<LeavingHost, "name">,
+    traces: HostTraces,
+    cluster: RequestingCluster | undefined,
+): Ownership {
     const { mark, found } = traces;
     if (mark === undefined) {
         if (found.length === 0) return { kind: "clean" };

@@ -12,7 +12,14 @@ import {
     type Section,
     valueAfter,
 } from "./haproxySetup";
-import { type Block, commonPriority, type KeepalivedSetup, named, OWNER_PRIORITY, takesVipBack } from "./keepalivedSetup";
+import {
+    type Block,
+    commonPriority,
+    type KeepalivedSetup,
+    named,
+    OWNER_PRIORITY,
+    takesVipBack,
+} from "./keepalivedSetup";
 
 /** A hand-written load balancer as it runs now. */
 export interface BalancerSetup {

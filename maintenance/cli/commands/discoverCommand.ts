@@ -22,11 +22,15 @@ export function discoverCommand(io: Io): Command {
         );
     [
         ...inGroup("The cluster:", [
-            new Option("--kubeconfig <file>", "kubeconfig, at most 16 MiB (default: $KUBECONFIG, else ~/.kube/config)").env(
-                "QUORATE_KUBECONFIG",
-            ),
+            new Option(
+                "--kubeconfig <file>",
+                "kubeconfig, at most 16 MiB (default: $KUBECONFIG, else ~/.kube/config)",
+            ).env("QUORATE_KUBECONFIG"),
             new Option("--context <name>", "kubeconfig context (default: the current context)"),
-            new Option("--name <name>", "name of the cluster (default: kubeadm's name, and the start of the cluster's ID)"),
+            new Option(
+                "--name <name>",
+                "name of the cluster (default: kubeadm's name, and the start of the cluster's ID)",
+            ),
             listOption("--balancer <host>", "SSH destination of a load balancer that is no node; repeatable", "none"),
             timeoutOption({ meaning: "timeout for each request", value: "20s" }),
         ]),
@@ -41,7 +45,9 @@ export function discoverCommand(io: Io): Command {
                 "--ssh-address <name=destination>",
                 "SSH destination of a node or etcd server; repeatable (default: its name, else its address)",
             ).argParser(addDestinations),
-            new Option("--identity <file>", "SSH private key (default: that of your SSH configuration)").env("QUORATE_IDENTITY"),
+            new Option("--identity <file>", "SSH private key (default: that of your SSH configuration)").env(
+                "QUORATE_IDENTITY",
+            ),
             ...loginOptions(),
         ]),
     ].forEach((option) => command.addOption(option));

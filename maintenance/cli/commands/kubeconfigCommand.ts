@@ -4,7 +4,10 @@ import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
 /** Options of `quorate kubeconfig`. */
-export interface KubeconfigOptions extends Pick<ClusterOptions, "cluster" | "stack" | "cwd" | "outputs" | "kubeconfig"> {
+export interface KubeconfigOptions extends Pick<
+    ClusterOptions,
+    "cluster" | "stack" | "cwd" | "outputs" | "kubeconfig"
+> {
     readonly merge?: boolean;
     readonly name?: string;
     readonly useContext?: boolean;

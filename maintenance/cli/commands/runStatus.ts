@@ -71,7 +71,10 @@ export async function withStatus<T>(
             compareClusterFile(outputs, remote, options, io),
         ]);
         const facts = { ...gathered, fileDifferences: differences };
-        const certificates = { ...facts.certificates, [KUBECONFIG]: answered(ownCertificates(access, inventory.installer)) };
+        const certificates = {
+            ...facts.certificates,
+            [KUBECONFIG]: answered(ownCertificates(access, inventory.installer)),
+        };
         return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access);
     } finally {
         remote.close();

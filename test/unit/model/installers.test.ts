@@ -34,7 +34,10 @@ describe("advice on another installer's cluster", () => {
             .filter((text) => wrong.test(text));
         assert.ok(texts.length > 100);
         for (const installer of ["kubeadm", "kubespray"] as const)
-            assert.deepEqual(texts.map((text) => reworded(text, installer)).filter((text) => wrong.test(text)), []);
+            assert.deepEqual(
+                texts.map((text) => reworded(text, installer)).filter((text) => wrong.test(text)),
+                [],
+            );
     });
 
     for (const [before, after] of [
@@ -52,8 +55,14 @@ describe("advice on another installer's cluster", () => {
             "the certificate in your kubeconfig expired: run `pulumi up` to issue a new one",
             "the certificate in your kubeconfig expired: copy /etc/kubernetes/admin.conf from a control plane",
         ],
-        ["\u001b[31mrun `pulumi up`\u001b[0m\n  cp1  run `pulumi up`", "\u001b[31muse Kubespray's playbooks\u001b[0m\n  cp1  use Kubespray's playbooks"],
-        ["run `quorate upgrade` again, or `quorate etcd members`", "run `quorate upgrade` again, or `quorate etcd members`"],
+        [
+            "\u001b[31mrun `pulumi up`\u001b[0m\n  cp1  run `pulumi up`",
+            "\u001b[31muse Kubespray's playbooks\u001b[0m\n  cp1  use Kubespray's playbooks",
+        ],
+        [
+            "run `quorate upgrade` again, or `quorate etcd members`",
+            "run `quorate upgrade` again, or `quorate etcd members`",
+        ],
     ] as const) {
         it(`keeps the rest of ${JSON.stringify(before)}`, () => {
             assert.equal(reworded(before, "kubespray"), after);

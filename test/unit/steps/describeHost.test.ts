@@ -5,15 +5,22 @@ import { describeHost, observedLayout } from "../../../maintenance/discover/host
 import { Duration } from "../../../model/duration";
 import { bashHost } from "./bashHost";
 
-const STATIC_POD = "0::/kubepods.slice/kubepods-burstable-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/cri-containerd-1.scope";
+const STATIC_POD =
+    "0::/kubepods.slice/kubepods-burstable-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/cri-containerd-1.scope";
 
 describe("the description of another installer's host", () => {
     const host = bashHost();
     let children: ChildProcess[] = [];
 
     beforeEach(() => {
-        host().fake("ip", 'case $3 in address) echo "2: eth0 inet 192.0.2.21/24" ;; *) echo "$5 dev eth0 src 192.0.2.21 uid 0" ;; esac');
-        host().fake("pgrep", `case $2 in *kube-apiserver*) name=api ;; *) name=etcd ;; esac; cat "${host().at("/pids")}/$name" 2>/dev/null`);
+        host().fake(
+            "ip",
+            'case $3 in address) echo "2: eth0 inet 192.0.2.21/24" ;; *) echo "$5 dev eth0 src 192.0.2.21 uid 0" ;; esac',
+        );
+        host().fake(
+            "pgrep",
+            `case $2 in *kube-apiserver*) name=api ;; *) name=etcd ;; esac; cat "${host().at("/pids")}/$name" 2>/dev/null`,
+        );
         host().fake("ps", `cat "${host().at("/groups")}/\${@: -1}"`);
     });
     afterEach(() => {
@@ -23,7 +30,11 @@ describe("the description of another installer's host", () => {
 
     /** A real process with these arguments and variables, in a faked cgroup. */
     async function start(name: string, group: string, args: string[], env = {}): Promise<number> {
-        const child = spawn("/bin/bash", ["--norc", "-c", "echo; read -r", name, ...args.map((arg) => host().moved(arg))], { env });
+        const child = spawn(
+            "/bin/bash",
+            ["--norc", "-c", "echo; read -r", name, ...args.map((arg) => host().moved(arg))],
+            { env },
+        );
         children.push(child);
         await once(child.stdout, "data");
         host().write(`/pids/${name}`, `${child.pid}\n`);
@@ -52,7 +63,10 @@ describe("the description of another installer's host", () => {
         const api = ["--secure-port=8443", "--client-ca-file=/etc/kubernetes/pki/ca.crt", "--token=secret"];
         await start("api", STATIC_POD, [...api, "--encryption-provider-config", "/etc/enc.yaml"]);
         const etcd = ["--data-dir=/var/etcd/", "--trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt"];
-        await start("etcd", STATIC_POD, [...etcd, "--listen-client-urls=https://192.0.2.21:2379,https://127.0.0.1:2379"]);
+        await start("etcd", STATIC_POD, [
+            ...etcd,
+            "--listen-client-urls=https://192.0.2.21:2379,https://127.0.0.1:2379",
+        ]);
         const found = await described();
         assert.deepEqual(observedLayout(found), {
             apiPort: 8443,

@@ -47,7 +47,13 @@ describe("--cluster", () => {
         it("with a login for all hosts that one host overrides", () => {
             const text = `${CLUSTER_FILE.replace("192.0.2.31", "192.0.2.31, ssh: { user: ann }, outOfService: true")}ssh: { user: bob, port: "22" }\n`;
             const { hosts, outOfService } = readClusterFile(saved(text)).inventory;
-            assert.deepEqual(hosts.map(({ ssh }) => ssh), [{ user: "bob", port: 22 }, { user: "ann", port: 22 }]);
+            assert.deepEqual(
+                hosts.map(({ ssh }) => ssh),
+                [
+                    { user: "bob", port: 22 },
+                    { user: "ann", port: 22 },
+                ],
+            );
             assert.deepEqual(outOfService, ["w1.example.org"]);
         });
 
@@ -56,7 +62,11 @@ describe("--cluster", () => {
             ["the output of a failed discovery", "", /is empty; create it with `quorate discover > FILE`/],
             ["a kubeconfig", "kind: Config\nclusters: []\n", /is a kubeconfig; pass it with --kubeconfig/],
             ["a stack's outputs", '{"inventory": {}}', /pass it with --outputs/],
-            ["broken YAML, without quoting it", "a: b\nkey: secret: x\n", /line 2: is not valid YAML \([a-z ]+\); fix that line$/],
+            [
+                "broken YAML, without quoting it",
+                "a: b\nkey: secret: x\n",
+                /line 2: is not valid YAML \([a-z ]+\); fix that line$/,
+            ],
             ["a wrong snapshot key", `${CLUSTER_FILE}snapshots: { recipients: [x] }\n`, /snapshots\.recipients\[0\]/],
             ["a repeated address", CLUSTER_FILE.replace(".31", ".21"), /hosts\[1\]\.address: .* is already hosts\[0\]/],
             [
@@ -92,7 +102,14 @@ describe("--cluster", () => {
     });
 
     it("rewords the errors of a command", async () => {
-        const { code, err } = await quorate("export", join(folder, "out"), "--cluster", saved(CLUSTER_FILE), "--kubeconfig", saved("a: b", "other"));
+        const { code, err } = await quorate(
+            "export",
+            join(folder, "out"),
+            "--cluster",
+            saved(CLUSTER_FILE),
+            "--kubeconfig",
+            saved("a: b", "other"),
+        );
         assert.match(err, /is not a kubeconfig; copy \/etc\/kubernetes\/admin\.conf from a control plane/);
         assert.equal(code, 2);
     });
@@ -103,12 +120,17 @@ describe("--cluster", () => {
     });
 
     it("finds the kubeconfig as kubectl does, and prefers the file's context", () => {
-        const context = (name: string) => `contexts: [{ name: ${name}, context: { cluster: c } }]\ncurrent-context: ${name}\n`;
+        const context = (name: string) =>
+            `contexts: [{ name: ${name}, context: { cluster: c } }]\ncurrent-context: ${name}\n`;
         mkdirSync(join(folder, ".kube"));
         saved(context("home"), ".kube/config");
         assert.equal(userKubeconfig({}, { HOME: folder }, "prod").context, "home");
         const cluster = "clusters: [{ name: c, cluster: { certificate-authority: ca.crt } }]\n";
-        const paths = [saved(context("test"), "first"), join(folder, "missing"), saved(context("prod") + cluster, "second")];
+        const paths = [
+            saved(context("test"), "first"),
+            join(folder, "missing"),
+            saved(context("prod") + cluster, "second"),
+        ];
         const environment = { HOME: folder, KUBECONFIG: paths.join(delimiter) };
         assert.equal(userKubeconfig({}, environment).context, "test");
         assert.equal(userKubeconfig({ context: "other" }, environment, "prod").context, "other");
@@ -121,8 +143,13 @@ describe("--cluster", () => {
         const inventory = { ...sampleInventory(), installer: "kubeadm" as const };
 
         it("reports differences, and advises nothing that is refused", () => {
-            const fileDifferences = [{ subject: "w9", found: "this worker node is not in the file", affectsData: false }];
-            const withoutMembers = ({ etcd }) => ({ fileDifferences, etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } } });
+            const fileDifferences = [
+                { subject: "w9", found: "this worker node is not in the file", affectsData: false },
+            ];
+            const withoutMembers = ({ etcd }) => ({
+                fileDifferences,
+                etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } },
+            });
             const advice = (of) => JSON.stringify(statusReport(observation(withoutMembers, of)).findings);
             assert.match(advice(sampleInventory()), /pulumi up/);
             assert.doesNotMatch(advice(inventory), /pulumi|quorate etcd replace/);
@@ -137,22 +164,33 @@ describe("--cluster", () => {
                 dialed.set(path.address, path.identity);
                 return ports.apiServers.readiness(path);
             };
-            await gatherFacts(named, { ...ports, apiServers: { readiness } }, { timeout: Duration.seconds(60), clock: systemClock });
+            await gatherFacts(
+                named,
+                { ...ports, apiServers: { readiness } },
+                { timeout: Duration.seconds(60), clock: systemClock },
+            );
             assert.equal(dialed.get(named.endpoint.address), "api.example.org");
             assert.ok(!dialed.has("api.example.org"));
         });
 
         it("matches a lease's hostname to a node name with a domain", () => {
             const dotted = readClusterFile(saved(CLUSTER_FILE)).inventory;
-            const holders = ["CP1_0b9f", "cp1.example.org_0b9f", "cp10_0b9f"].map((holder) => holderHost({ holder }, dotted));
+            const holders = ["CP1_0b9f", "cp1.example.org_0b9f", "cp10_0b9f"].map((holder) =>
+                holderHost({ holder }, dotted),
+            );
             assert.deepEqual(holders, ["cp1.example.org", "cp1.example.org", "cp10"]);
             assert.equal(holderHost({ holder: "cp1.example.org_0b9f" }, inventory), "cp1");
         });
 
         it("matches a member by a peer URL with a DNS name", () => {
             const peerUrl = "https://etcd-1.example.org:2380";
-            const dotted = readClusterFile(saved(CLUSTER_FILE.replace("192.0.2.21", `192.0.2.21, etcd: { peerUrl: "${peerUrl}" }`)));
-            assert.equal(hostOfMember(dotted.inventory, sampleMember("cp1", { peerUrls: [peerUrl] })), "cp1.example.org");
+            const dotted = readClusterFile(
+                saved(CLUSTER_FILE.replace("192.0.2.21", `192.0.2.21, etcd: { peerUrl: "${peerUrl}" }`)),
+            );
+            assert.equal(
+                hostOfMember(dotted.inventory, sampleMember("cp1", { peerUrls: [peerUrl] })),
+                "cp1.example.org",
+            );
         });
     });
 });

@@ -87,7 +87,11 @@ describe("a cluster of another installer", () => {
             cluster.dnsServices = { "a-kube-dns-upstream": "10.233.0.9", coredns: "10.233.0.3" };
             const { file } = await discovered();
             assert.equal(file.installer, "kubespray");
-            assert.deepEqual(file.endpoint, { address: "192.0.2.10", name: "lb-apiserver.kubernetes.local", port: 8383 });
+            assert.deepEqual(file.endpoint, {
+                address: "192.0.2.10",
+                name: "lb-apiserver.kubernetes.local",
+                port: 8383,
+            });
             assert.equal(file.network.services, "10.233.0.0/18");
             assert.deepEqual(file.network.dnsService, { name: "coredns", address: "10.233.0.3" });
             assert.deepEqual(file.hosts[1].etcd, { name: "etcd2" });
@@ -149,15 +153,27 @@ describe("a cluster of another installer", () => {
                 /Cluster API manages node w1/,
             ],
             ["quorate's own hosts", () => (cluster.machine("cp2").prints["own"] = "yes"), /pass --stack/],
-            ["an unreachable control plane", () => (cluster.machine("cp2").reachedAt = []), /not reach cp2.*--ssh-user/],
+            [
+                "an unreachable control plane",
+                () => (cluster.machine("cp2").reachedAt = []),
+                /not reach cp2.*--ssh-user/,
+            ],
             [
                 "a control plane whose address leads to another machine",
                 () => cluster.machine("cp1").reachedAt.push("192.0.2.22"),
                 /192\.0\.2\.22 is cp1\.example\.org, whose boot ID is not the node's/,
             ],
             ["a control plane without etcd", () => (cluster.machine("cp3").prints = KUBEADM_API), /cp3.* runs no etcd/],
-            ["an etcd with a configuration file", () => delete cluster.machine("cp1").prints["etcd.data-dir"], /--config-file/],
-            ["a member on no host", () => cluster.staleMembers.push("https://192.0.2.9:2380"), /192\.0\.2\.9:2380 is on none/],
+            [
+                "an etcd with a configuration file",
+                () => delete cluster.machine("cp1").prints["etcd.data-dir"],
+                /--config-file/,
+            ],
+            [
+                "a member on no host",
+                () => cluster.staleMembers.push("https://192.0.2.9:2380"),
+                /192\.0\.2\.9:2380 is on none/,
+            ],
             [
                 "a path with shell syntax",
                 () => (cluster.machine("cp1").prints["etcd.data-dir"] = "/var/lib/$(id)"),

@@ -64,10 +64,7 @@ describe("a command over SSH", () => {
         await assert.rejects(exec("/bin/sh", "deploy", "echo installed"), (error: RemoteError) => {
             assert.ok(error instanceof RemoteError);
             assert.equal(error.exit, 1);
-            assert.match(
-                error.message,
-                /^w1: sudo needs a password; pass --ask-sudo-password/,
-            );
+            assert.match(error.message, /^w1: sudo needs a password; pass --ask-sudo-password/);
             assert.match(error.message, /needs sudo without a password; write into/);
             return true;
         });
