@@ -155,6 +155,8 @@ const schema = z.object({
     kubeconfigEdition: z.number().int().positive().optional(),
     /** Stands for what the last `pulumi up` that finished has done on load balancers and control planes. */
     turn: z.string().optional(),
+    /** The quorate version of the last `pulumi up` that finished; missing for 0.1.0. Steps store the inventory without it. */
+    appliedBy: version.optional(),
     /** Milliseconds for which a node may be silent until it counts as failed; missing where Kubernetes' own time holds. */
     nodeGracePeriodMs: z.number().positive().optional(),
     /** Only for another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. */

@@ -1,3 +1,3 @@
 runtime: nodejs
-version: 0.1.0
+version: 0.2.0
 description: What keeps a cluster and its workloads available while single hosts fail or are maintained.

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
+import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { withPresetOf } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import { clusterInventory } from "../../steps/cluster/inventory";
@@ -181,7 +182,8 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, secrets }, below);
     }
     return {
-        inventory: inventory.apply((made) => ({ ...made, turn })),
+        // Added last, so that neither reruns the steps that store the inventory.
+        inventory: inventory.apply((made) => ({ ...made, turn, appliedBy: QUORATE_VERSION })),
         kubeconfig: controlPlane.kubeconfig,
         // A provider that has it is deleted, with its objects, before the hosts are reset.
         clusterIdentifier: pulumi.all([foundingId, departures.whole.urn]).apply(([id]) => id),

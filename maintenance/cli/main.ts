@@ -1,7 +1,6 @@
 #!/usr/bin/env node
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { Command } from "commander";
+import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
 import { checkArguments } from "./checkArguments";
@@ -28,7 +27,6 @@ import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { installerLimits } from "./installerLimits";
-import { PACKAGE_FOLDER } from "./packageFolder";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 
@@ -37,12 +35,11 @@ const ENVIRONMENT =
 
 /** The whole command line. Commands load what they need when they run, so that help is instant. */
 export function program(io: Io): Command {
-    const version = packageVersion();
     const quorate = new Command("quorate")
         .description(
             "Maintains highly available Kubernetes clusters that `pulumi up`, kubeadm or Kubespray has created.",
         )
-        .version(version)
+        .version(QUORATE_VERSION)
         .enablePositionalOptions()
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
@@ -61,7 +58,7 @@ export function program(io: Io): Command {
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],
         ],
         ["Interrupted runs:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
-        ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, version)]],
+        ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, QUORATE_VERSION)]],
     ] as const) {
         for (const command of commands) quorate.addCommand(command.helpGroup(heading));
     }
@@ -110,10 +107,6 @@ export async function run(args: readonly string[], given: Io): Promise<number> {
         if (message !== undefined) io.stderr.write(`${message}\n`);
         return exitCodeOf(error);
     }
-}
-
-function packageVersion(): string {
-    return (JSON.parse(readFileSync(join(PACKAGE_FOLDER, "package.json"), "utf8")) as { version: string }).version;
 }
 
 if (require.main === module) void runProcess((io) => run(process.argv.slice(2), io));

@@ -13,6 +13,9 @@ import { listedCertificate } from "./certificateList";
 import { STATUS_SCHEMA_VERSION, type StatusReport } from "./statusShape";
 import { apiServerRows, balancerRows, etcdRows, hostRows, nodeRows } from "./statusRows";
 
+/** The only version that did not record itself in the stack. */
+const UNRECORDED_VERSION = "0.1.0";
+
 /** Judges an observation and lays it out. Pure. */
 export function statusReport(observation: Observation): StatusReport {
     const { inventory, facts } = observation;
@@ -24,6 +27,7 @@ export function statusReport(observation: Observation): StatusReport {
     return {
         schemaVersion: STATUS_SCHEMA_VERSION,
         cluster: inventory.clusterName,
+        appliedBy: inventory.installer === undefined ? (inventory.appliedBy ?? UNRECORDED_VERSION) : null,
         observedAt: facts.observedAt.toISOString(),
         healthy: findings.every(({ severity }) => severity !== "problem"),
         findings,

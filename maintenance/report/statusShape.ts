@@ -16,6 +16,8 @@ export interface StatusReport {
     readonly schemaVersion: typeof STATUS_SCHEMA_VERSION;
     /** The cluster's name. */
     readonly cluster: string;
+    /** The quorate version that last applied the stack; null for another installer's cluster, which has none. */
+    readonly appliedBy: string | null;
     /** ISO 8601, UTC. */
     readonly observedAt: string;
     /** True when no finding is a problem: the exit status is 0 then, and 4 otherwise. */

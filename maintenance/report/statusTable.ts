@@ -1,4 +1,6 @@
 import { groupBy } from "../../model/groupBy";
+import { QUORATE_VERSION } from "../../model/quorateVersion";
+import { Version } from "../../model/version";
 import { MAX_LISTED, shortList } from "../base/shortList";
 import { withoutHealthyWorkers } from "./healthyWorkers";
 import type { Paint } from "./paint";
@@ -17,7 +19,17 @@ export function statusTable(report: StatusReport, paint: Paint): string {
         const note = omitted === 0 ? [] : [`  ${paint.faint(`${count(omitted, "row")} of healthy workers omitted`)}`];
         return [paint.title(section.title), plainTable(section.columns(shown), rows, paint), ...note].join("\n");
     });
-    return [...sections, ...findingLines(report, paint), verdict(report, paint)].join("\n\n");
+    return [...sections, ...stackLines(report), ...findingLines(report, paint), verdict(report, paint)].join("\n\n");
+}
+
+/** Another version is no finding: it says nothing about the cluster's health. */
+function stackLines({ appliedBy }: StatusReport): string[] {
+    if (appliedBy === null) return [];
+    const applied = `stack last applied by quorate ${appliedBy}`;
+    const order = Version.parse(appliedBy).compare(Version.parse(QUORATE_VERSION));
+    if (order === 0) return [applied];
+    const next = order < 0 ? "follow the upgrade steps in quorate's CHANGELOG.md" : "update quorate on this machine";
+    return [`${applied}; this is ${QUORATE_VERSION}: ${next}`];
 }
 
 function findingLines({ findings }: StatusReport, paint: Paint): string[] {

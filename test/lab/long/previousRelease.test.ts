@@ -4,6 +4,7 @@ import type { Suite } from "mocha";
 import { projectDirectory, stackConfigFile, workloadsStackName } from "../../../lab/cluster/pulumi";
 import { PROBE_BODY_FILE } from "../../../lab/cluster/quorate";
 import { until } from "../../../lab/wait";
+import { QUORATE_VERSION } from "../../../model/quorateVersion";
 import { Beside } from "../cluster/beside";
 import { healthy } from "../cluster/healthy";
 import { assertRestored, enableSnapshots, type MarkedSnapshot, markedSnapshot, restore } from "../cluster/restored";
@@ -71,7 +72,10 @@ function updatesFrom(suite: Suite, commit: string): void {
             const workloads = await lab.pulumiWorkloads("up", "--yes", "--skip-preview");
             assert.equal(workloads.status, 0, workloads.stderr + workloads.stdout);
         };
+        const appliedBy = async () => JSON.parse((await lab.quorate("status", "--json")).stdout).appliedBy;
+        assert.equal(await appliedBy(), "0.1.0");
         await whileProbing(lab, "pulumi up", upBothStacks, [...APPLICATION, ...methods]);
+        assert.equal(await appliedBy(), QUORATE_VERSION);
         // The workloads stack of 957e9c5a gets a new Skipper flag, in a rolling update.
         if (commit !== "957e9c5a") assert.deepEqual(await processes(), before);
         const preview = await lab.pulumi("preview", "--expect-no-changes");

@@ -5,6 +5,8 @@ import { colours, noColours, paintFor } from "../../../../maintenance/report/pai
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";
 import type { BackupSchedule } from "../../../../maintenance/adapters/kubernetes/backupSchedules";
+import { QUORATE_VERSION } from "../../../../model/quorateVersion";
+import { sampleInventory } from "../../../fakes/sampleCluster";
 import { NOW, observation, sampleBackups, sampleMember, sampleServer } from "../../../fakes/sampleFacts";
 import { kubeconfig, kubernetes } from "../checks/changes";
 
@@ -34,6 +36,7 @@ describe("the status report", () => {
         assert.deepEqual(Object.keys(report), [
             "schemaVersion",
             "cluster",
+            "appliedBy",
             "observedAt",
             "healthy",
             "findings",
@@ -134,6 +137,39 @@ describe("the status report", () => {
             report.nodes.filter(({ present }) => !present).map(({ name }) => name),
             ["cp1"],
         );
+    });
+});
+
+describe("the quorate that last applied the stack", () => {
+    const shown = (fields) => {
+        const report = statusReport(observation(undefined, { ...sampleInventory(), ...fields }));
+        assert.deepEqual(report.findings, []);
+        return [report.appliedBy, lineOf(statusTable(report, noColours), "stack ")];
+    };
+
+    it("is named in the data and in the text", () => {
+        assert.deepEqual(shown({ appliedBy: QUORATE_VERSION }), [
+            QUORATE_VERSION,
+            `stack last applied by quorate ${QUORATE_VERSION}`,
+        ]);
+    });
+
+    it("is 0.1.0 if the stack names none, and the upgrade steps are next", () => {
+        assert.deepEqual(shown({}), [
+            "0.1.0",
+            `stack last applied by quorate 0.1.0; this is ${QUORATE_VERSION}: follow the upgrade steps in quorate's CHANGELOG.md`,
+        ]);
+    });
+
+    it("may be newer than the CLI, which is then the one to update", () => {
+        assert.deepEqual(shown({ appliedBy: "10.0.0" }), [
+            "10.0.0",
+            `stack last applied by quorate 10.0.0; this is ${QUORATE_VERSION}: update quorate on this machine`,
+        ]);
+    });
+
+    it("is none for another installer's cluster, which has no stack", () => {
+        assert.deepEqual(shown({ installer: "kubeadm" }), [null, ""]);
     });
 });
 

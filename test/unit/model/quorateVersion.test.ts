@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { QUORATE_VERSION } from "../../../model/quorateVersion";
+
+const read = (file: string): string => readFileSync(path.resolve(__dirname, "../../..", file), "utf8");
+
+describe("quorate's version", () => {
+    it("is that of the package and its lock file", () => {
+        const lock = JSON.parse(read("package-lock.json"));
+        for (const { version } of [JSON.parse(read("package.json")), lock, lock.packages[""]])
+            assert.equal(version, QUORATE_VERSION);
+    });
+});
