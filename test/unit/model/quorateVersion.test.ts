@@ -11,4 +11,8 @@ describe("quorate's version", () => {
         for (const { version } of [JSON.parse(read("package.json")), lock, lock.packages[""]])
             assert.equal(version, QUORATE_VERSION);
     });
+
+    it("has a section in the changelog", () => {
+        assert.ok(read("CHANGELOG.md").includes(`\n## ${QUORATE_VERSION}\n`));
+    });
 });
