@@ -10,7 +10,7 @@ interface SecurityFix {
     readonly advisory: string;
 }
 
-/** Changing the default instead would stage a release on every cluster that relies on it. */
+/** A new default does not replace an entry: existing clusters keep their recorded versions. */
 export const SECURITY_FIXES: readonly SecurityFix[] = [
     { component: "containerd", fixedIn: "2.3.5", advisory: "CVE-2026-53495" },
 ];
