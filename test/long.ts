@@ -1,46 +1,95 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
+import { removeAbandonedLabs } from "./runner/abandonedLabs";
 import { conclude, type Counts } from "./runner/counts";
-import { handleInterrupts, mocha, runScript } from "./runner/programs";
+import { currentRevision, readResults, recordRun } from "./runner/longRecord";
+import { pending, resultTable } from "./runner/longResults";
+import { checkout, handleInterrupts, mocha, runScript, wasInterrupted } from "./runner/programs";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
 const FOLDER = "test/lab/long";
 const ENDING = ".test.ts";
+const IS_ON_EXISTING_LAB = process.env["QUORATE_TEST_LAB"] === "existing";
+/** Results of such a run say nothing about the whole test. */
+const IS_PARTIAL = IS_ON_EXISTING_LAB || process.env["QUORATE_PHASES"] !== undefined;
 
 /** The tests that `npm run test:long` can run, by name: those that take too long for `npm test` and `npm run test:lab`. */
 function available(): string[] {
-    const folder = path.resolve(__dirname, "..", FOLDER);
+    const folder = path.join(checkout, FOLDER);
     const files = existsSync(folder) ? readdirSync(folder) : [];
     return files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length));
 }
 
-/** The names that were asked for. Ends this process with 2, and a list of all, when there is none or an unknown one. */
-function asked(names: readonly string[]): readonly string[] {
-    const all = available();
-    const unknown = names.filter((name) => !all.includes(name));
-    if (names.length > 0 && unknown.length === 0) return names;
-    const why = names.length === 0 ? "no test is named" : `no long test is named ${unknown.join(" or ")}`;
-    console.error(`${why}; npm run test:long -- NAME... [--grep TITLE] runs one or more of: ${all.join(", ")}`);
+/** Exits with 2, and lists the tests. */
+function refuse(why: string): never {
+    const usage = "npm run test:long -- --all | --table | NAME... [--grep TITLE]";
+    console.error(`${why}; ${usage} runs one or more of: ${available().join(", ")}`);
     return process.exit(2);
 }
 
 async function longTest(name: string, grep: readonly string[]): Promise<Counts> {
     const counts = await mocha(name, [`${FOLDER}/${name}${ENDING}`, ...grep]);
     const total = counts.passed + counts.failed.length + counts.skipped.length;
-    return total > 0 ? counts : { ...counts, failed: [`${name}: no test matches`] };
+    const failed = total > 0 ? counts.failed : [`${name}: no test matches`];
+    return { ...counts, failed: [...failed, ...removeLabs()] };
 }
 
-async function main(): Promise<void> {
-    const words = process.argv.slice(2);
+/** An abandoned lab can be what `QUORATE_TEST_LAB=existing` is meant to use. */
+const removeLabs = (): string[] => (IS_ON_EXISTING_LAB ? [] : removeAbandonedLabs());
+
+async function recordedTest(name: string): Promise<Counts> {
+    const [{ commit, digest }, started] = [currentRevision(), Date.now()];
+    const counts = await longTest(name, []);
+    if (wasInterrupted()) return counts;
+    recordRun(name, {
+        commit,
+        digest: currentRevision().digest === digest ? digest : undefined,
+        passed: counts.passed,
+        failed: counts.failed.length,
+        skipped: counts.skipped.length,
+        seconds: Math.round((Date.now() - started) / 1000),
+    });
+    return counts;
+}
+
+/** Builds, and then runs the tests one at a time. */
+async function runTests(names: readonly string[], run: Step["run"]): Promise<Counts[]> {
+    const built = await performAll([{ title: "build", run: (title) => runScript("build", title) }]);
+    const leftovers = { passed: 0, failed: missingForLab() === undefined ? removeLabs() : [], skipped: [] };
+    const prepared = [...built, leftovers];
+    if (prepared.some(({ failed }) => failed.length > 0)) return prepared;
+    return [...prepared, ...(await performAll(names.map((title) => ({ title, missing: missingForLab, run }))))];
+}
+
+/** @returns the exit status: 0 if every test has passed on this code */
+function printTable(): number {
+    const [names, results, { digest }] = [available(), readResults(), currentRevision()];
+    console.log(resultTable(names, results, digest));
+    return pending(names, results, digest).length === 0 ? 0 : 1;
+}
+
+async function runAll(): Promise<number> {
+    if (IS_PARTIAL) refuse("--all runs whole tests on their own labs: unset QUORATE_TEST_LAB and QUORATE_PHASES");
+    const names = pending(available(), readResults(), currentRevision().digest);
+    if (names.length > 0) {
+        console.log(`to run: ${names.join(", ")}`);
+        conclude(await runTests(names, recordedTest));
+        console.log("");
+    }
+    return printTable();
+}
+
+async function main(words: string[]): Promise<number> {
+    if (words.join() === "--table") return printTable();
+    if (words.join() === "--all") return runAll();
     const grep = words.slice(0, -1).includes("--grep") ? words.splice(words.indexOf("--grep"), 2) : [];
-    const tests = asked(words).map((name): Step => ({
-        title: name,
-        missing: missingForLab,
-        run: () => longTest(name, grep),
-    }));
-    const build: Step = { title: "build", run: (title) => runScript("build", title) };
-    process.exitCode = conclude(await performAll([build, ...tests]));
+    const unknown = words.filter((name) => !available().includes(name));
+    if (words.length === 0) refuse("no test is named");
+    if (unknown.length > 0) refuse(`no long test is named ${unknown.join(" or ")}`);
+    return conclude(
+        await runTests(words, grep.length > 0 || IS_PARTIAL ? (name) => longTest(name, grep) : recordedTest),
+    );
 }
 
 handleInterrupts();
-void main();
+void main(process.argv.slice(2)).then((status) => (process.exitCode = status));

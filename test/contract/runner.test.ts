@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { missingForLab } from "../runner/steps";
@@ -188,18 +188,33 @@ describe("the runner behind npm test", function () {
     });
 
     describe("for long tests", () => {
+        const write = (file: string, text: string) => writeFileSync(path.join(folder, file), text);
+        const commit = () => {
+            const git = "git -c user.name=test -c user.email=test@example.org";
+            const script = `git init --quiet; git add --all; ${git} commit --quiet --no-gpg-sign --message test`;
+            execFileSync("sh", ["-ec", script], { cwd: folder });
+        };
+        /** With its own temporary directory, so that it sees no lab of this machine. */
+        const long = (...words: readonly string[]) =>
+            start(["test/long.ts", ...words], { TMPDIR: path.join(folder, "tmp") });
+        const row = (name: string) => long("--table").lines.find((line) => line.startsWith(`| ${name} `)) ?? "";
+
         beforeEach(() => {
-            writeFileSync(path.join(folder, "package.json"), JSON.stringify({ scripts: { build: "exit 0" } }));
+            const lab = 'echo "$QUORATE_LAB_STATE" >lab.log; echo >>lab.log';
+            write("package.json", JSON.stringify({ scripts: { build: "exit 0", lab } }));
+            write(".gitignore", `${readFileSync(path.join(checkout, ".gitignore"), "utf8")}node_modules\ntmp\n`);
+            mkdirSync(path.join(folder, "tmp"));
             mkdirSync(path.join(folder, "test/lab/long"), { recursive: true });
             for (const name of ["first", "second"]) {
                 const text = `it("good in ${name}", () => {});`;
                 writeFileSync(path.join(folder, `test/lab/long/${name}.test.ts`), text);
             }
+            commit();
         });
 
         it("lists them and ends with 2 when none is named, or an unknown one", () => {
             for (const words of [[], ["first", "third"]]) {
-                const { status, stderr } = start(["test/long.ts", ...words]);
+                const { status, stderr } = long(...words);
                 assert.equal(status, 2);
                 assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second$/m);
             }
@@ -207,17 +222,51 @@ describe("the runner behind npm test", function () {
 
         it("runs only the tests that --grep selects, and fails if there is none", function () {
             if (process.getuid?.() !== 0) return this.skip();
-            const { lines } = start(["test/long.ts", "first", "second", "--grep", "in second"]);
+            const { lines } = long("first", "second", "--grep", "in second");
             assert.deepEqual(lines.slice(-2), ["failed: first: no test matches", "2 passed, 1 failed, 0 skipped"]);
+            assert.match(row("second"), /not run/);
         });
 
         it("runs the named ones, and ends with the counts", function () {
             if (process.getuid?.() !== 0) return this.skip();
-            const { status, lines } = start(["test/long.ts", "second"]);
+            const { status, lines } = long("second");
             assert.equal(status, 0, lines.join("\n"));
             assert.ok(lines.some((line) => line.includes("good in second")));
             assert.ok(!lines.some((line) => line.includes("good in first")));
             assert.equal(lines.at(-1), "2 passed, 0 failed, 0 skipped");
+        });
+
+        it("resumes with --all, until something other than Markdown changes", function () {
+            if (process.getuid?.() !== 0) return this.skip();
+            write("code.ts", "");
+            long("second");
+            commit();
+            write("README.md", "");
+            const { status, lines } = long("--all");
+            assert.deepEqual([status, lines[0]], [0, "to run: first"]);
+            assert.match(lines.join("\n"), /^\| first +\| passed .* \w{8} +\|\n\| second \| passed .* \w{8}\+ \|$/m);
+            write("code.ts", "changed");
+            assert.match(row("first"), /other code/);
+        });
+
+        it("records no pass for a test that is interrupted", function () {
+            if (process.getuid?.() !== 0) return this.skip();
+            const signals = (pid: string) =>
+                `it("good", (done) => { const open = setInterval(() => {}, 1000);
+                    process.once("SIGTERM", () => done(clearInterval(open))); process.kill(${pid}, "SIGTERM"); });`;
+            write("test/lab/long/first.test.ts", signals("process.pid"));
+            write("test/lab/long/second.test.ts", signals("process.ppid"));
+            assert.equal(long("--all").status, 130);
+            assert.match(long("--table").lines.join("\n"), /first +\| failed .*\n\| second \| not run/);
+        });
+
+        it("removes the lab of a test that crashes", function () {
+            if (process.getuid?.() !== 0 || spawnSync("unshare", ["--net", "true"]).status !== 0) return this.skip();
+            const state = 'require("../../runner/abandonedLabs").newLabDirectory() + "/state"';
+            write("test/lab/long/first.test.ts", `require("node:fs").mkdirSync(${state}); process.exit(1);`);
+            assert.equal(long("first").status, 1);
+            assert.match(readFileSync(path.join(folder, "lab.log"), "utf8"), /quorate-hosts-.*\/state$/m);
+            assert.doesNotMatch(readdirSync(path.join(folder, "tmp")).join(), /quorate-hosts/);
         });
 
         it("leaves them out of npm run test:lab", () => {

@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { projectDirectory } from "../../lab/cluster/pulumi";
 import { sshAddress } from "../../lab/hosts/traits";
@@ -9,6 +8,7 @@ import { type Finished, finish, run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
 import { stateDirectory } from "../../lab/settings";
 import { findHost } from "../../lab/topology";
+import { labNamespace, newLabDirectory } from "../runner/abandonedLabs";
 import { TYPESCRIPT } from "../runner/typescript";
 
 /** `npm run lab` without npm. */
@@ -16,7 +16,8 @@ export const LAB: readonly string[] = ["node", ...TYPESCRIPT, "lab/main.ts"];
 
 /** A lab of its own in a network namespace of its own: it disturbs no lab that runs on this machine. */
 export class HostsLab {
-    private readonly namespace = `quorate-test-${process.pid}`;
+    private readonly namespace = labNamespace(process.pid);
+    private isStarted = false;
     /** The option with which nsenter enters the lab's network. */
     private readonly network: string;
     readonly state: string;
@@ -26,22 +27,25 @@ export class HostsLab {
     /** @param isExisting use the machine's running lab instead, and leave it running */
     constructor(readonly isExisting = false) {
         this.network = isExisting ? "--net=/proc/self/ns/net" : `--net=/run/netns/${this.namespace}`;
-        this.state = isExisting
-            ? stateDirectory()
-            : path.join(mkdtempSync(path.join(os.tmpdir(), "quorate-hosts-")), "state");
+        this.state = isExisting ? stateDirectory() : path.join(newLabDirectory(), "state");
     }
 
     async start(): Promise<void> {
         // What the lab still needs comes from outside, and the namespace has no way there.
         await prepareLab(new Progress());
         await run("ip", ["netns", "add", this.namespace]);
+        this.isStarted = true;
         await run("ip", ["-n", this.namespace, "link", "set", "lo", "up"]);
     }
 
     async stop(): Promise<void> {
         if (this.isExisting) return;
-        await this.lab("down");
-        await run("ip", ["netns", "del", this.namespace]);
+        if (this.isStarted) {
+            const { status, stderr } = await this.lab("down");
+            // The directory stays, so that the runner finds the lab.
+            if (status !== 0) throw new Error(`npm run lab -- down: status ${status}: ${stderr}`);
+            await run("ip", ["netns", "del", this.namespace]);
+        }
         rmSync(path.dirname(this.state), { recursive: true, force: true });
     }
 

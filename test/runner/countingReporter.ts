@@ -47,7 +47,12 @@ class CountingReporter extends Mocha.reporters.Spec {
             process.send?.(counts);
         });
         // The first signal lets a test take down what it made, as mocha itself does not; the second one ends at once.
-        for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => runner.abort());
+        for (const signal of ["SIGINT", "SIGTERM"] as const) {
+            process.once(signal, () => {
+                failed.push(`interrupted by ${signal}`);
+                runner.abort();
+            });
+        }
     }
 }
 

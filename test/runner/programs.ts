@@ -11,7 +11,8 @@ export type Output = "inherit" | number;
 const GRACE_MS = 60_000;
 /** These run by name only. */
 const LONG = "test/lab/long/";
-const checkout = path.resolve(__dirname, "../..");
+/** The repository's root. */
+export const checkout = path.resolve(__dirname, "../..");
 const mochaProgram = path.join(checkout, "node_modules/mocha/bin/mocha.js");
 const running = new Set<ChildProcess>();
 /** Tests that were interrupted still take down what they made; nothing new starts then. */
