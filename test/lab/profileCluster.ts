@@ -1,30 +1,26 @@
-import assert from "node:assert/strict";
-import { type ProfileName, profiles } from "../../lab/profiles";
-import { healthy } from "./cluster/healthy";
-import { bootIds, noDrift } from "./cluster/traces";
-import { type ClusterLab, suiteCluster } from "./clusterLab";
-import { countedText, ROUTE, underLoad } from "./probing";
+import { prepareLab } from "../../lab/prepare";
+import type { ProfileName } from "../../lab/profiles";
+import { Progress } from "../../lab/progress";
+import { creationCases, minorUpgradeCases, rebootCases } from "./cluster/topology";
+import { type ClusterLab, orSkip, suiteCluster } from "./clusterLab";
 
-/** For a suite: the cluster of a profile, made before its tests and gone after them, with what every topology must do. */
+/**
+ * For a suite: the cluster of a profile, which is created with the release `older`, upgraded and rebooted. The suite's own cases
+ * belong in a `describe`, because mocha runs any others before these.
+ */
 export function profileCluster(profile: ProfileName): ClusterLab {
-    const lab = suiteCluster("--profile", profile);
-
-    it("is as declared: the next preview changes nothing, and everything is healthy", async () => {
-        const preview = await lab.pulumi("preview", "--expect-no-changes");
-        assert.equal(preview.status, 0, preview.stdout + preview.stderr);
-        await healthy(lab);
+    before(async function () {
+        await orSkip(this);
+        // The lab's network namespace cannot download anything.
+        await prepareLab(new Progress(), "older");
     });
+    const lab = suiteCluster("--profile", profile, "--release", "older");
 
-    it("fails no request while every host reboots", async () => {
-        const { hosts } = profiles[profile];
-        const before = await bootIds(lab, [...hosts]);
-        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...underLoad(50));
-        assert.equal(status, 0, stderr + stdout);
-        console.log(`      ${countedText(lab)}`);
-        const after = await bootIds(lab, [...hosts]);
-        for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
-        await healthy(lab);
-        await noDrift(lab);
+    describe("once it is created", () => creationCases(lab));
+    describe("in an upgrade by one minor version", function () {
+        this.bail(true);
+        minorUpgradeCases(lab, profile, "--no-snapshot");
     });
+    describe("in a reboot", () => rebootCases(lab, profile));
     return lab;
 }

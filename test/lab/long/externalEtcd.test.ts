@@ -24,66 +24,78 @@ describe("a cluster with etcd on hosts of its own", function () {
         for (const host of ["e1", "e2", "e3"]) assert.match(stdout, new RegExp(`^ *${host}\\b`, "m"));
     }
 
-    it("ejects a hung member, and unblocks it even if the watchdog has stopped", async () => {
-        const connections = (host) => () =>
-            lab.login("root", host, "ss -Htnp state established dst 10.89.0.16:2379 | grep -c kube-apiserver || true");
-        await untilPrinted("connections to e2", 60_000, connections("cp1"), /^[1-9]/);
-        await lab.on("e2", "systemctl kill --signal=STOP quorate-etcd");
-        try {
-            for (const host of ["cp1", "cp2"])
-                await untilPrinted(`${host} to eject e2`, 15_000, connections(host), /^0/);
-            for (let index = 0; index < 9; index++) await kubectlOk(lab, "create", "configmap", `ejected-${index}`);
-            assert.match((await lab.quorate("status")).stdout, /e2: its etcd member is ejected by the watchdog on cp1/);
-            await lab.on("cp1", "systemctl stop quorate-etcd-watchdog");
-        } finally {
-            await lab.on("e2", "systemctl kill --signal=CONT quorate-etcd");
-        }
-        await untilPrinted("new connections to e2", 60_000, connections("cp1"), /^[1-9]/);
-        assert.match((await lab.quorate("status")).stdout, /cp1: quorate-etcd-watchdog is inactive/);
-        assert.match((await lab.quorate("diff")).stdout, /unit quorate-etcd-watchdog.service is inactive/);
-        await succeeds(lab.quorate("reconcile", "--no-probe"));
-        await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");
-    });
+    describe("when members fail", () => {
+        it("ejects a hung member, and unblocks it even if the watchdog has stopped", async () => {
+            const connections = (host) => () =>
+                lab.login(
+                    "root",
+                    host,
+                    "ss -Htnp state established dst 10.89.0.16:2379 | grep -c kube-apiserver || true",
+                );
+            await untilPrinted("connections to e2", 60_000, connections("cp1"), /^[1-9]/);
+            await lab.on("e2", "systemctl kill --signal=STOP quorate-etcd");
+            try {
+                for (const host of ["cp1", "cp2"])
+                    await untilPrinted(`${host} to eject e2`, 15_000, connections(host), /^0/);
+                for (let index = 0; index < 9; index++) await kubectlOk(lab, "create", "configmap", `ejected-${index}`);
+                assert.match(
+                    (await lab.quorate("status")).stdout,
+                    /e2: its etcd member is ejected by the watchdog on cp1/,
+                );
+                await lab.on("cp1", "systemctl stop quorate-etcd-watchdog");
+            } finally {
+                await lab.on("e2", "systemctl kill --signal=CONT quorate-etcd");
+            }
+            await untilPrinted("new connections to e2", 60_000, connections("cp1"), /^[1-9]/);
+            assert.match((await lab.quorate("status")).stdout, /cp1: quorate-etcd-watchdog is inactive/);
+            assert.match((await lab.quorate("diff")).stdout, /unit quorate-etcd-watchdog.service is inactive/);
+            await succeeds(lab.quorate("reconcile", "--no-probe"));
+            await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");
+        });
 
-    it("goes back to a snapshot that was proved to be whole", async () => {
-        const keyFile = path.join(lab.state, "snapshots.key");
-        await ensurePrograms(["age"], new Progress());
-        const { identity, recipient } = ageKeys();
-        writeFileSync(keyFile, identity, { mode: 0o600 });
-        lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
-        await applied(lab);
-        const created = await lab.quorate("snapshot", "create");
-        assert.equal(created.status, 0, created.stderr);
-        const snapshot = created.stdout.trim();
-        const verified = await lab.quorate("snapshot", "verify", snapshot, "--key", keyFile, "--deep");
-        assert.equal(verified.status, 0, verified.stderr + verified.stdout);
-        await kubectlOk(lab, "create", "configmap", "later");
-        await heals(lab, "restore", snapshot, "--key", keyFile);
-        assert.equal(await kubectlOk(lab, "get", "configmap", "later", "--ignore-not-found"), "");
-        await hasThreeMembers();
-        await heals(lab, "restore", "--undo", "--key", keyFile);
-        await kubectlOk(lab, "get", "configmap", "later");
-    });
+        it("goes back to a snapshot that was proved to be whole", async () => {
+            const keyFile = path.join(lab.state, "snapshots.key");
+            await ensurePrograms(["age"], new Progress());
+            const { identity, recipient } = ageKeys();
+            writeFileSync(keyFile, identity, { mode: 0o600 });
+            lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
+            await applied(lab);
+            const created = await lab.quorate("snapshot", "create");
+            assert.equal(created.status, 0, created.stderr);
+            const snapshot = created.stdout.trim();
+            const verified = await lab.quorate("snapshot", "verify", snapshot, "--key", keyFile, "--deep");
+            assert.equal(verified.status, 0, verified.stderr + verified.stdout);
+            await kubectlOk(lab, "create", "configmap", "later");
+            await heals(lab, "restore", snapshot, "--key", keyFile);
+            assert.equal(await kubectlOk(lab, "get", "configmap", "later", "--ignore-not-found"), "");
+            await hasThreeMembers();
+            await heals(lab, "restore", "--undo", "--key", keyFile);
+            await kubectlOk(lab, "get", "configmap", "later");
+        });
 
-    it("gives a member that has lost its data everything again", async () => {
-        const unit = "quorate-etcd";
-        await lab.on("e2", `systemctl stop ${unit}; rm -rf /var/lib/etcd/member; systemctl start --no-block ${unit}`);
-        assert.equal((await lab.quorate("etcd", "members")).status, 4);
-        await heals(lab, "etcd", "replace", "e2");
-        await hasThreeMembers();
-    });
+        it("gives a member that has lost its data everything again", async () => {
+            const unit = "quorate-etcd";
+            await lab.on(
+                "e2",
+                `systemctl stop ${unit}; rm -rf /var/lib/etcd/member; systemctl start --no-block ${unit}`,
+            );
+            assert.equal((await lab.quorate("etcd", "members")).status, 4);
+            await heals(lab, "etcd", "replace", "e2");
+            await hasThreeMembers();
+        });
 
-    it("goes on with the one host of etcd that is left, takes one back that boots again, and a new one", async () => {
-        await kubectlOk(lab, "create", "configmap", "before-loss");
-        for (const host of ["e2", "e3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
-        await heals(lab, "recover");
-        assert.equal((await lab.lab("power", "e2", "on")).status, 0);
-        await heals(lab, "etcd", "replace", "e2");
-        assert.equal((await lab.lab("reset", "e3", "--new-keys")).status, 0);
-        replaceHost(lab, "e3", "e3");
-        const { seconds } = await applied(lab);
-        console.log(`      pulumi up took ${seconds.toFixed(0)} s`);
-        await hasThreeMembers();
-        await kubectlOk(lab, "get", "configmap", "before-loss");
+        it("goes on with the one host of etcd that is left, takes one back that boots again, and a new one", async () => {
+            await kubectlOk(lab, "create", "configmap", "before-loss");
+            for (const host of ["e2", "e3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
+            await heals(lab, "recover");
+            assert.equal((await lab.lab("power", "e2", "on")).status, 0);
+            await heals(lab, "etcd", "replace", "e2");
+            assert.equal((await lab.lab("reset", "e3", "--new-keys")).status, 0);
+            replaceHost(lab, "e3", "e3");
+            const { seconds } = await applied(lab);
+            console.log(`      pulumi up took ${seconds.toFixed(0)} s`);
+            await hasThreeMembers();
+            await kubectlOk(lab, "get", "configmap", "before-loss");
+        });
     });
 });

@@ -49,48 +49,50 @@ describe("a cluster with a load balancer on every node", function () {
         }
     }
 
-    it("has kubelet, kube-proxy and flannel dial it on every node", dialledEverywhere);
+    describe("in operation", () => {
+        it("has kubelet, kube-proxy and flannel dial it on every node", dialledEverywhere);
 
-    it("keeps all nodes Ready while every other load balancer is off", async () => {
-        const before = await readiness();
-        assert.equal([...before.matchAll(/ True /g)].length, NODES.length, before);
-        for (const balancer of BALANCERS) assert.equal((await lab.lab("power", balancer, "off")).status, 0);
-        const deadline = Date.now() + WITHOUT_BALANCERS_MS;
-        while (Date.now() < deadline) {
-            assert.equal(await readiness(), before);
-            await setTimeout(2000);
-        }
-    });
-
-    it("boots a node meanwhile", async () => {
-        // flannel writes it when it has begun and heard of its node.
-        const network = "/run/flannel/subnet.env";
-        await lab.on("w3", `rm ${network} && sync`);
-        for (const state of ["off", "on"]) assert.equal((await lab.lab("power", "w3", state)).status, 0);
-        await until({
-            what: "the pod network of w3 without any other load balancer",
-            deadlineMs: BOOT_MS,
-            intervalMs: 1000,
-            observe: () => lab.on("w3", `cat ${network}`).catch(String),
-            satisfied: (seen) => seen.includes("FLANNEL_SUBNET="),
-            describe: (seen) => seen,
+        it("keeps all nodes Ready while every other load balancer is off", async () => {
+            const before = await readiness();
+            assert.equal([...before.matchAll(/ True /g)].length, NODES.length, before);
+            for (const balancer of BALANCERS) assert.equal((await lab.lab("power", balancer, "off")).status, 0);
+            const deadline = Date.now() + WITHOUT_BALANCERS_MS;
+            while (Date.now() < deadline) {
+                assert.equal(await readiness(), before);
+                await setTimeout(2000);
+            }
         });
-        for (const balancer of BALANCERS) assert.equal((await lab.lab("power", balancer, "on")).status, 0);
-        await healthy(lab);
-    });
 
-    it("takes them all away again under load, and nobody dials them", async () => {
-        await switched(false);
-        for (const node of NODES) {
-            assert.notEqual(await kubeletServer(node), LOCAL, node);
-            const left =
-                "ls /etc/systemd/system/quorate-local-balancer.service 2>/dev/null; pgrep -f '[l]ocal-balancer.cfg'; true";
-            assert.equal(await lab.on(node, left), "", node);
-        }
-    });
+        it("boots a node meanwhile", async () => {
+            // flannel writes it when it has begun and heard of its node.
+            const network = "/run/flannel/subnet.env";
+            await lab.on("w3", `rm ${network} && sync`);
+            for (const state of ["off", "on"]) assert.equal((await lab.lab("power", "w3", state)).status, 0);
+            await until({
+                what: "the pod network of w3 without any other load balancer",
+                deadlineMs: BOOT_MS,
+                intervalMs: 1000,
+                observe: () => lab.on("w3", `cat ${network}`).catch(String),
+                satisfied: (seen) => seen.includes("FLANNEL_SUBNET="),
+                describe: (seen) => seen,
+            });
+            for (const balancer of BALANCERS) assert.equal((await lab.lab("power", balancer, "on")).status, 0);
+            await healthy(lab);
+        });
 
-    it("gives them back under load", async () => {
-        await switched(true);
-        await dialledEverywhere();
+        it("takes them all away again under load, and nobody dials them", async () => {
+            await switched(false);
+            for (const node of NODES) {
+                assert.notEqual(await kubeletServer(node), LOCAL, node);
+                const left =
+                    "ls /etc/systemd/system/quorate-local-balancer.service 2>/dev/null; pgrep -f '[l]ocal-balancer.cfg'; true";
+                assert.equal(await lab.on(node, left), "", node);
+            }
+        });
+
+        it("gives them back under load", async () => {
+            await switched(true);
+            await dialledEverywhere();
+        });
     });
 });

@@ -28,60 +28,65 @@ describe("a cluster behind Pound", function () {
         return ["--kubeconfig", "/dev/null", ...server, "--token", token.trim()];
     }
 
-    it("knows people by their certificates and by tokens, and believes nobody who only says who he is", async () => {
-        assert.match(await kubectlOk(lab, "auth", "whoami"), /kubeadm:cluster-admins/);
-        assert.match(await kubectlOk(lab, ...(await byToken()), "auth", "whoami"), /serviceaccount:default:default/);
-        const forged = ["-H", "X-Remote-User: admin", "-H", "X-Remote-Group: system:masters"];
-        const { stdout } = await lab.program(
-            "curl",
-            "-sk",
-            ...forged,
-            `https://${labNetwork.virtualAddress}:6443/api/v1/nodes`,
-        );
-        assert.match(stdout, /"code": 401/);
-    });
+    describe("in operation", () => {
+        it("knows people by their certificates and by tokens, and believes nobody who only says who he is", async () => {
+            assert.match(await kubectlOk(lab, "auth", "whoami"), /kubeadm:cluster-admins/);
+            assert.match(
+                await kubectlOk(lab, ...(await byToken()), "auth", "whoami"),
+                /serviceaccount:default:default/,
+            );
+            const forged = ["-H", "X-Remote-User: admin", "-H", "X-Remote-Group: system:masters"];
+            const { stdout } = await lab.program(
+                "curl",
+                "-sk",
+                ...forged,
+                `https://${labNetwork.virtualAddress}:6443/api/v1/nodes`,
+            );
+            assert.match(stdout, /"code": 401/);
+        });
 
-    it("passes everything on that people do with kubectl, by a certificate and by a token", async () => {
-        for (const who of [[], await byToken()]) {
-            const kubectl = (...words: readonly string[]) => kubectlOk(lab, ...who, ...words);
-            const watch = goesOn(...who, "get", "configmaps", "--watch", "--output=name");
-            await watch.untilSaid(/kube-root-ca/);
-            await kubectl("apply", "--filename", manifest());
-            await kubectl("patch", "configmap", "passed", "--patch", '{"data":{"word":"new"}}');
-            await watch.untilSaid(/(configmap\/passed\n){2}/);
-            await kubectl("delete", "configmap", "passed");
-            assert.match(await kubectl("exec", "deployment/web", "--", "/agnhost", "--version"), /version/);
+        it("passes everything on that people do with kubectl, by a certificate and by a token", async () => {
+            for (const who of [[], await byToken()]) {
+                const kubectl = (...words: readonly string[]) => kubectlOk(lab, ...who, ...words);
+                const watch = goesOn(...who, "get", "configmaps", "--watch", "--output=name");
+                await watch.untilSaid(/kube-root-ca/);
+                await kubectl("apply", "--filename", manifest());
+                await kubectl("patch", "configmap", "passed", "--patch", '{"data":{"word":"new"}}');
+                await watch.untilSaid(/(configmap\/passed\n){2}/);
+                await kubectl("delete", "configmap", "passed");
+                assert.match(await kubectl("exec", "deployment/web", "--", "/agnhost", "--version"), /version/);
+            }
+        });
+
+        it("passes ports on, and logs as they are written, by a certificate and by a token", async () => {
+            const [pod = ""] = /^pod\/web-.*$/m.exec(await kubectlOk(lab, "get", "pods", "--output=name")) ?? [];
+            for (const [word, who] of Object.entries({ certificate: [], token: await byToken() })) {
+                const logs = goesOn(...who, "logs", "--follow", pod);
+                await logs.untilSaid(/./);
+                const [, port] = await goesOn(...who, "port-forward", pod, ":8080").untilSaid(/127\.0\.0\.1:(\d+) ->/);
+                const { stdout } = await lab.program("curl", "-s", `http://127.0.0.1:${port}/echo?msg=${word}`);
+                assert.equal(stdout, word);
+                await logs.untilSaid(new RegExp(`echo.*${word}`));
+            }
+        });
+
+        renewed(lab, RATE.full);
+
+        const running: Beside[] = [];
+        after(() => running.forEach((program) => program.signal("SIGTERM")));
+
+        /** `kubectl` with words that go on until it is stopped, after the tests. */
+        function goesOn(...words: readonly string[]): Beside {
+            const program = new Beside(lab.startProgram("kubectl", ...words));
+            running.push(program);
+            return program;
+        }
+
+        function manifest(): string {
+            const file = path.join(lab.state, "passed.json");
+            const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "passed" } };
+            writeFileSync(file, JSON.stringify(configMap));
+            return file;
         }
     });
-
-    it("passes ports on, and logs as they are written, by a certificate and by a token", async () => {
-        const [pod = ""] = /^pod\/web-.*$/m.exec(await kubectlOk(lab, "get", "pods", "--output=name")) ?? [];
-        for (const [word, who] of Object.entries({ certificate: [], token: await byToken() })) {
-            const logs = goesOn(...who, "logs", "--follow", pod);
-            await logs.untilSaid(/./);
-            const [, port] = await goesOn(...who, "port-forward", pod, ":8080").untilSaid(/127\.0\.0\.1:(\d+) ->/);
-            const { stdout } = await lab.program("curl", "-s", `http://127.0.0.1:${port}/echo?msg=${word}`);
-            assert.equal(stdout, word);
-            await logs.untilSaid(new RegExp(`echo.*${word}`));
-        }
-    });
-
-    renewed(lab, RATE.full);
-
-    const running: Beside[] = [];
-    after(() => running.forEach((program) => program.signal("SIGTERM")));
-
-    /** `kubectl` with words that go on until it is stopped, after the tests. */
-    function goesOn(...words: readonly string[]): Beside {
-        const program = new Beside(lab.startProgram("kubectl", ...words));
-        running.push(program);
-        return program;
-    }
-
-    function manifest(): string {
-        const file = path.join(lab.state, "passed.json");
-        const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "passed" } };
-        writeFileSync(file, JSON.stringify(configMap));
-        return file;
-    }
 });
