@@ -3,27 +3,27 @@ import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { APPLICATIONS, loadOn, nodesOf, startApplications } from "../awkward/applications";
 import { startGuard } from "../awkward/guard";
 import { NAMED, startAwkwardPods } from "../awkward/pods";
-import { suiteCluster } from "../clusterLab";
-import type { Beside } from "../cluster/beside";
-import { kubectlOk } from "../cluster/pods";
-import { bootIds, lockHolder, nothingLeft, traces } from "../cluster/traces";
+import type { ClusterLab } from "../clusterLab";
 import { PATIENT_RUN, whileProbing } from "../probing";
+import type { Beside } from "./beside";
+import { healthy } from "./healthy";
+import { kubectlOk } from "./pods";
+import { bootIds, lockHolder, nothingLeft, traces } from "./traces";
 
 const WORKERS = ["w1", "w2", "w3"];
-/** Without --strict, the run would cordon these hosts and try: see storageOperators. */
+/** Without --strict, the run would cordon these hosts and try: see storageOperators.ts. */
 const REBOOT = ["reboot", "--role", "worker", "--surge", "--strict"];
 /** To the reference application, and the API beside it. */
 const PROBE = [...probeOptions(40), ...PATIENT_RUN];
 /** A pod that can run nowhere else keeps its host waiting as long. */
 const DRAIN = ["--drain-timeout", "90s"];
 
-/** One cluster with everything that real ones have and a drain stumbles over. */
-describe("a reboot of all workers among awkward pods, under load", function () {
-    this.timeout(20 * 60_000);
-    const lab = suiteCluster();
+/** Reboots the workers among pods that a drain stumbles over. The pods stay, so no other reboot can follow. */
+export function awkwardPodCases(lab: ClusterLab): void {
     let guard: Beside | undefined;
 
     before(async () => {
+        await healthy(lab);
         guard = await startGuard(lab, "guarded");
         await startApplications(lab);
         await startAwkwardPods(lab);
@@ -68,4 +68,4 @@ describe("a reboot of all workers among awkward pods, under load", function () {
         const { status, stdout, stderr } = await lab.quorate(...REBOOT, "--policy", "skip", ...DRAIN, ...PROBE);
         assert.equal(status, 0, stderr + stdout);
     }
-});
+}
