@@ -1,21 +1,19 @@
 import assert from "node:assert/strict";
 import { constants, setPriority } from "node:os";
-import { moveAddressTo, placesOfAddress } from "../cluster/addressOwners";
-import { HeldRun } from "../cluster/beside";
-import { assertClean } from "../cluster/changed";
-import { healthy } from "../cluster/healthy";
-import { removeHosts, replaceHost } from "../cluster/inventory";
-import { suiteCluster } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { APPLICATION, whileProbing } from "../probing";
+import { moveAddressTo, placesOfAddress } from "./addressOwners";
+import { HeldRun } from "./beside";
+import { assertClean } from "./changed";
+import { healthy } from "./healthy";
+import { removeHosts, replaceHost } from "./inventory";
 
 /** 100 requests a second to the application beside those to the API, as `npm run lab -- reboot` has them. */
 const LOAD = [...APPLICATION, "--rate", "100"];
 
-describe("pulumi up beside a reboot, under load", function () {
-    this.timeout(20 * 60_000);
-    const lab = suiteCluster();
-
+/** Removes w3, replaces lb2 by lb3, and lowers this process's CPU priority for good. */
+export function upDuringRebootCases(lab: ClusterLab): void {
     it("takes no balancer and no worker out while the run is under way, and does so afterwards", async () => {
         assert.equal((await lab.lab("power", "lb3", "on")).status, 0);
         await moveAddressTo(lab, "lb2");
@@ -47,4 +45,4 @@ describe("pulumi up beside a reboot, under load", function () {
         await applied(lab);
         await healthy(lab);
     }
-});
+}

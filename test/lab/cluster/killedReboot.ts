@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { until } from "../../../lab/wait";
-import { journal, runs } from "../cluster/runFolders";
-import { bootIds, HOSTS, nothingLeft } from "../cluster/traces";
-import { type ClusterLab, suiteCluster } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { whileProbing, ROUTE } from "../probing";
+import { journal, runs } from "./runFolders";
+import { bootIds, HOSTS, nothingLeft } from "./traces";
 
 /**
  * Journal entries from one kill of the driver to the next, in turn; a run of 8 hosts has some 260. The way of a control plane to
@@ -12,10 +12,8 @@ import { whileProbing, ROUTE } from "../probing";
 const ENTRIES = [29, 7, 17];
 const RUN_MS = 15 * 60_000;
 
-describe("a reboot of all hosts", function () {
-    this.timeout(40 * 60_000);
-    const lab = suiteCluster();
-
+/** Reboots all hosts, and kills quorate at many points of the run. */
+export function killedRebootCases(lab: ClusterLab): void {
     it("goes on where it stopped when its driver is killed again and again, and leaves nothing behind (F46)", async () => {
         const before = await bootIds(lab);
         let kills = 0;
@@ -32,7 +30,7 @@ describe("a reboot of all hosts", function () {
         for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
         await nothingLeft(lab);
     });
-});
+}
 
 /** Runs `quorate` until it ends well, or kills it after so many journal entries. @returns whether it came to its end */
 async function runOrKill(lab: ClusterLab, words: readonly string[], entries: number): Promise<boolean> {
