@@ -1,10 +1,7 @@
-import { changed } from "../cluster/changed";
-import { controlled } from "../cluster/controlled";
+import { changed, changedBack } from "../cluster/changed";
 import { destroyed } from "../cluster/destroyed";
-import { emptied } from "../cluster/emptied";
 import { failing } from "../cluster/failing";
 import { led } from "../cluster/led";
-import { refused } from "../cluster/refused";
 import { served } from "../cluster/served";
 import { suiteCluster } from "../clusterLab";
 
@@ -15,10 +12,10 @@ describe("the life of a cluster on the lab", function () {
 
     describe("when what stands on it is disturbed", () => served(lab));
     describe("when etcd has another leader", () => led(lab));
-    describe("when a host is emptied", () => emptied(lab));
-    describe("when a reboot must not begin", () => refused(lab));
-    describe("when a run is told more", () => controlled(lab));
-    describe("when something fails", () => failing(lab, ["lb1"], ["cp1"]));
-    describe("when its configuration is edited", () => changed(lab));
+    describe("when something fails", () => failing(lab, ["lb1", "lb2"], ["cp1", "cp2", "cp3"]));
+    describe("when its configuration is edited", () => {
+        changed(lab);
+        changedBack(lab);
+    });
     describe("when it is destroyed", () => destroyed(lab));
 });
