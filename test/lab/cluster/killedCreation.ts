@@ -3,16 +3,16 @@ import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { seeded } from "../../../maintenance/probe/seeded";
-import { ClusterLab } from "../clusterLab";
-import { memberNames } from "../cluster/changed";
-import { healthy } from "../cluster/healthy";
-import { startOver } from "../cluster/interrupted";
-import { HOSTS } from "../cluster/traces";
+import type { ClusterLab } from "../clusterLab";
 import { crash, interrupt } from "../killed";
 import { difference } from "../likeness/canonical";
 import { clusterObjects } from "../likeness/clusterObjects";
 import { hostFiles } from "../likeness/hostFiles";
-import { applied, preparedCluster } from "../preparedCluster";
+import { applied } from "../preparedCluster";
+import { memberNames } from "./changed";
+import { healthy } from "./healthy";
+import { startOver } from "./interrupted";
+import { HOSTS } from "./traces";
 
 /** So many must meet an `up` that still runs; others do not count. */
 const KILLS = 30;
@@ -22,7 +22,7 @@ const EARLIEST_SECONDS = 0.2;
 const LATEST_SHARE = 0.4;
 const SHOWN = 30;
 
-/** A seed makes the same moments again: QUORATE_KILL_SEED=N npm run test:long -- kills */
+/** A seed makes the same moments again: QUORATE_KILL_SEED=N npm run test:long -- interrupted --grep thirty */
 const SEED = Number(process.env["QUORATE_KILL_SEED"] ?? randomInt(2 ** 31));
 
 /** What `pulumi cancel` may fail with: the `up` has left no lock. */
@@ -41,17 +41,10 @@ interface Likeness {
     readonly members: readonly string[];
 }
 
-/** Two creations on the same hosts, one undisturbed and one killed again and again: nobody can tell which was which. */
-describe("a creation that is killed thirty times", function () {
-    this.timeout(60 * 60_000);
-    const lab = new ClusterLab();
+/** Creates a prepared cluster twice on the same hosts, undisturbed and killed thirty times, and compares the results. */
+export function killedCreationCases(lab: ClusterLab): void {
     let undisturbed: Likeness;
     let seconds: number;
-
-    before(async function () {
-        await preparedCluster(this, lab, Object.fromEntries(HOSTS.map((name) => [name, ""])));
-    });
-    after(async () => lab.stop());
 
     it("is looked at undisturbed first", async () => {
         ({ seconds } = await applied(lab));
@@ -109,7 +102,7 @@ describe("a creation that is killed thirty times", function () {
         if (cancelled.status !== 0) assert.match(said, NOTHING_TO_CANCEL);
         return { ...(!alive && { ended: took }), what: `${what} after ${took.toFixed(1)} s` };
     }
-});
+}
 
 async function likeness(lab: ClusterLab): Promise<Likeness> {
     await healthy(lab);
