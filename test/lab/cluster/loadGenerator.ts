@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ProbeReport } from "../../../maintenance/probe/reportShape";
-import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
+import { type ClusterLab, COLD_BUILD_MS } from "../clusterLab";
 import { APPLICATION, PATIENT, probeBeside } from "../probing";
 import { type Attack, attack, ensureVegeta, type Seen } from "../vegeta";
 
@@ -30,18 +30,14 @@ const MEND = "nft delete table inet outage";
 const LOOPS = 30;
 const BUSY_SECONDS = 30;
 
-describe("quorate probe and a load generator that shares nothing with it", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
+/** Compares `quorate probe` with vegeta. Leaves the cluster as it was. */
+export function loadGeneratorCases(lab: ClusterLab): void {
     let program: string;
 
     before(async function () {
-        await orSkip(this);
+        this.timeout(COLD_BUILD_MS);
         program = await ensureVegeta();
-        await lab.start();
-        await madeCluster(lab);
     });
-    after(async () => lab.stop());
 
     /** Both over the same minute, while something happens. */
     async function sideBySide(name: string, options: readonly string[], work: (prober: ChildProcess) => Promise<void>) {
@@ -111,7 +107,7 @@ describe("quorate probe and a load generator that shares nothing with it", funct
             assert.notEqual(report.verdict, "within budget");
         }
     });
-});
+}
 
 /** What was sent late, or not judged, may fall on the other side of an outage's end. */
 function compared(

@@ -3,11 +3,11 @@ import { setTimeout } from "node:timers/promises";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { findHost, labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
-import { healthy } from "../cluster/healthy";
-import { kubectlOk } from "../cluster/pods";
-import { suiteCluster, untilPrinted } from "../clusterLab";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { APPLICATION, whileProbing } from "../probing";
+import { healthy } from "./healthy";
+import { kubectlOk } from "./pods";
 
 const BALANCERS = ["lb1", "lb2"];
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
@@ -21,11 +21,8 @@ const NOTICED_MS = 150_000;
 /** Works without balancers. */
 const DIRECT = ["--server", `https://${findHost("cp1").address}:6443`];
 
-/** The lab's own cluster, its ingress on workers, as where users must not depend on control planes; in this order. */
-describe("a cluster that loses all its control planes at the same moment", function () {
-    this.timeout(40 * 60_000);
-    const lab = suiteCluster();
-
+/** Moves the ingress to the workers, so that users do not depend on the control planes, and leaves it there. */
+export function stormCases(lab: ClusterLab): void {
     const power = async (hosts: readonly string[], state: "on" | "off"): Promise<void> => {
         const { status, stderr } = await lab.lab("power", hosts.join(","), state);
         assert.equal(status, 0, stderr);
@@ -81,6 +78,7 @@ describe("a cluster that loses all its control planes at the same moment", funct
     };
 
     before(async () => {
+        await healthy(lab);
         // In two moves: one host must keep the proxy through each.
         for (const ingressHosts of [[...CONTROL_PLANES, ...WORKERS], WORKERS]) {
             lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingressHosts } }));
@@ -149,4 +147,4 @@ describe("a cluster that loses all its control planes at the same moment", funct
         await healthy(lab);
         assert.deepEqual(await podsOnWorkers(), before);
     });
-});
+}

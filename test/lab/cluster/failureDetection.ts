@@ -3,21 +3,18 @@ import { readFileSync } from "node:fs";
 import { until } from "../../../lab/wait";
 import { labNetwork } from "../../../lab/topology";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
-import { healthy } from "../cluster/healthy";
-import { suiteCluster } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { whileProbing } from "../probing";
+import { healthy } from "./healthy";
 
 const NAME = "k8s.lab.example";
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 /** The grace period, a look of the controller manager, and a busy machine; less than Kubernetes' own 50 s. */
 const NOTICED_MS = 40_000;
 
-/** The lab's own cluster, with its application under load while it is changed; in this order. */
-describe("a cluster that notices failures fast, and has a name", function () {
-    this.timeout(30 * 60_000);
-    const lab = suiteCluster();
-
+/** Leaves the endpoint with a name that the lab cannot resolve, so no other group can follow. */
+export function failureDetectionCases(lab: ClusterLab): void {
     const detection = (failureDetection: ClusterConfigInput["failureDetection"]) =>
         lab.configure(({ failureDetection: _, ...cluster }) => ({
             ...cluster,
@@ -122,4 +119,4 @@ describe("a cluster that notices failures fast, and has a name", function () {
             new RegExp(`endpoint ${NAME}:6443: .*point the name to ${labNetwork.virtualAddress} in DNS`),
         );
     });
-});
+}
