@@ -4,11 +4,11 @@ import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import type { Finished } from "../../../lab/process";
 import type { WorkloadsConfigInput } from "../../../model/workloadsConfig";
-import { ClusterLab, COLD_BUILD_MS, madeCluster, orSkip, untilPrinted } from "../clusterLab";
-import { healthy } from "../cluster/healthy";
+import { type ClusterLab, COLD_BUILD_MS, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { SnapshotStore } from "../snapshotStore";
 import { bringVelero, ensureVelero, type BuiltVelero } from "../veleroImages";
+import { healthy } from "./healthy";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const VELERO = ["-n", "kube-system"];
@@ -39,28 +39,20 @@ const SHOP = {
     },
 };
 
-/** One cluster for all of it, in this order; its store is an S3 server on the machine. */
-describe("backups by Velero", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
+/** Leaves a snapshot policy whose store is stopped, so the cluster becomes unhealthy afterwards. */
+export function veleroCases(lab: ClusterLab): void {
     const store = new SnapshotStore(lab);
     let built: BuiltVelero;
 
     before(async function () {
-        await orSkip(this);
-        this.timeout(2 * COLD_BUILD_MS);
+        this.timeout(COLD_BUILD_MS);
         built = await ensureVelero();
-        await lab.start();
-        await madeCluster(lab);
         await bringVelero(lab, built, NODES);
         await store.start();
         await store.configure();
         await applied(lab);
     });
-    after(async () => {
-        store.stop();
-        await lab.stop();
-    });
+    after(() => store.stop());
 
     const succeeded = async (running: Promise<Finished>): Promise<string> => {
         const { status, stdout, stderr } = await running;
@@ -136,4 +128,4 @@ describe("backups by Velero", function () {
         assert.doesNotMatch((await lab.quorate("status")).stdout, /velero/i);
         assert.ok(readdirSync(path.join(store.folder, "velero/lab/backups")).includes("first"));
     });
-});
+}

@@ -1,27 +1,16 @@
 import assert from "node:assert/strict";
 import type { SnapshotList } from "../../../maintenance/report/snapshotList";
-import { ClusterLab, untilPrinted } from "../clusterLab";
-import { healthy } from "../cluster/healthy";
-import { applied, preparedCluster } from "../preparedCluster";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
+import { applied } from "../preparedCluster";
 import { SnapshotStore } from "../snapshotStore";
+import { healthy } from "./healthy";
 
-const HOSTS = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1"];
-
-/** One cluster for all of it, in this order; its store is an S3 server on the machine. */
-describe("a cluster that takes snapshots", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
+/** For a cluster that has never had snapshots. Removes the policy again, and leaves the snapshots in the store. */
+export function snapshotCases(lab: ClusterLab): void {
     const store = new SnapshotStore(lab);
 
-    before(async function () {
-        await preparedCluster(this, lab, Object.fromEntries(HOSTS.map((name) => [name, ""])));
-        await store.start();
-        await applied(lab);
-    });
-    after(async () => {
-        store.stop();
-        await lab.stop();
-    });
+    before(() => store.start());
+    after(() => store.stop());
 
     async function listed(): Promise<SnapshotList["snapshots"]> {
         const { status, stdout, stderr } = await lab.quorate("snapshot", "list", "--json");
@@ -76,4 +65,4 @@ describe("a cluster that takes snapshots", function () {
         const { stdout } = await lab.program("ls", store.folder);
         assert.equal(stdout.split("\n").filter((name) => name.endsWith(".tar.zst.age")).length, length);
     });
-});
+}
