@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
+import { killedRestoreCases } from "../cluster/killedRestore";
 import { controllersWork, enableSnapshots, restoreUnderLoad, snapshotKey } from "../cluster/restored";
 import { lockHolder } from "../cluster/traces";
-import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
+import { suiteCluster } from "../clusterLab";
 
 const OBJECTS = 10_000;
 /** Objects of one file: kubectl asks in turn, and several of it side by side. */
@@ -11,52 +12,51 @@ const AT_ONCE = 1000;
 
 describe("a cluster that goes back to a snapshot", function () {
     this.timeout(30 * 60_000);
-    const lab = new ClusterLab();
+    const lab = suiteCluster();
     let snapshot: string;
     const uids = () =>
         lab.on("cp1", `${KUBECTL} get configmaps -n bulk -o 'jsonpath={.items[*].metadata.uid}' | md5sum`);
 
-    before(async function () {
-        await orSkip(this);
-        await lab.start();
-        await madeCluster(lab);
-        await enableSnapshots(lab);
-    });
-    after(async () => lab.stop());
+    before(() => enableSnapshots(lab));
 
-    it("has every object of then with its UID, and its application has lost no request", async () => {
-        await lab.on("cp1", MAKE_OBJECTS);
-        const before = await uids();
-        const created = await lab.quorate("snapshot", "create", "--host", "cp2");
-        assert.equal(created.status, 0, created.stderr);
-        snapshot = created.stdout.trim();
-        await lab.on("cp1", `${KUBECTL} create configmap later && ${KUBECTL} delete namespace bulk --wait=false`);
-        await restoreUnderLoad(lab, snapshot);
-        assert.equal(await uids(), before);
-        assert.equal(await lab.on("cp1", `${KUBECTL} get configmap later --ignore-not-found`), "");
-        await controllersWork(lab);
-    });
+    // First, because the 10,000 objects below slow every restore down.
+    describe("in a restore that is killed", () => killedRestoreCases(lab));
 
-    it("stays as it is at a signal before the data is exchanged, and is restored at one after that", async () => {
-        const words = ["restore", snapshot, "--key", snapshotKey(lab)];
-        const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
-        await lab.on("cp1", `${KUBECTL} create configmap kept`);
-        const early = await hungUp(lab, /stage-data/, ...words);
-        assert.equal(early.status, 130, early.said);
-        assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
-        await healthy(lab);
-        const late = await hungUp(lab, /stop-etcd/, ...words);
-        assert.equal(late.status, 0, late.said);
-        assert.equal(await kept(), "");
-        await controllersWork(lab);
-    });
+    describe("with 10,000 objects", () => {
+        it("has every object of then with its UID, and its application has lost no request", async () => {
+            await lab.on("cp1", MAKE_OBJECTS);
+            const before = await uids();
+            const created = await lab.quorate("snapshot", "create", "--host", "cp2");
+            assert.equal(created.status, 0, created.stderr);
+            snapshot = created.stdout.trim();
+            await lab.on("cp1", `${KUBECTL} create configmap later && ${KUBECTL} delete namespace bulk --wait=false`);
+            await restoreUnderLoad(lab, snapshot);
+            assert.equal(await uids(), before);
+            assert.equal(await lab.on("cp1", `${KUBECTL} get configmap later --ignore-not-found`), "");
+            await controllersWork(lab);
+        });
 
-    it("has what it had before, when the restore is undone", async () => {
-        await lab.on("cp1", `${KUBECTL} create configmap after`);
-        const { status, stderr } = await lab.quorate("restore", "--undo", "--key", snapshotKey(lab), "--yes");
-        assert.equal(status, 0, stderr);
-        assert.equal(await lab.on("cp1", `${KUBECTL} get configmap after --ignore-not-found`), "");
-        await controllersWork(lab);
+        it("stays as it is at a signal before the data is exchanged, and is restored at one after that", async () => {
+            const words = ["restore", snapshot, "--key", snapshotKey(lab)];
+            const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
+            await lab.on("cp1", `${KUBECTL} create configmap kept`);
+            const early = await hungUp(lab, /stage-data/, ...words);
+            assert.equal(early.status, 130, early.said);
+            assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
+            await healthy(lab);
+            const late = await hungUp(lab, /stop-etcd/, ...words);
+            assert.equal(late.status, 0, late.said);
+            assert.equal(await kept(), "");
+            await controllersWork(lab);
+        });
+
+        it("has what it had before, when the restore is undone", async () => {
+            await lab.on("cp1", `${KUBECTL} create configmap after`);
+            const { status, stderr } = await lab.quorate("restore", "--undo", "--key", snapshotKey(lab), "--yes");
+            assert.equal(status, 0, stderr);
+            assert.equal(await lab.on("cp1", `${KUBECTL} get configmap after --ignore-not-found`), "");
+            await controllersWork(lab);
+        });
     });
 });
 

@@ -1,30 +1,22 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { ClusterLab } from "../clusterLab";
-import { newSnapshot, works } from "../cluster/broken";
-import { enableSnapshots, snapshotKey } from "../cluster/restored";
-import { preparedCluster } from "../preparedCluster";
+import type { ClusterLab } from "../clusterLab";
+import { newSnapshot, works } from "./broken";
+import { snapshotKey } from "./restored";
 
-const NODES = ["cp1", "cp2", "cp3", "w1"];
-const HOSTS = ["lb1", "lb2", ...NODES];
+const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 /** All that a restore of the cluster's own snapshot has with stacked etcd. */
 const PHASES = ["stage-data", "save-nodes", "stop-etcd", "swap-data", "start-etcd", "start-api-servers", "reconcile"];
 
-describe("a restore that is killed", function () {
-    this.timeout(15 * 60_000);
-    const lab = new ClusterLab();
+/** For a default cluster with snapshots. Deletes all its snapshots and run directories, and leaves it healthy. */
+export function killedRestoreCases(lab: ClusterLab): void {
     let snapshot: string;
     const restoring = () => ["restore", snapshot, "--key", snapshotKey(lab), "--yes"];
     const kubectl = (words: string) => lab.on("cp1", `kubectl --kubeconfig /etc/kubernetes/admin.conf ${words}`);
     const later = () => kubectl("get configmap later --ignore-not-found -o name");
 
-    before(async function () {
-        await preparedCluster(this, lab, Object.fromEntries(HOSTS.map((name) => [name, ""])), HOSTS);
-        await enableSnapshots(lab);
-        snapshot = await newSnapshot(lab);
-    });
-    after(async () => lab.stop());
+    before(async () => (snapshot = await newSnapshot(lab)));
 
     /** Leaves this machine without any state of the run. */
     async function killIn(phase: string, words = restoring()): Promise<void> {
@@ -79,4 +71,4 @@ describe("a restore that is killed", function () {
     });
 
     it("has left the cluster healthy after all that", () => works(lab, NODES));
-});
+}
