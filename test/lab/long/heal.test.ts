@@ -1,22 +1,22 @@
 import assert from "node:assert/strict";
 import { memberNames } from "../cluster/changed";
 import { FILL, SMALL_QUOTA_BYTES } from "../cluster/broken";
+import { expiredCertificateCases } from "../cluster/expiredCertificates";
 import { heals, hungUp } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
-import { replaceHost } from "../cluster/inventory";
+import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
 import { ClusterLab, untilPrinted } from "../clusterLab";
 import { applied, preparedCluster } from "../preparedCluster";
 import { slowDisk } from "../slowDisk";
 import { API, whileProbing } from "../probing";
 
-const FOUNDERS = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1"];
-const SPARE = ["cp4", "cp5"];
+const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
+const SPARE = ["cp2", "cp3", "cp4", "cp5"];
 
 /** One cluster for all of it, in this order: the last test leaves one of its first three control planes. */
-describe("etcd members that are ill", function () {
+describe("a broken control plane", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
-    const members = async () => (await lab.quorate("etcd", "members")).stdout;
 
     before(async function () {
         await preparedCluster(
@@ -29,6 +29,21 @@ describe("etcd members that are ill", function () {
         await applied(lab);
     });
     after(async () => lab.stop());
+
+    describe("whose certificates have expired", () => expiredCertificateCases(lab));
+    describe("whose etcd members are ill", () => illMemberCases(lab));
+});
+
+function illMemberCases(lab: ClusterLab): void {
+    const members = async () => (await lab.quorate("etcd", "members")).stdout;
+
+    // Changes nothing unless --grep has left out the group before.
+    before(async () => {
+        removeHosts(lab, ["cp2", "cp3"]);
+        addHosts(lab, ["cp2", "cp3"]);
+        await applied(lab);
+        await healthy(lab);
+    });
 
     async function healthyBut(finding: RegExp): Promise<void> {
         await untilPrinted(
@@ -149,7 +164,7 @@ describe("etcd members that are ill", function () {
         assert.deepEqual(await memberNames(lab), ["cp1", "cp4", "cp5"]);
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap before-loss -o name`), "configmap/before-loss");
     });
-});
+}
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const WORD = "like-no-other-word";

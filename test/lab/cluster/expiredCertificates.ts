@@ -1,26 +1,15 @@
 import assert from "node:assert/strict";
-import { ClusterLab } from "../clusterLab";
-import { EXPIRE_SOON, untilExpired } from "../cluster/broken";
-import { healthy } from "../cluster/healthy";
-import { bootIds } from "../cluster/traces";
-import { addHosts } from "../cluster/inventory";
-import { applied, preparedCluster } from "../preparedCluster";
+import type { ClusterLab } from "../clusterLab";
+import { applied } from "../preparedCluster";
+import { EXPIRE_SOON, untilExpired } from "./broken";
+import { healthy } from "./healthy";
+import { addHosts } from "./inventory";
+import { bootIds } from "./traces";
 
-const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
 const OTHERS = ["cp2", "cp3"];
 
-/** One cluster for all of it, in this order. */
-describe("a cluster whose certificates have ended", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
-
-    before(async function () {
-        const hosts = Object.fromEntries([...FOUNDERS, ...OTHERS].map((name) => [name, ""]));
-        await preparedCluster(this, lab, hosts, FOUNDERS);
-        await applied(lab);
-    });
-    after(async () => lab.stop());
-
+/** For a cluster whose only control plane is cp1. Adds cp2 and cp3, which must be running. */
+export function expiredCertificateCases(lab: ClusterLab): void {
     async function revived(controlPlanes: string[]): Promise<void> {
         const boots = await bootIds(lab, controlPlanes);
         await Promise.all(controlPlanes.map((host) => lab.on(host, EXPIRE_SOON)));
@@ -47,4 +36,4 @@ describe("a cluster whose certificates have ended", function () {
         await applied(lab);
         await revived(["cp1", ...OTHERS]);
     });
-});
+}
