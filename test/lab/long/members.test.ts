@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { fewWorkerCases, SMALLEST } from "../cluster/fewWorkers";
 import { ClusterLab } from "../clusterLab";
 import { untilDown } from "../cluster/balancers";
 import { assertClean, memberNames } from "../cluster/changed";
@@ -7,20 +8,24 @@ import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
 import { applied, preparedCluster } from "../preparedCluster";
 import { API, whileProbing } from "../probing";
 
-/** Those that are there at first; the others are started and wait. */
-const FOUNDERS = ["lb1", "lb2", "cp1", "w1", "w2"];
-const OTHERS = ["cp2", "cp3", "cp4", "cp5", "lb3"];
+/** These are started, and wait. */
+const OTHERS = ["w2", "cp2", "cp3", "cp4", "cp5", "lb3"];
 
 /** One cluster for all of it, in this order. Every change is one `pulumi up`. */
-describe("a cluster whose members change, under load", function () {
+describe("a cluster whose hosts change", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
 
     before(async function () {
-        await preparedCluster(this, lab, plain([...FOUNDERS, ...OTHERS]), FOUNDERS);
+        await preparedCluster(this, lab, plain([...SMALLEST, ...OTHERS]), SMALLEST);
     });
     after(async () => lab.stop());
 
+    describe("with few workers", () => fewWorkerCases(lab));
+    describe("under load", () => membershipCases(lab));
+});
+
+function membershipCases(lab: ClusterLab): void {
     /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
     async function changes(name: string, controlPlanes: readonly string[]): Promise<void> {
         await whileProbing(
@@ -43,7 +48,10 @@ describe("a cluster whose members change, under load", function () {
         assert.deepEqual(stdout.split(" ").sort(), [...controlPlanes].sort());
     }
 
-    it("is made with one control plane", async () => {
+    it("starts with one control plane and two workers", async () => {
+        // Changes nothing unless --grep has left out the group before.
+        removeHosts(lab, ["w2"]);
+        addHosts(lab, ["w2"]);
         await applied(lab);
         await whole(["cp1"]);
     });
@@ -114,7 +122,7 @@ describe("a cluster whose members change, under load", function () {
         assert.equal(status, 0, stderr);
         replaceHost(lab, host, host);
     }
-});
+}
 
 function plain(names: readonly string[]): Readonly<Record<string, string>> {
     return Object.fromEntries(names.map((name) => [name, ""]));

@@ -1,27 +1,19 @@
 import assert from "node:assert/strict";
-import { ClusterLab } from "../clusterLab";
-import { whileAskingDns } from "../cluster/askingDns";
-import { healthy } from "../cluster/healthy";
-import { addHosts } from "../cluster/inventory";
-import { bootIds } from "../cluster/traces";
-import { applied, preparedCluster } from "../preparedCluster";
+import type { ClusterLab } from "../clusterLab";
+import { applied } from "../preparedCluster";
+import { whileAskingDns } from "./askingDns";
+import { healthy } from "./healthy";
+import { addHosts } from "./inventory";
+import { bootIds } from "./traces";
 
-const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
+/** The hosts of the smallest cluster. */
+export const SMALLEST = ["lb1", "lb2", "cp1", "w1"];
 
-/** One cluster for all of it, in this order: the smallest that is made, then one worker more. */
-describe("a cluster of few workers", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
-
-    before(async function () {
-        const hosts = Object.fromEntries([...FOUNDERS, "w2"].map((name) => [name, ""]));
-        await preparedCluster(this, lab, hosts, FOUNDERS);
-    });
-    after(async () => lab.stop());
-
+/** Creates a prepared cluster of {@link SMALLEST}, and adds w2, which must be running. */
+export function fewWorkerCases(lab: ClusterLab): void {
     /** Reboots all workers while DNS answers; each of them, and nobody else, has booted once. */
     async function rebootWorkers(workers: readonly string[]): Promise<void> {
-        const before = await bootIds(lab, [...FOUNDERS, "w2"]);
+        const before = await bootIds(lab, [...SMALLEST, "w2"]);
         await whileAskingDns(lab, "cp1", async () => {
             const { status, stdout, stderr } = await lab.quorate("reboot", "--role", "worker");
             assert.equal(status, 0, stderr + stdout);
@@ -48,4 +40,4 @@ describe("a cluster of few workers", function () {
     });
 
     it("has both workers rebooted", async () => rebootWorkers(["w1", "w2"]));
-});
+}
