@@ -4,9 +4,9 @@ import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { run } from "../../../lab/process";
 import { until } from "../../../lab/wait";
-import { applyObjects, succeeds } from "../cluster/hardened";
-import { kubectlOk } from "../cluster/pods";
-import { suiteCluster } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
+import { applyObjects, succeeds } from "./hardened";
+import { kubectlOk } from "./pods";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const SECRET = "planted-5ecret-value";
@@ -63,10 +63,8 @@ const BROKEN = [
     ["kubelet-stopped", "node w2", "w2", "systemctl stop kubelet"],
 ];
 
-describe("quorate doctor", function () {
-    this.timeout(20 * 60_000);
-    const lab = suiteCluster();
-
+/** Plants faults in a healthy default cluster, and follows the advice of `quorate doctor`. */
+export function doctorCases(lab: ClusterLab): void {
     /** Polls until the first finding has this rule; without one, until there is no finding. */
     async function first(rule, ...focus) {
         const { findings } = await until({
@@ -151,4 +149,4 @@ describe("quorate doctor", function () {
             await first(undefined);
         });
     }
-});
+}

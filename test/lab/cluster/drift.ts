@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { succeeds } from "../cluster/hardened";
-import { healthy } from "../cluster/healthy";
-import { noDrift } from "../cluster/traces";
-import { suiteCluster, untilPrinted } from "../clusterLab";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { countedText, RATE, underLoad } from "../probing";
+import { succeeds } from "./hardened";
+import { healthy } from "./healthy";
+import { noDrift } from "./traces";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const MANIFESTS = "/etc/kubernetes/manifests";
@@ -56,10 +56,8 @@ const OUTAGES = [
     ],
 ] as const;
 
-describe("configuration drift (F59, G1, G2)", function () {
-    this.timeout(20 * 60_000);
-    const lab = suiteCluster();
-
+/** For a default cluster with application pods on w2. Leaves it healthy, with a label and a soft taint on the workers. */
+export function driftCases(lab: ClusterLab): void {
     it("is empty on a new cluster, and after a change of its configuration", async () => {
         await noDrift(lab);
         const taints = [{ key: "spare", value: "yes", effect: "PreferNoSchedule" }];
@@ -174,4 +172,4 @@ describe("configuration drift (F59, G1, G2)", function () {
         await applied(lab);
         await healthy(lab);
     });
-});
+}
