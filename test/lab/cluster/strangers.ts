@@ -4,28 +4,23 @@ import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
-import { ClusterLab, madeCluster, orSkip } from "../clusterLab";
-import { healthy } from "../cluster/healthy";
-import { kubectlOk } from "../cluster/pods";
+import type { ClusterLab } from "../clusterLab";
 import { API, whileProbing } from "../probing";
 import { OUTSIDE_PORT, TRIES, apply, ask, outside } from "../strangers/ingresses";
 import { heardOutside } from "../strangers/listener";
 import { type Stranger, podOn, sendVrrp } from "../strangers/vrrp";
+import { healthy } from "./healthy";
+import { kubectlOk } from "./pods";
 
 /** Skipper asks for routes once a second. */
 const ROUTES_MS = 5_000;
 
-describe("a cluster among strangers", function () {
-    this.timeout(20 * 60_000);
-    const lab = new ClusterLab();
-
-    before(async function () {
-        await orSkip(this);
+/** For a cluster with an application pod on w1. Deletes the ingress's admission policy bindings, and leaves its Ingresses. */
+export function strangerCases(lab: ClusterLab): void {
+    before(async () => {
         await ensurePrograms(["python3"], new Progress());
-        await lab.start();
-        await madeCluster(lab);
+        await healthy(lab);
     });
-    after(async () => lab.stop());
 
     const strangers: Readonly<Record<string, () => Stranger>> = {
         "a pod": () => ({ enter: podOn(lab, "w1") }),
@@ -129,4 +124,4 @@ describe("a cluster among strangers", function () {
             describe: (answer) => answer,
         });
     }
-});
+}
