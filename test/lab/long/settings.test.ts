@@ -12,11 +12,11 @@ import { kubeletConfig } from "../cluster/cis";
 import { applyObjects, succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
-import { rebooted } from "../cluster/rebooted";
+import { bootIds, noDrift, nothingLeft } from "../cluster/traces";
 import { suiteCluster, untilPrinted } from "../clusterLab";
 import { startIssuer } from "../oidcIssuer";
 import { applied } from "../preparedCluster";
-import { API, APPLICATION, RATE, whileProbing } from "../probing";
+import { API, APPLICATION, RATE, ROUTE, underLoad, whileProbing } from "../probing";
 
 const VIP = labNetwork.virtualAddress;
 const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light), ...API];
@@ -232,16 +232,24 @@ describe("a cluster with extra settings", function () {
         await healthy(lab);
     });
 
-    describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
+    it("keeps its settings when a control plane and a worker reboot, and fails no request", async () => {
+        const hosts = ["cp1", "w1"];
+        const before = await bootIds(lab, hosts);
+        await succeeds(lab.quorate("reboot", ...hosts, ...ROUTE, ...underLoad(RATE.light)));
+        const after = await bootIds(lab, hosts);
+        for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
+        assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
+        assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
+        await nothingLeft(lab);
+        await noDrift(lab);
+    });
 
-    describe("after the reboot", () => {
-        it("adds a control plane in the same pulumi up that changes the API server's files", async () => {
-            await succeeds(lab.lab("power", "cp4", "on"));
-            replaceHost(lab, "cp3", "cp4");
-            lab.configure(({ apiServer: _, ...cluster }) => cluster);
-            await applied(lab);
-            assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp4"]);
-            await succeeds(lab.kubectl("--namespace", "kube-system", "logs", "--tail=1", "kube-apiserver-cp4"));
-        });
+    it("adds a control plane in the same pulumi up that changes the API server's files", async () => {
+        await succeeds(lab.lab("power", "cp4", "on"));
+        replaceHost(lab, "cp3", "cp4");
+        lab.configure(({ apiServer: _, ...cluster }) => cluster);
+        await applied(lab);
+        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp4"]);
+        await succeeds(lab.kubectl("--namespace", "kube-system", "logs", "--tail=1", "kube-apiserver-cp4"));
     });
 });
