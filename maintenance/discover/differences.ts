@@ -2,6 +2,7 @@ import { isIPv4 } from "node:net";
 import type { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, type InventoryHost, inventoryNodes } from "../../model/inventory";
+import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
@@ -62,11 +63,35 @@ function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIden
     ];
 }
 
-function hostDifferences({ etcd }: ClusterInventory, host: InventoryHost, found: HostDescription): FileDifference[] {
+/** Why the machine that SSH reaches is not this host of this cluster; undefined if nothing says so. */
+function otherMachine(caHash: string, { address }: InventoryHost, found: HostDescription): string | undefined {
+    const advertised = found["api.advertise-address"] ?? found["manifest.advertise-address"] ?? "";
+    if (isIPv4(advertised) && advertised !== address)
+        return `SSH reaches a host whose API server is at ${advertised}, but the file has ${address}`;
+    if (advertised !== address && found["addresses"]?.split(" ").includes(address) === false)
+        return `SSH reaches a host without the address ${address}`;
+    const hashes = rootCaHashes(found);
+    if (hashes.length === 0 || hashes.includes(caHash)) return undefined;
+    return "SSH reaches a host of another cluster: its CA does not match the file's caHash";
+}
+
+/** None if the host's CA file is missing or damaged. */
+function rootCaHashes(found: HostDescription): readonly string[] {
+    try {
+        return keyHashes(Buffer.from(found["root-ca"] ?? "", "base64").toString());
+    } catch {
+        return [];
+    }
+}
+
+function hostDifferences(
+    { etcd, caHash }: ClusterInventory,
+    host: InventoryHost,
+    found: HostDescription,
+): FileDifference[] {
     const differ = (what: string) => [{ subject: host.name, found: what, affectsData: true }];
-    const advertised = found["api.advertise-address"] ?? "";
-    if (isIPv4(advertised) && advertised !== host.address)
-        return differ(`SSH reaches a host whose API server is at ${advertised}, but the file has ${host.address}`);
+    const other = otherMachine(caHash, host, found);
+    if (other !== undefined) return differ(other);
     const [observed, declared] = [observedLayout(found), layoutOf(host)];
     const isMember = etcd.members.some((member) => member.host === host.name);
     // The API server names the path in its container. Where the host has no such file, the operator has written the host's path.

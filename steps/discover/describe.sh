@@ -1,5 +1,5 @@
 # Prints `KEY VALUE` lines about a host that another installer has set up, and changes nothing. Arguments and variables of a process may
-# hold secrets, so only the named ones are printed. Needs ownServers.sh and $peer.
+# hold secrets, so only the named ones are printed. Needs ownServers.sh, apiFlag.sh and $peer.
 
 # flag PID NAME: the last value of --NAME.
 flag() {
@@ -38,6 +38,11 @@ echo "hostname $HOSTNAME"
 echo "addresses $(timeout 10 ip -4 -o address show | awk '{ sub("/.*", "", $4); printf "%s ", $4 }')"
 [ -z "$peer" ] || echo "source $(timeout 10 ip -4 -o route get "$peer" | sed -n 's/.* src \([0-9.]*\).*/\1/p')"
 [ ! -e /var/lib/quorate/owner ] && [ ! -e /etc/kubernetes/quorate/cluster.yaml ] || echo "own yes"
+
+# From the manifests, because a restore must recognize a control plane whose servers are down.
+echo "manifest.advertise-address $(api_flag advertise-address)"
+ca=$(api_flag root-ca-file kube-controller-manager)
+[ ! -f "$ca" ] || echo "root-ca $(sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$ca" | base64 -w0)"
 
 if pid=$(static_pod kube-apiserver); then
     echo "api yes"

@@ -1,9 +1,10 @@
+import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 
 /** Prints how a host is set up; see describe.sh. @param peer an IPv4 address; the host's address towards it is printed too */
 export function describeScript(peer = ""): string {
-    return maintenanceScript("describe-host", { peer }, OWN_SERVERS, loadScript(__dirname, "describe.sh"));
+    return maintenanceScript("describe-host", { peer }, OWN_SERVERS, API_FLAG, loadScript(__dirname, "describe.sh"));
 }
 
 /** Prints the IPv4 addresses of a name as the host resolves it, one a line; nothing if it has none. */

@@ -93,6 +93,18 @@ describe("the description of another installer's host", () => {
         assert.deepEqual([etcdUnit, etcdDataDirectory, etcdKeyFile], ["etcd", "/data/etcd", "/ssl/admin-key.pem"]);
     });
 
+    it("has the address and the CA of a control plane whose servers are down", async () => {
+        const certificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+        host().write("/etc/kubernetes/pki/ca.crt", `${certificate}a private key\n`);
+        host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", "    - --advertise-address=192.0.2.21\n");
+        host().write(
+            "/etc/kubernetes/manifests/kube-controller-manager.yaml",
+            host().moved("    - --root-ca-file=/etc/kubernetes/pki/ca.crt\n"),
+        );
+        const found = await described();
+        assert.deepEqual([found["manifest.advertise-address"], found["root-ca"]], ["192.0.2.21", btoa(certificate)]);
+    });
+
     it("recognizes quorate's own host", async () => {
         host().write("/var/lib/quorate/owner", "");
         assert.equal((await described())["own"], "yes");

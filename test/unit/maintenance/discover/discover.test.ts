@@ -229,6 +229,26 @@ describe("a cluster of another installer", () => {
             assert.match(differences[0]!.found, /192\.0\.2\.99, but 192\.0\.2\.31/);
         });
 
+        it("refuses a restore if SSH reaches another host, even while its API server is down", async () => {
+            const foundOn = async (change: object) => {
+                cluster = new ExistingCluster(authority.pem);
+                const { differences } = await compared(() => Object.assign(cluster.machine("cp1"), change));
+                return differences.flatMap(({ found, affectsData }) => (affectsData ? [found] : [])).join();
+            };
+            const advertising = (address: string) => ({ prints: { "manifest.advertise-address": address } });
+            assert.match(await foundOn(advertising("192.0.2.22")), /API server is at 192\.0\.2\.22/);
+            assert.match(await foundOn({ address: "192.0.2.99", prints: {} }), /without the address 192\.0\.2\.21/);
+            assert.equal(await foundOn({ address: "192.0.2.99", ...advertising("192.0.2.21") }), "");
+        });
+
+        it("refuses a snapshot and a restore on hosts that have become another cluster", async () => {
+            const withCa = (pem: string) => compared(() => (cluster.machine("cp1").prints["root-ca"] = btoa(pem)));
+            const other = testAuthority().pem;
+            assert.deepEqual(await withCa(other + authority.pem), { differences: [] });
+            const comparison = await withCa(other);
+            assert.throws(() => requireMatch(comparison, REFUSES.data, fakeIo().io), /cp1\S+ .*another cluster/);
+        });
+
         it("refuses a snapshot for a new encryption file, even while the API is down", async () => {
             const encrypt = () => (cluster.machine("cp1").prints["api.encryption-provider-config"] = "/etc/enc.yaml");
             const comparison = await compared(encrypt, { "/api/v1/nodes": { status: 503, body: "down" } });
