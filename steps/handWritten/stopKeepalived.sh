@@ -1,10 +1,11 @@
 # keepalived advertises priority 0 as it stops, so a backup takes the VIP within a second. It returns whatever becomes of the quorate
 # process: kubelet restarts a pod's container, and a unit is started by a boot or by the first of two timers. Needs process.sh.
 
-# start_in TIMER SECONDS
+# start_in TIMER SECONDS: a timer fires once, and protect.sh skips a start while packages are installed, so it waits for their lock.
 start_in() {
     timeout 10 systemctl stop "$1.timer" 2>/dev/null
-    systemd-run --quiet --collect --unit="$1" --on-active="$2" --timer-property=AccuracySec=1s systemctl start "$unit"
+    systemd-run --quiet --collect --unit="$1" --on-active="$2" --timer-property=AccuracySec=1s --property=UMask=0077 \
+        flock --shared /run/quorate-upgrade.lock systemctl start "$unit"
 }
 
 if [ -n "$unit" ]; then

@@ -169,6 +169,23 @@ describe("stopping a hand-written keepalived", () => {
         assert.doesNotMatch(calls(), /stop keepalived/);
     });
 
+    it("starts it only after a package installation, during which a start is skipped", () => {
+        host().write("/run/quorate-upgrade.lock", "");
+        host().fake("systemctl");
+        host().fake("systemd-run", 'shift 6; "$1" --nonblock "${@:2}" || true');
+        const script = stopKeepalivedScript("keepalived");
+        host().run(`exec 201>>/run/quorate-upgrade.lock; flock 201\n${script}`);
+        assert.doesNotMatch(calls(), /^systemctl start/m);
+        host().run(script);
+        assert.match(calls(), /^systemctl start keepalived/m);
+    });
+
+    it("keeps the timers if the start is skipped", () => {
+        host().fake("systemctl", '[ "$*" != "is-active --quiet keepalived" ]');
+        assert.equal(host().run(startKeepalivedScript("keepalived")).code, 1);
+        assert.doesNotMatch(calls(), /stop/);
+    });
+
     it("is not undone where the operator has stopped it", () => {
         host().fake("systemctl", '[ "$1" != is-active ]');
         assert.equal(host().run(startKeepalivedScript("keepalived")).code, 0);
