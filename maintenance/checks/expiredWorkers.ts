@@ -5,7 +5,7 @@ import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { balancerServers } from "./balancerServers";
 import type { Check } from "./check";
 import { GATE } from "./checks";
-import { nodes } from "./nodesReady";
+import { misdirectedNodes, nodes } from "./nodesReady";
 
 /** Workers whose Node is missing or not Ready. */
 export function unreadyWorkers(facts: Pick<TakeOutFacts, "inventory" | "nodes">): string[] {
@@ -27,5 +27,6 @@ export function renewalGate(facts: TakeOutFacts, certificates: HostCertificates,
         ...check,
         findings: (view) => check.findings(view).filter(({ subject, host = subject }) => !expired.includes(host)),
     });
-    return GATE.map((check) => (check === nodes || check === balancerServers ? excusing(check) : check));
+    const gate = GATE.map((check) => (check === nodes || check === balancerServers ? excusing(check) : check));
+    return [...gate, misdirectedNodes];
 }

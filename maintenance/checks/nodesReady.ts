@@ -32,6 +32,20 @@ export const goingNodes: Check<TakeOutFacts> = {
     },
 };
 
+/** For a change that excuses a stale boot ID. That of another node is never stale. */
+export const misdirectedNodes: Check<SharedFacts> = {
+    name: "misdirected-nodes",
+    title: "SSH reaches no other node in place of one that goes",
+
+    findings({ nodes: live, going, bootIds }) {
+        if (typeof live === "string") return [];
+        return going
+            .filter((host) => bootIds[host] !== undefined && live.some(({ bootId }) => bootId === bootIds[host]))
+            .flatMap((host) => nodesByName(live).get(host) ?? [])
+            .flatMap((node) => otherBoot(node, live, bootIds[node.name]));
+    },
+};
+
 /** The same facts as if these nodes were ready: for a change that may be what they need to be so. */
 export function withReady<Facts extends TakeOutFacts>(facts: Facts, hosts: readonly string[]): Facts {
     const nodes = facts.nodes.map((node) => (hosts.includes(node.name) ? { ...node, ready: true } : node));

@@ -57,6 +57,17 @@ describe("the plan of a certificate renewal", () => {
         assert.ok(planned.kind === "plan" && planned.plan.skipped.length === 4);
     });
 
+    it("is refused if SSH reaches another node, even for a cordoned worker whose certificate has expired", () => {
+        const nodes = sampleTakeOutFacts().nodes.map((node) => ({
+            ...node,
+            bootId: node.name,
+            ...(node.name === "w1" && { ready: false, cordoned: true }),
+        }));
+        const reaching = (bootId: string) => steps(plan({ w1: -1 }, month, [], { nodes, bootIds: { w1: bootId } }));
+        assert.deepEqual(reaching("a later boot"), ["w1"]);
+        assert.match(reaching("w2").join(), /SSH reached the node w2 instead/);
+    });
+
     it("does not count authorities, which it cannot renew", () => {
         const facts = {
             ...sampleTakeOutFacts(),
