@@ -24,6 +24,7 @@ choose() {
         *) url=$nobody_url expected=$nobody ;;
     esac
 }
+command -v curl >/dev/null || { echo "curl is missing" >&2; exit 1; }
 began=$(date +%s)
 
 # ask URL ADDRESS:PORT: the status of the answer that comes from there, whatever the URL says. $proxy_protocol is empty or `yes`.

@@ -110,13 +110,13 @@ function doubtOf(targets: readonly IngressTarget[]): string {
     );
 }
 
-/** Balancers, or control planes where the balancer is none of the hosts; the one in question last. */
+/** The load balancer hosts, which may lack curl, and then the control planes, of which the probed host is last. */
 function askers(inventory: ClusterInventory, host: string): InventoryHost[] {
-    const { loadBalancers } = inventory;
-    if (loadBalancers.length > 0) return loadBalancers.map((balancer) => inventoryHost(inventory, balancer.host));
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     const isAsked = ({ name }: InventoryHost) => name === host;
-    return [...controlPlanes.filter((other) => !isAsked(other)), ...controlPlanes.filter(isAsked)];
+    const balancers = inventory.loadBalancers.map((balancer) => inventoryHost(inventory, balancer.host));
+    const others = controlPlanes.filter((other) => !isAsked(other));
+    return [...new Set([...balancers, ...others, ...controlPlanes.filter(isAsked)])];
 }
 
 /** What a script says on the first of these hosts that can run it. @throws Error when none can */

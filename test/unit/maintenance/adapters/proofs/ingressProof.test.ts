@@ -178,6 +178,14 @@ describe("the proof of a host's ingress without a given route", () => {
         );
     });
 
+    it("is sent by a control plane if the load balancers lack curl", async () => {
+        const proxies = between({ cp1: LOADED, cp2: LOADED });
+        const options = { inventory: await proxies.inventory(), api: apiWith(WEB) };
+        const exec = (host, script) => LOCAL_SHELL.exec(host, host.name.startsWith("lb") ? `PATH=\n${script}` : script);
+        const { passed, seen } = await ingressProof({ exec }, options, "cp2");
+        assert.ok(passed && proxies.asked.includes("cp2 /api"), seen);
+    });
+
     it("compares with the other host even when slow routes of another port have used up the search time", async () => {
         const inventory = await between({ cp1: EMPTY, cp2: EMPTY }).inventory();
         const exec = (host, script) => LOCAL_SHELL.exec(host, script.replace(/search_seconds=\d+/, "search_seconds=0"));
