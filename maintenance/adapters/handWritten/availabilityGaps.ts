@@ -1,11 +1,11 @@
 import { groupBy } from "../../../model/groupBy";
-import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { type ClusterInventory, type InventoryHost, inventoryHosts, inventoryNodes } from "../../../model/inventory";
 import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
 import { errorLine } from "../../base/errorLine";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
-import { balancerGaps, type BalancerSetup, noticeSeconds } from "./balancerGaps";
+import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers } from "./balancerGaps";
 import { describedBy } from "./described";
 import { readHaproxy } from "./haproxySetup";
 import { readKeepalived } from "./keepalivedSetup";
@@ -56,6 +56,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names)),
         ...others,
         ...balancerGaps(balancers, anonymous),
+        ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice)),
         ...unknown,
     ]);

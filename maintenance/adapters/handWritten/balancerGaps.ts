@@ -1,4 +1,4 @@
-import type { InventoryHandWritten } from "../../../model/inventory";
+import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
 import type { ConfigLine, Supervisor } from "./described";
 import {
@@ -40,6 +40,25 @@ export function balancerGaps(setups: readonly BalancerSetup[], isAnonymous: bool
         ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
         ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
     ]);
+}
+
+/** Servers that HAProxy has on these nodes, by address or node name, and that the cluster file lacks. Pure. */
+export function unlistedServers(
+    { balancer, haproxy }: BalancerSetup,
+    nodes: readonly Pick<InventoryHost, "name" | "address">[],
+): AvailabilityGap[] {
+    return (haproxy ? backendsOf(haproxy) : []).flatMap((backend) => {
+        const listed = balancer.backends.find(({ name }) => name === backend.name)?.servers ?? [];
+        const enabled = configuredServers(backend).filter(({ options }) => !options.includes("disabled"));
+        const affects = nodes
+            .filter(({ name, address }) => enabled.some(({ host }) => host === address || host === name))
+            .map(({ name }) => name)
+            .filter((name) => !listed.some((server) => server.name === name));
+        if (affects.length === 0) return [];
+        const problem = `the cluster file lacks servers of HAProxy's backend ${backend.name}, so quorate does not drain them`;
+        const next = "run `quorate discover` again";
+        return [{ id: "unlisted-server", hosts: [balancer.host], affects, problem, edits: [], next }];
+    });
 }
 
 /** Seconds until HAProxy takes an API server out that fails its checks. */

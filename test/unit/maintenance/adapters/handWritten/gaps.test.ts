@@ -144,6 +144,17 @@ describe("availability gaps", () => {
         assert.equal(parse(files[MANIFEST]!).spec.terminationGracePeriodSeconds, 85);
     });
 
+    it("include a node's server that HAProxy has and the cluster file lacks", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        const unlisted = async (file: unknown) => (await gaps(file)).filter(({ id }) => id === "unlisted-server");
+        files[HAPROXY] += `listen shop\n    bind :81\n    server a ${WORKER.address}:30081\n    server b 203.0.113.9:81\n`;
+        const [gap, ...others] = await unlisted(balancers);
+        assert.deepEqual([gap?.hosts, gap?.affects, others], [["lb1", "lb2"], [WORKER.name], []]);
+        assert.match(gap!.problem, /backend shop/);
+        assert.deepEqual(await unlisted(await discover()), []);
+    });
+
     it("keep a weighted check, and level the priorities in place of nopreempt", async () => {
         const { files, gaps } = cluster();
         files[`lb2:${KEEPALIVED}`] = FILES[KEEPALIVED]!.replace("MASTER", "BACKUP").replace("101", "100");
