@@ -104,5 +104,6 @@ export function cniScript(subnet: string): string {
         { type: "portmap", capabilities: { portMappings: true } },
     ];
     const content = JSON.stringify({ cniVersion: "1.0.0", name: "cbr0", plugins }, undefined, 2);
-    return `${putFile("/etc/cni/flannel.new", content)}\nmv /etc/cni/flannel.new /etc/cni/net.d/10-flannel.conflist`;
+    // In place: containerd does not notice a file that is moved into the directory.
+    return putFile("/etc/cni/net.d/10-flannel.conflist", content);
 }
