@@ -11,6 +11,7 @@ import { windowOfRun } from "../base/window";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { Report } from "../cluster/report";
+import { gatherReachable } from "../facts/takeOut/gatherReachable";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { sharedHosts, upAtWork } from "../facts/upAtWork";
 import type { Context, RollingContext } from "../phases/hostScope";
@@ -139,12 +140,12 @@ interface NewRun {
     needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
 }
 
-/** Plans for the hosts that are in service, and returns the baseline of its facts with the plan. */
+/** Plans for the hosts in service. Also returns the baseline of its facts, and the nodes whose pod network the run checks. */
 type Planner<Result> = (
     context: RollingContext,
     runId: string,
     report: Report,
-) => Promise<Result & Pick<RunSettings, "baseline">>;
+) => Promise<Result & Pick<RunSettings, "baseline"> & { readonly probed?: readonly string[] }>;
 
 /** A plan of any shape, with its text and the settings that it has completed. */
 interface Described {
@@ -203,17 +204,17 @@ export function leaseJob(
             };
             const planned = await makePlan(context, runId, (line) => io.stderr.write(`quorate: waiting: ${line}\n`));
             skipWarnings(rest.inventory, excused).forEach((warning) => warn(warning));
+            const next = "nothing was changed; fix this and run again";
             if (planned.kind === "refused") {
                 const advice = skipAdvice(down.filter((worker) => !excused.includes(worker)));
-                throw new RefusedError(
-                    action.noun,
-                    planned.objections,
-                    `nothing was changed; fix this and run again${advice}`,
-                );
+                throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
-            planned.warnings.forEach((warning) => warn(warning));
-            const { plan, text, baseline } = planned;
-            const stored: RunSettings = { ...planned.settings, baseline, outOfService: rest.inventory.outOfService };
+            const { plan, text, baseline, probed = [] } = planned;
+            const { reachable, objections, warnings } = await gatherReachable(rest.inventory, context.ports, probed);
+            if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
+            [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
+            const { outOfService } = rest.inventory;
+            const stored: RunSettings = { ...planned.settings, baseline, reachable, outOfService };
             return {
                 ...opened,
                 context: { ...context, settings: stored },

@@ -3,6 +3,7 @@ import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import type { Clock } from "../base/clock";
 import type { ClockReading } from "../base/clockReading";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { Reachable } from "../cluster/hosts";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
@@ -35,6 +36,8 @@ export interface TakeOutSettings {
     readonly surge: boolean;
     readonly deadlines: TakeOutDeadlines;
     readonly baseline?: RunBaseline | undefined;
+    /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */
+    readonly reachable?: Readonly<Record<string, Reachable>> | undefined;
 }
 
 /**

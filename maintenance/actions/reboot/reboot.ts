@@ -28,7 +28,7 @@ import { rebootHost } from "../../phases/host/rebootHost";
 import type { RollingContext } from "../../phases/hostScope";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { notingReachable, proveNetwork } from "../../phases/node/proveNetwork";
+import { proveNetwork } from "../../phases/node/proveNetwork";
 import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { proveIngress } from "../../phases/traffic/proveIngress";
@@ -43,19 +43,18 @@ export interface RebootRequest extends DrainRequest {
 }
 
 const before = gate("gate");
-const beforeNode = notingReachable(before);
 const again = gate("gate-again", { afterDrain: true });
 
 /** What a reboot does with a host of each role. */
 export const REBOOT_SEQUENCES = {
     worker: {
-        away: [[beforeNode], ...DRAIN, [again]],
+        away: [[before], ...DRAIN, [again]],
         change: rebootHost,
         back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [restoreIngress], [uncordon]],
     },
     "control-plane": {
         away: [
-            [beforeNode],
+            [before],
             // First: it reloads HAProxy on the host, which forgets then what servers are set to (TRAPS 20).
             [handOverAddress],
             ...DRAIN,
@@ -128,7 +127,8 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
                 ...(await rebootObstacles(inventory, ports.hosts, going)),
             ];
             if (objections.length > 0) return { kind: "refused", objections };
-            return { ...planned, baseline: facts.baseline };
+            const probed = wanted.drained.filter((name) => going.includes(name));
+            return { ...planned, baseline: facts.baseline, probed };
         },
     );
 }

@@ -7,13 +7,13 @@ import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
 import { awaitProof } from "../../phases/awaitProof";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
-import { networkProof, noteReachable, proveNetwork } from "../../phases/node/proveNetwork";
+import { networkProof, proveNetwork } from "../../phases/node/proveNetwork";
 import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = AnyScope<UpgradeContext>;
 
-/** A plan needs all control planes, so any of them will do. */
-function controlPlane({ inventory }: Scope): InventoryHost {
+/** The host that runs these phases. A plan needs all control planes, so any of them will do. */
+export function controlPlane({ inventory }: Pick<Scope, "inventory">): InventoryHost {
     return inventoryHosts(inventory, "control-plane")[0] as InventoryHost;
 }
 
@@ -57,7 +57,6 @@ export function rollOut(addon: Addon): Phase<Scope> {
             // Some pod networks replace kube-proxy.
             if (current === undefined) return progress.report(`the cluster has no ${addon}`);
             const image = addonImage(targetRelease(settings), addon);
-            await noteReachable(own);
             try {
                 if (current !== image) {
                     await notes.write(previousImage(addon), current);

@@ -30,14 +30,14 @@ import type { RollingContext } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { notingReachable, proveNetwork } from "../../phases/node/proveNetwork";
+import { proveNetwork } from "../../phases/node/proveNetwork";
 import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { proveIngress } from "../../phases/traffic/proveIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
-import { configureCluster, rollOut, takeSnapshot } from "./clusterPhases";
+import { configureCluster, controlPlane, rollOut, takeSnapshot } from "./clusterPhases";
 import {
     activateKubeletSettings,
     activateRelease,
@@ -63,7 +63,6 @@ export interface UpgradeRequest extends DrainRequest {
 }
 
 const before = gate("gate");
-const beforeDrain = notingReachable(before);
 const again = gate("gate-again", { afterDrain: true });
 const againInPlace = gate("gate-again");
 
@@ -76,7 +75,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     },
     "control-plane": {
         away: [
-            [beforeDrain],
+            [before],
             [prepareRelease],
             [handOverAddress],
             ...DRAIN,
@@ -120,7 +119,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     },
     worker: {
         away: [
-            [beforeDrain],
+            [before],
             [prepareRelease],
             ...DRAIN,
             [installPackages],
@@ -175,7 +174,9 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const planned = plan(found);
         if (planned.kind === "refused") return planned;
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
-        return { ...planned, settings, baseline: found.baseline, text: upgradeText(planned.plan) };
+        const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
+        const probed = [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])];
+        return { ...planned, settings, baseline: found.baseline, probed, text: upgradeText(planned.plan) };
     });
 }
 

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podNetworkProof, reachable } from "../../../../maintenance/adapters/proofs/podNetworkProof";
 import { systemClock } from "../../../../maintenance/base/clock";
-import { networkProof, noteReachable } from "../../../../maintenance/phases/node/proveNetwork";
+import { gatherReachable } from "../../../../maintenance/facts/takeOut/gatherReachable";
+import { networkProof } from "../../../../maintenance/phases/node/proveNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { FakeRemote } from "../../../fakes/fakeRemote";
@@ -55,28 +56,37 @@ function cluster(mode, silent) {
     return { state, scope };
 }
 
+async function recordReachable(scope) {
+    scope.settings.reachable = (await gatherReachable(scope.inventory, scope.ports, ["w1"])).reachable;
+}
+
 describe("the network check with the operator's CNI plugin", () => {
-    it("requires what responded before, also in a resumed run, and no pod that a policy isolates", async () => {
+    it("requires what responded before the run, and no pod that a policy isolates", async () => {
         const { state, scope } = cluster("none", ["db"]);
-        await noteReachable(scope);
+        await recordReachable(scope);
         assert.equal((await networkProof(scope)).passed, true);
         for (const broken of ["web", "dns"]) {
             state.silent = ["db", broken];
-            await noteReachable(scope);
             assert.equal((await networkProof(scope)).passed, false, broken);
         }
     });
 
     it("does not require a pod that is gone, nor one that is new", async () => {
         const { state, scope } = cluster("none", ["new"]);
-        await noteReachable(scope);
+        await recordReachable(scope);
         state.pods = [pod("new", "w2")];
         assert.deepEqual(await networkProof(scope), { passed: true, seen: "DNS responded 5 times in a row" });
     });
 
+    it("keeps to what an older journal has noted for the host", async () => {
+        const { scope } = cluster("none", ["db"]);
+        await scope.notes.write("reachable", JSON.stringify({ pods: ["shop/web"], dns: true }));
+        assert.equal((await networkProof(scope)).passed, true);
+    });
+
     it("is inconclusive if nothing responded before", async () => {
         const { scope } = cluster("none", ["db", "web", "dns"]);
-        await noteReachable(scope);
+        await recordReachable(scope);
         const { passed, doubt } = await networkProof(scope);
         assert.equal(passed, true);
         assert.match(doubt ?? "", /allow nodes to query CoreDNS/);
@@ -84,7 +94,7 @@ describe("the network check with the operator's CNI plugin", () => {
 
     it("excuses nothing with flannel", async () => {
         const { scope } = cluster("host-gw", ["db"]);
-        await noteReachable(scope);
+        await recordReachable(scope);
         assert.equal((await networkProof(scope)).passed, false);
     });
 });
