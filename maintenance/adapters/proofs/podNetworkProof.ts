@@ -86,20 +86,27 @@ async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<
     return service?.spec?.clusterIP;
 }
 
-/** The pods that were reachable, and are still ready on another node. */
+/** The pods that were reachable or have replaced such a pod, and are ready on another node. */
 async function remainingTargets(api: ApiCaller, host: string, before: Reachable): Promise<NetworkTarget[]> {
     const pods = await Promise.all(
-        before.pods.map((pod) => {
+        before.pods.map(async (pod) => {
             const [namespace = "", name = ""] = pod.split("/");
-            return orUndefined(
+            const same = await orUndefined(
                 api.call(CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options)),
             );
+            return same === undefined ? siblingsOf(api, namespace, name) : [same];
         }),
     );
-    return networkTargets(
-        pods.filter((pod) => pod !== undefined),
-        host,
+    return networkTargets(pods.flat(), host);
+}
+
+/** Pods of the same controller, among the first of the namespace. They have its labels, so the same policies select them. */
+async function siblingsOf(api: ApiCaller, namespace: string, name: string): Promise<V1Pod[]> {
+    const { items } = await api.call(CoreV1Api, (core, options) =>
+        core.listNamespacedPod({ namespace, limit: PAGE }, options),
     );
+    // The API server appends five characters to a generateName.
+    return items.filter(({ metadata }) => metadata?.generateName === name.slice(0, -5));
 }
 
 function nothingToAsk(inventory: ClusterInventory, host: string): string {

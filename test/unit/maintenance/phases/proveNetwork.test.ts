@@ -21,6 +21,7 @@ function cluster(mode, silent) {
     const core = {
         listNetworkPolicyForAllNamespaces: () => ({ items: [] }),
         listPodForAllNamespaces: () => ({ items: state.pods }),
+        listNamespacedPod: () => ({ items: state.pods }),
         readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
         readNamespacedPod({ name }) {
             const found = state.pods.find(({ metadata }) => metadata.name === name);
@@ -76,6 +77,20 @@ describe("the network check with the operator's CNI plugin", () => {
         await recordReachable(scope);
         state.pods = [pod("new", "w2")];
         assert.deepEqual(await networkProof(scope), { passed: true, seen: "DNS responded 5 times in a row" });
+    });
+
+    it("requires the replacement of a pod that an earlier drain has evicted", async () => {
+        const { state, scope } = cluster("none", []);
+        const replica = (suffix, node) => ({
+            ...pod("", node),
+            metadata: { namespace: "shop", name: `web-5d9f-${suffix}`, generateName: "web-5d9f-" },
+        });
+        state.pods = [replica("bcdfg", "w2")];
+        await recordReachable(scope);
+        state.pods = [replica("hjklm", "w3")];
+        assert.equal((await networkProof(scope)).passed, true);
+        state.silent = ["web-5d9f-hjklm"];
+        assert.equal((await networkProof(scope)).passed, false);
     });
 
     it("keeps to what an older journal has noted for the host", async () => {
