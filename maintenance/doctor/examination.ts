@@ -9,9 +9,10 @@ import type {
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
+import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
-import { connectScript, examineScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
+import { connectScript, examineScript, runtimeQueryScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
@@ -128,7 +129,18 @@ async function examineHost(inventory: ClusterInventory, remote: Remote, host: In
     const time = Number(await execOk(remote, host, SHOW_CLOCK, { what: "reading its clock" })) * 1000;
     const after = Date.now();
     const clock = { offset: (time - (before + after) / 2) / 1000, error: (after - before) / 2000 };
-    return { lines: parseLines(output), clock };
+    return { lines: await withRuntimeConfirmed(remote, host, parseLines(output)), clock };
+}
+
+/** A busy host can miss the examination's short time limit, so a runtime that is running gets a second, longer query. */
+async function withRuntimeConfirmed(remote: Remote, host: InventoryHost, lines: HostState["lines"]) {
+    const layout = layoutOf(host);
+    const { runtime, ...others } = lines;
+    if (runtime === undefined || !lines["unit"]?.includes(`${layout.runtimeUnit} active`)) return lines;
+    const result = await remote
+        .exec(host, runtimeQueryScript(layout), { timeout: HOST_TIMEOUT })
+        .catch(() => undefined);
+    return result?.code === 0 ? others : lines;
 }
 
 /** Reads the output of examine.sh. */

@@ -33,6 +33,11 @@ export function runtimeQuery({ runtimeUnit }: HostLayout): readonly string[] {
     return [runtimeUnit === "containerd" ? "ctr" : "crictl", "version"];
 }
 
+/** Exits with 0 if the container runtime responds within 15 s. */
+export function runtimeQueryScript(layout: HostLayout): string {
+    return maintenanceScript("query-runtime", {}, `timeout 15 ${runtimeQuery(layout).join(" ")}`);
+}
+
 /** Prints a host's state; see examine.sh. */
 export function examineScript(
     inventory: ClusterInventory,

@@ -22,7 +22,7 @@ import {
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
 import { describeScript, resolveScript } from "../../../steps/discover/discoverScripts";
-import { connectScript, dnsScript, examineScript } from "../../../steps/doctor/doctorScripts";
+import { connectScript, dnsScript, examineScript, runtimeQueryScript } from "../../../steps/doctor/doctorScripts";
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
@@ -178,6 +178,7 @@ export const SENT: readonly string[] = [
     resolveScript("api.example.org"),
     examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
     dnsScript(sampleInventory()),
+    runtimeQueryScript(layoutOf({})),
     showServicesScript(["kubelet"], true),
     connectScript("10.244.1.2", 80),
     pauseCommand("12 13", 1000),

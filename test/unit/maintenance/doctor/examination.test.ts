@@ -15,3 +15,27 @@ describe("the clock of an examined host", () => {
         assert.ok(Math.abs(offset) <= error + 0.01, `${offset} s`);
     });
 });
+
+describe("a container runtime that misses the examination's time limit", () => {
+    async function runtimeLines(state, code) {
+        const exec = async (_, script) => {
+            if (script.startsWith("# quorate: examine"))
+                return { code: 0, stdout: `unit\tcontainerd ${state}\nruntime\tno response\n`, stderr: "" };
+            return { code: script.includes("ctr version") ? code : 0, stdout: "", stderr: "" };
+        };
+        const api = { call: () => Promise.reject(new Error("no API")) };
+        return (await examine(sampleInventory(), { exec }, api)).hosts.w1.lines.runtime;
+    }
+
+    it("is not reported if it responds when given longer", async () => {
+        assert.equal(await runtimeLines("active", 0), undefined);
+    });
+
+    it("is reported if it still does not respond", async () => {
+        assert.deepEqual(await runtimeLines("active", 124), ["no response"]);
+    });
+
+    it("is not waited for again if it is not running", async () => {
+        assert.deepEqual(await runtimeLines("suspended", 0), ["no response"]);
+    });
+});
