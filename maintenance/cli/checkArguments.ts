@@ -4,14 +4,20 @@ const VERSION_FLAG = /^(-V|--version)(=|$)/;
 const HELP_FLAGS = ["-h", "--help"];
 const ABOUT_VERSION =
     "--version only prints the version of quorate; to select a Kubernetes version, set `versions.kubernetes` in the stack file";
+/** What no command takes as an argument, and later errors would quote. */
+const SECRETS: readonly (readonly [pattern: RegExp, problem: string])[] = [
+    [/AGE-SECRET-KEY-1|PRIVATE KEY-----/i, "a secret key; save it in a file, and pass that to --key or --identity"],
+    [/^\s*https?:\/\//i, "a URL; write its option before it, such as --notify"],
+];
 
 /**
- * Catches two mistakes that commander would accept: an option that takes the next option for its value, as with an unset shell
- * variable, and `--version` after a command.
+ * Catches mistakes that commander would accept: an option that takes the next option for its value, as with an unset shell
+ * variable, `--version` after a command, and a secret without its option.
  * @throws CommanderError after it has printed a usage error, or the version if `--version` is the last word
  */
 export function checkArguments(quorate: Command, args: readonly string[]): void {
     const { command, words } = selectCommand(quorate, args);
+    refuseSecrets(command, args);
     if (command === quorate) return;
     for (const [index, word] of words.entries()) {
         if (word === "--") return;
@@ -28,6 +34,21 @@ export function checkArguments(quorate: Command, args: readonly string[]): void 
             command.error(`error: option '${option.flags}' argument missing: '${flag}' is an option; ${remedy}`);
         }
     }
+}
+
+function refuseSecrets(command: Command, args: readonly string[]): void {
+    for (const [index, word] of args.entries()) {
+        const problem = SECRETS.find(([pattern]) => pattern.test(word))?.[1];
+        if (problem === undefined || /^--?[a-z]/i.test(word) || mayTakeValue(command, args[index - 1] ?? "")) continue;
+        command.error(`error: argument ${index + 1} is ${problem}`);
+    }
+}
+
+/** Also true for an unknown option, which commander reports without the next word. */
+function mayTakeValue(command: Command, word: string): boolean {
+    if (!/^--?[a-z][^=]*$/i.test(word)) return false;
+    const option = findOption(command, word);
+    return option === undefined || option.required || option.optional;
 }
 
 /** The innermost command that the words name, and the words after its name. */

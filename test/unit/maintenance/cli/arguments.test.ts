@@ -128,6 +128,15 @@ describe("a usage error", () => {
         await assertHidden(["reboot", "--timeout", `--notify=${URL}`], /argument missing/);
     });
 
+    it("does not repeat a key or a URL that is given without its option", async () => {
+        for (const secret of [URL, "AGE-SECRET-KEY-1s3cret", "# created: today\nAGE-SECRET-KEY-1s3cret"]) {
+            for (const before of ["", "snapshot", "doctor", "completion", "restore --yes", "reboot --", "import"]) {
+                const words = [...before.split(" ").filter(Boolean), secret];
+                await assertHidden(words, new RegExp(`argument ${words.length} is a (URL|secret key)`));
+            }
+        }
+    });
+
     it("still suggests a similar option", async () => {
         assert.match((await quorate("reboot", "--notfy", URL)).err, /option '--notfy'\n\(Did you mean --notify\?\)/);
     });
