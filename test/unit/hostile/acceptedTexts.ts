@@ -37,7 +37,7 @@ export function acceptedTexts(key: StringKey, right: string): Accepted {
 }
 
 /** Most texts are refused by an exception, and to note where it was thrown takes longer than to judge the text. */
-function withoutStacks<T>(judge: () => T): T {
+export function withoutStacks<T>(judge: () => T): T {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     try {

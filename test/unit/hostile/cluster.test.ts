@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
+import { z } from "zod";
 import { type ClusterConfig, clusterSchema } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
+import { parseConfig } from "../../../model/parseConfig";
 import type { HostScript } from "../../../steps/hostScript";
-import { type Accepted, acceptedTexts, rightText } from "./acceptedTexts";
+import { type Accepted, acceptedTexts, rightText, withoutStacks } from "./acceptedTexts";
 import { assertArrive, wordsOf } from "./askBash";
 import { CLUSTER_STEPS, previewCluster } from "./renderCluster";
 import { rightClusters } from "./rightConfigs";
@@ -22,6 +24,20 @@ const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.tes
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
 
+/** By top-level key, a schema that ignores all others. */
+const SECTIONS = Object.fromEntries(
+    Object.entries(clusterSchema.shape).map(([name, schema]) => [name, z.object({ [name]: schema })]),
+);
+
+function unlessRefused<T>(parse: () => T): T | undefined {
+    try {
+        return withoutStacks(parse);
+    } catch (error) {
+        if (error instanceof ConfigError) return undefined;
+        throw error;
+    }
+}
+
 /** Hostile texts that a preview takes: in a step's settings and files they are texts, and nothing else changes. */
 class Previews {
     private readonly right: ReadonlyMap<string, HostScript>;
@@ -40,8 +56,13 @@ class Previews {
 
     /** Takes a text for each key at the same time, those left out that rules between keys refuse. */
     look(texts: Texts): void {
-        const taken = this.preview(texts) ? texts : texts.filter((text) => this.preview([text]));
-        const config = this.preview(taken);
+        let taken = texts;
+        let config = this.preview(taken);
+        for (const fits of [(text) => this.fitsSection(text), (text) => this.preview([text])]) {
+            if (config !== undefined) break;
+            taken = taken.filter(fits);
+            config = this.preview(taken);
+        }
         assert.ok(config, "texts that are taken one by one are refused together; change rightConfigs.ts");
         const steps = new Set(taken.flatMap((text) => this.readersOf(text)));
         for (const name of steps) this.compare(name, CLUSTER_STEPS[name]!(config), taken);
@@ -49,12 +70,13 @@ class Previews {
 
     /** The configuration with these texts; nothing when it is refused. */
     private preview(texts: Texts): ClusterConfig | undefined {
-        try {
-            return previewCluster(written(this.input, texts));
-        } catch (error) {
-            if (error instanceof ConfigError) return undefined;
-            throw error;
-        }
+        return unlessRefused(() => previewCluster(written(this.input, texts)));
+    }
+
+    /** What its own top-level section refuses, a preview refuses too, at many times the cost. */
+    private fitsSection(text: Texts[number]): boolean {
+        const section = SECTIONS[text[0].key.path[0]!]!;
+        return unlessRefused(() => parseConfig(section, written(this.input, [text]), "section")) !== undefined;
     }
 
     /**
