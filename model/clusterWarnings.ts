@@ -2,6 +2,7 @@ import { containerdWarnings } from "./cluster/containerd";
 import { dnsWarnings } from "./cluster/dns";
 import { flagWarnings } from "./cluster/extraSettings";
 import { kubeletFieldWarnings } from "./cluster/kubeletFields";
+import { hasOwnCni } from "./cluster/network";
 import { cloudProviderWarnings } from "./cluster/nodeSettings";
 import { claimWarnings } from "./cluster/oidcClaims";
 import { registryWarnings } from "./cluster/registries";
@@ -41,7 +42,7 @@ function kubeletSettings({ kubelet, pools, network }: ClusterConfig): ConfigProb
         `scheduled but not start; write ${POD_ADDRESSES} or less`;
     return sections.flatMap(([path, fields = {}]) => [
         ...kubeletFieldWarnings(path, fields),
-        ...(network.mode !== "none" && Number(fields["maxPods"]) > POD_ADDRESSES
+        ...(!hasOwnCni({ network }) && Number(fields["maxPods"]) > POD_ADDRESSES
             ? [problem(`${path}.maxPods`, tooMany)]
             : []),
     ]);

@@ -1,5 +1,6 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { Cidr } from "../../model/address";
+import { hasOwnCni } from "../../model/cluster/network";
 import { UNINITIALIZED_TAINT } from "../../model/cluster/nodeSettings";
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
@@ -166,13 +167,13 @@ const cniMissing: Rule = ({ host, lines, cluster }) => {
         rule: "cni-missing",
         cause: "the node has no CNI configuration, so no pod can start",
         evidence: ["/etc/cni/net.d has no configuration file"],
-        next: cluster.inventory.network.mode === "none" ? install : onHost(host, "systemctl restart quorate-cni"),
+        next: hasOwnCni(cluster.inventory) ? install : onHost(host, "systemctl restart quorate-cni"),
     };
 };
 
 const sysctlOff: Rule = ({ lines, cluster }) => {
     // Another CNI plugin may use no bridge.
-    const isNeeded = (line: string) => cluster.inventory.network.mode !== "none" || !line.startsWith("net.bridge.");
+    const isNeeded = (line: string) => !hasOwnCni(cluster.inventory) || !line.startsWith("net.bridge.");
     const wrong = lines("sysctl").filter((line) => line.endsWith(" = 0") && isNeeded(line));
     if (wrong.length === 0) return undefined;
     const cause = "a kernel setting keeps the node's pods from reaching other pods or Services";
@@ -181,7 +182,7 @@ const sysctlOff: Rule = ({ lines, cluster }) => {
 
 const registeredAgain: Rule = ({ node, lines, cluster }) => {
     const podCidr = node?.spec?.podCIDR;
-    if (node === undefined || podCidr === undefined || cluster.inventory.network.mode === "none") return undefined;
+    if (node === undefined || podCidr === undefined || hasOwnCni(cluster.inventory)) return undefined;
     const next = "run `quorate reconcile`";
     const stale = lines("bridge").find((address) => !Cidr.parse(podCidr).contains(address));
     if (stale !== undefined) {
@@ -194,7 +195,7 @@ const registeredAgain: Rule = ({ node, lines, cluster }) => {
 };
 
 const routeMissing: Rule = ({ host, node, lines, cluster }) => {
-    if (node === undefined || cluster.inventory.network.mode === "none") return undefined;
+    if (node === undefined || hasOwnCni(cluster.inventory)) return undefined;
     const missing = cluster.nodes
         .filter((other) => other !== node && isReady(other) && !lacksFlannel(other))
         .filter(({ spec }) => spec?.podCIDR && !lines("route").includes(spec.podCIDR));
@@ -225,10 +226,12 @@ const notReady: Rule = ({ host, node, lines }) => {
 
 const servicesUnreachable: Rule = ({ host, lines, cluster }) => {
     if (lines("dns").length === 0 || dnsFailsEverywhere(cluster)) return undefined;
-    const { mode, kubeProxy = true } = cluster.inventory.network;
+    const { kubeProxy = true } = cluster.inventory.network;
     const remedies = [
         `${onHost(host, "nft list ruleset")} to find a rule that drops it`,
-        ...(mode === "none" ? [`check the policies of your CNI plugin, and its pod: ${podsOn(host)}`] : []),
+        ...(hasOwnCni(cluster.inventory)
+            ? [`check the policies of your CNI plugin, and its pod: ${podsOn(host)}`]
+            : []),
         ...(kubeProxy ? [`restart kube-proxy: ${deleteOnNode("k8s-app=kube-proxy", host)}`] : []),
     ];
     return {

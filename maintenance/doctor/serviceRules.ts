@@ -1,4 +1,5 @@
 import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
+import { hasOwnCni } from "../../model/cluster/network";
 import { dnsServiceName } from "../../model/inventory";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
@@ -127,10 +128,9 @@ export function dnsCause(cluster: Examination): Cause | undefined {
     const replies = Object.entries(cluster.hosts).flatMap(([host, state]) =>
         typeof state === "string" ? [] : (state.lines["dns"] ?? []).map((line) => `${host}: ${line}`),
     );
-    const cni =
-        cluster.inventory.network.mode === "none"
-            ? "; check that your CNI plugin runs, and that its policies let nodes query CoreDNS"
-            : "";
+    const cni = hasOwnCni(cluster.inventory)
+        ? "; check that your CNI plugin runs, and that its policies let nodes query CoreDNS"
+        : "";
     return {
         rule: "dns-failing",
         cause: "CoreDNS resolves no Service's name",

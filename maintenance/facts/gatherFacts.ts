@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../model/cluster/network";
 import type { Duration } from "../../model/duration";
 import {
     inventoryBalancers,
@@ -33,7 +34,7 @@ export async function gatherFacts(
     const balancers = inventoryBalancers(inventory);
     const members = inventoryMembers(inventory);
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    const bridged = inventory.network.mode === "none" ? [] : inventoryNodes(inventory);
+    const bridged = hasOwnCni(inventory) ? [] : inventoryNodes(inventory);
     const query = hostQueries(inventory, timeout);
     const askHosts = <T>(hosts: readonly InventoryHost[], question: (host: InventoryHost) => Promise<T>) =>
         byHost(hosts, (host) => query(host, () => question(host)));

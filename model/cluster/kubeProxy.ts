@@ -18,6 +18,7 @@ import {
     TEXTS,
     type ValueType,
 } from "./fieldTypes";
+import { hasOwnCni } from "./network";
 
 const ADDRESS: ValueType = {
     expected: "an IP address with an optional port, for example 0.0.0.0:10249",
@@ -117,7 +118,7 @@ export function kubeProxyProblems(config: ClusterConfig): ConfigProblem[] {
     const needsCni =
         "false, but flannel needs kube-proxy; remove it, or set network.mode: none and install a CNI plugin that replaces kube-proxy";
     return [
-        ...(config.network.mode === "none" ? [] : [problem("kubeProxy.enabled", needsCni)]),
+        ...(hasOwnCni(config) ? [] : [problem("kubeProxy.enabled", needsCni)]),
         ...(hasKubeProxyFields(config)
             ? [problem("kubeProxy.extraConfig", "has no effect with kubeProxy.enabled: false; remove it")]
             : []),

@@ -76,3 +76,8 @@ export const proxySchema = z.strictObject({
             later: "yes",
         }),
 });
+
+/** Whether the operator's CNI plugin provides the pod network, in a configuration or an inventory. */
+export function hasOwnCni({ network }: { readonly network: { readonly mode: string } }): boolean {
+    return network.mode === "none";
+}

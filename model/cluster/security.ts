@@ -3,6 +3,7 @@ import type { ClusterConfig } from "../clusterConfig";
 import type { ConfigProblem } from "../configError";
 import { nameSchema } from "../fields";
 import { problem } from "../rule";
+import { hasOwnCni } from "./network";
 
 const POD_SECURITY_LEVELS = ["privileged", "baseline", "restricted"] as const;
 
@@ -139,7 +140,7 @@ export function securityOf(config: SecurityConfig): Security {
     const { preset: _, ...keys } = config.security ?? {};
     return {
         ...PRESETS[securityPreset(config)],
-        ...(config.network.mode === "none" && { networkPolicy: false }),
+        ...(hasOwnCni(config) && { networkPolicy: false }),
         ...(config.metricsServer === true && { verifyKubelets: true }),
         ...Object.fromEntries(Object.entries(keys).filter(([, value]) => value !== undefined)),
     };
@@ -159,7 +160,7 @@ export interface OptionalAddon {
 export function optionalAddons(config: SecurityConfig): readonly OptionalAddon[] {
     const { verifyKubelets, networkPolicy } = securityOf(config);
     // Without one, metrics-server could not start, and its APIService would break API discovery.
-    const hasPodNetwork = config.network.mode !== "none";
+    const hasPodNetwork = !hasOwnCni(config);
     return [
         {
             name: "metrics-server",

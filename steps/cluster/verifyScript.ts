@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { hasKubeProxyFields } from "../../model/cluster/kubeProxy";
+import { hasOwnCni } from "../../model/cluster/network";
 import { optionalAddons, securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, nodesInService, outOfServiceNames } from "../../model/hosts";
@@ -66,7 +67,7 @@ export function renderVerifyNode(config: ClusterConfig): HostScript {
 
 function dnsSettings(config: ClusterConfig): ShellSettings {
     return {
-        pod_network: config.network.mode !== "none",
+        pod_network: !hasOwnCni(config),
         dns_address: dnsAddress(config),
         dns_question: dnsQuestion(`kubernetes.default.svc.${config.network.domain}`),
     };

@@ -1,4 +1,5 @@
 import { nodeTimes } from "../../model/cluster/failureDetection";
+import { hasOwnCni } from "../../model/cluster/network";
 import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
@@ -42,7 +43,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             proxy_file: proxyDropInPath("containerd.service"),
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.
             release: releaseLines(declaredRelease(config)),
-            units: network.mode === "none" ? [] : POD_NETWORK_UNITS,
+            units: hasOwnCni({ network }) ? [] : POD_NETWORK_UNITS,
         },
         prelude: RESTART_GATE + loadScript(__dirname, "beforeRuntime.sh"),
         files: [
@@ -58,7 +59,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             { path: "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", mode: "0600", content: KUBELET_DROP_IN },
             shutdownDelay(kubelet.shutdownGracePeriod),
             ...proxyDropIn("containerd.service", proxy),
-            ...(network.mode === "none" ? [] : podNetworkFiles()),
+            ...(hasOwnCni({ network }) ? [] : podNetworkFiles()),
             ...packetFilterFiles(rules(balancers)),
         ],
         body: packetFilterBody() + REMOVE_REGISTRIES.body + loadScript(__dirname, "runtime.sh"),

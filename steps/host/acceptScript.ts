@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../model/cluster/network";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -108,7 +109,7 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             allow_cgroup_v1: config.kubelet.allowCgroupV1,
             earliest_year: EARLIEST_YEAR,
             // A CNI plugin of the operator's may need no bridge.
-            modules: NODE_MODULES.filter((name) => name !== "br_netfilter" || config.network.mode !== "none"),
+            modules: NODE_MODULES.filter((name) => name !== "br_netfilter" || !hasOwnCni(config)),
             bundle: bundle?.directory ?? "",
             bundle_sha256: bundle?.sha256sums ?? "",
             ...packageSettings(config, host),

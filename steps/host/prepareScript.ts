@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../model/cluster/network";
 import { nodeSettingsOf } from "../../model/cluster/nodeSettings";
 import { hasKubeProxy } from "../../model/cluster/kubeProxy";
 import { optionalAddons } from "../../model/cluster/security";
@@ -45,7 +46,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const node = isNode(host);
     const balances = balancerHosts(config).includes(host);
     const hasPound = balances && config.endpoint.kind === "pound";
-    const hasOwnCni = node && config.network.mode === "none";
+    const runsOwnCni = node && hasOwnCni(config);
     const keepsEtcd = etcdHosts(config).includes(host);
     const hasOwnBalancer = node && config.endpoint.localBalancer;
     const { kubernetes } = config.versions;
@@ -61,7 +62,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             keeps_etcd: keepsEtcd,
             proxy: proxyEnvironment(config),
             is_node: node,
-            unmanaged: [...POD_INTERFACES, ...(hasOwnCni ? OTHER_POD_INTERFACES : [])]
+            unmanaged: [...POD_INTERFACES, ...(runsOwnCni ? OTHER_POD_INTERFACES : [])]
                 .map((name) => `interface-name:${name}`)
                 .join(","),
             address: host.address,
@@ -84,7 +85,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             {
                 path: "/var/lib/quorate/network",
                 mode: "0644",
-                content: `pods=${config.network.pods}\n${hasOwnCni ? "cni=own\n" : ""}`,
+                content: `pods=${config.network.pods}\n${runsOwnCni ? "cni=own\n" : ""}`,
             },
             // For `quorate upgrade`, which runs package managers and kubeadm.
             { path: "/var/lib/quorate/proxy", mode: "0600", content: proxyEnvironment(config).join("\n") },

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { hasOwnCni } from "../../model/cluster/network";
 import { type OptionalAddon, optionalAddons } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { addonImages } from "../artifacts/catalogue";
@@ -33,7 +34,7 @@ const SCRIPTS = [
 /** The step that applies flannel, CoreDNS, kube-proxy's settings and the enabled optional add-ons through the API, and deletes the disabled ones. */
 export function renderAddons(config: ClusterConfig): HostScript {
     const manifest = `${SETTINGS_DIRECTORY}/addons.yaml`;
-    const objects = [...(config.network.mode === "none" ? [] : flannelObjects(config)), ...corednsObjects(config)];
+    const objects = [...(hasOwnCni(config) ? [] : flannelObjects(config)), ...corednsObjects(config)];
     const addons = optionalAddons(config);
     const enabled = addons.filter(({ isEnabled }) => isEnabled);
     const imageOf = (name: string) =>
@@ -48,7 +49,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
             enabled: enabled.map(({ name, key }) => `${name} ${key} ${imageOf(name)}`),
             disabled: addons.flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name])),
             addon_label: ADDON_LABEL,
-            pod_network: config.network.mode !== "none",
+            pod_network: !hasOwnCni(config),
             ...networkSettings(dnsAddress(config), config.network.domain),
             ...kubeProxySettings(config),
             corefile_sha256: createHash("sha256").update(corefile(config)).digest("hex"),

@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../model/cluster/network";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { STAGED_KEYS } from "../../model/release";
 import { etcdUnitFile } from "../etcd/etcdUnit";
@@ -62,7 +63,7 @@ function artifactsStep(config: ClusterConfig, libraries: readonly string[], inst
             ...installation.settings,
             release,
             staged_keys: STAGED_KEYS.join("|"),
-            ...(config.network.mode === "none" && { shared_plugins: plugins }),
+            ...(hasOwnCni(config) && { shared_plugins: plugins }),
         },
         body: [...functions, ...installation.commands, "record_release"].join("\n"),
     };

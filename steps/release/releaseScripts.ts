@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../model/cluster/network";
 import { versionsSchema } from "../../model/cluster/programs";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, initialCluster, type InventoryHost, inventoryMembers } from "../../model/inventory";
@@ -33,7 +34,7 @@ export type Addon = keyof typeof ADDONS;
 /** Whether quorate has installed it. Otherwise a workload of that name is the operator's. */
 export function isOwnAddon({ network }: ClusterInventory, addon: string): boolean {
     if (addon === "kube-proxy") return network.kubeProxy !== false;
-    return addon !== "flannel" || network.mode !== "none";
+    return addon !== "flannel" || !hasOwnCni({ network });
 }
 
 const load = (name: string): string => loadScript(__dirname, name);

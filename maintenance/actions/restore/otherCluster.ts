@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../../model/cluster/network";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { minorDistance } from "../../../model/release";
 import { Version } from "../../../model/version";
@@ -9,7 +10,7 @@ const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> =
     "pod CIDR": ({ network }) => network.pods,
     "Service CIDR": ({ network }) => network.services,
     "cluster domain": ({ network }) => network.domain,
-    "pod network": ({ network }) => (network.mode === "none" ? "the operator's own" : "quorate's"),
+    "pod network": (cluster) => (hasOwnCni(cluster) ? "the operator's own" : "quorate's"),
     "kube-proxy": ({ network }) => (network.kubeProxy === false ? "disabled" : "enabled"),
 };
 

@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { Version } from "../../../model/version";
 import { initialCluster, inService, inventoryNodes, type ClusterInventory } from "../../../model/inventory";
@@ -154,7 +155,7 @@ async function restoreNodes(
     for (const [node, had] of byNode(said, "absent"))
         report(`${node} registers when its kubelet starts${had && `; then set its labels and taints again: ${had}`}`);
     const networks = [...byNode(said, "network")].filter(([node]) => nodes.includes(node) && !silent.includes(node));
-    if (inventory.network.mode === "none") {
+    if (hasOwnCni(inventory)) {
         const names = networks.map(([node]) => node).join(", ");
         if (names !== "") report(`Nodes were recreated; restart the pods of your CNI plugin on ${names}`);
         return;

@@ -1,3 +1,4 @@
+import { hasOwnCni } from "../../../model/cluster/network";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
@@ -19,7 +20,7 @@ export async function gatherReachable(
     { hosts }: Pick<ClusterPorts, "hosts">,
     nodes: readonly string[],
 ): Promise<ReachableFacts> {
-    if (inventory.network.mode !== "none") return { objections: [], warnings: [] };
+    if (!hasOwnCni(inventory)) return { objections: [], warnings: [] };
     const { answers, failed } = await askEach([...new Set(nodes)], (name) => hosts.reachable(name));
     const withoutDns = Object.keys(answers).filter((name) => answers[name]?.dns === false);
     const warning = `cluster DNS does not respond to ${shortList(withoutDns.sort())}, so it is not required afterwards`;
