@@ -8,8 +8,14 @@ import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
 import type { RunReporter } from "../base/runReporter";
 import { interruptibleClock, StopRequest } from "../base/stopRequest";
-import { OwnerTurns } from "../cluster/ownerTurns";
-import { type Context, type HostScope, type RollingContext, STILL_TRUE, type TurnScope } from "../phases/hostScope";
+import {
+    type Context,
+    type HostScope,
+    newBatchScope,
+    type RollingContext,
+    STILL_TRUE,
+    type TurnScope,
+} from "../phases/hostScope";
 import { type Action, allPhases, type Guard, type Sequence, sequenceFor, type Sequences } from "./action";
 import type { Journal } from "./journal/journal";
 import { runState } from "./journal/runState";
@@ -70,8 +76,7 @@ export class HostTurn<C extends Context> {
         private readonly step: Step,
         private readonly key: string,
         batch: readonly string[],
-        /** Shared by the hosts of a batch. */
-        owners = new OwnerTurns(),
+        shared = newBatchScope(),
     ) {
         const { inventory, ports, journal, reporter, stop, sequences } = context;
         const host = inventory.hosts.find(({ name }) => name === key);
@@ -81,7 +86,7 @@ export class HostTurn<C extends Context> {
             runId: context.runId,
             action: context.action,
             together: this.sequence.lockstep ? step.hosts : batch,
-            owners,
+            ...shared,
             // Notes of an earlier turn that was rolled back do not count.
             notes: {
                 read: (name) => this.record()?.notes[name],

@@ -3,8 +3,7 @@ import { LockLostError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
 import type { RunReporter } from "../base/runReporter";
 import { isOpen, type Window } from "../base/window";
-import { OwnerTurns } from "../cluster/ownerTurns";
-import type { Context, RollingContext } from "../phases/hostScope";
+import { type Context, newBatchScope, type RollingContext } from "../phases/hostScope";
 import { sequenceFor } from "./action";
 import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
 import type { Journal } from "./journal/journal";
@@ -151,11 +150,11 @@ type Result = { readonly key: string } & TurnResult;
 
 /** When one host fails, the others of its batch roll back if they still can. */
 async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: readonly string[]): Promise<Result[]> {
-    const owners = new OwnerTurns();
+    const shared = newBatchScope();
     const turns = await Promise.allSettled(
         batch.map(async (key) => {
             try {
-                return { key, ...(await new HostTurn(run, step, key, batch, owners).run()) };
+                return { key, ...(await new HostTurn(run, step, key, batch, shared).run()) };
             } catch (error) {
                 run.stop.ask(`${subjectOf(key)} has failed`);
                 throw error;

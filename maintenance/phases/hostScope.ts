@@ -7,6 +7,7 @@ import type { Reachable } from "../cluster/hosts";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
+import type { GateFacts } from "../facts/takeOut/takeOutFacts";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);
@@ -87,12 +88,22 @@ export interface RecoveryContext<Settings> {
     readonly ports: RecoveryPorts;
 }
 
+/** What the hosts of a batch share. */
+export interface BatchScope {
+    readonly owners: OwnerTurns;
+    /** One query of the cluster for all their gates, or each host would add its own load on every control plane. */
+    readonly gates: { query?: () => Promise<GateFacts> };
+}
+
+/** For a batch that starts. */
+export function newBatchScope(): BatchScope {
+    return { owners: new OwnerTurns(), gates: {} };
+}
+
 /** What the engine adds. */
-export interface TurnScope {
+export interface TurnScope extends BatchScope {
     /** The hosts of the batch, or of the lockstep step. */
     readonly together: readonly string[];
-    /** Shared by them. */
-    readonly owners: OwnerTurns;
     readonly runId: string;
     /** What is done with the host, as the noun of a sentence, `reboot`, how it is begun again, `quorate reboot`, and how it goes on. */
     readonly action: { readonly noun: string; readonly command: string; readonly goOn: string };

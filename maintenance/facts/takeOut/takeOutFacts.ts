@@ -65,3 +65,10 @@ export type PodFacts = Pick<
     TakeOutFacts,
     "nodes" | "pods" | "blocked" | "singles" | "obstacles" | "budgets" | "baseline"
 >;
+
+/** What a gate evaluates. */
+export interface GateFacts {
+    readonly facts: TakeOutFacts;
+    /** Describes another command that is changing the hosts. `pulumi up` may start while a run is stopped, and changes workers at any time. */
+    readonly concurrent: string | undefined;
+}

@@ -2,27 +2,16 @@ import { coalesced } from "../../base/coalesced";
 import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import type { GateFacts } from "../../facts/takeOut/takeOutFacts";
 import { sharedHosts, upAtWork } from "../../facts/upAtWork";
 import type { HostScope } from "../hostScope";
 
-/** What a gate evaluates. */
-export interface GateFacts {
-    readonly facts: TakeOutFacts;
-    /** Describes another command that is changing the hosts. `pulumi up` may start while a run is stopped, and changes workers at any time. */
-    readonly concurrent: string | undefined;
-}
-
-/** By batch. Without sharing, each host of a batch would add its own load on every control plane. */
-const clusterQueries = new WeakMap<HostScope["together"], () => Promise<GateFacts>>();
-
 /** Queries the host and the cluster, without the other hosts of its batch. @throws when the API or the load balancers cannot be read */
 export async function gateFacts(scope: HostScope): Promise<GateFacts> {
-    const { inventory, ports, host, together } = scope;
-    const query = clusterQueries.get(together) ?? coalesced(() => clusterFacts(scope));
-    clusterQueries.set(together, query);
+    const { inventory, ports, host, gates } = scope;
+    gates.query ??= coalesced(() => clusterFacts(scope));
     const [{ facts, concurrent }, boot, { step }] = await Promise.all([
-        query(),
+        gates.query(),
         askEach([host.name], (name) => ports.hosts.bootId(name)),
         upAtWork(ports.hosts, sharedHosts(inventory).includes(host.name) ? [] : [host.name]),
     ]);

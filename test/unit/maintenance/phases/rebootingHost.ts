@@ -77,6 +77,7 @@ export class RebootingHost {
             host: inventory.hosts.find(({ name }) => name === this.name)!,
             together: [this.name],
             owners: this.ownerTurns,
+            gates: {},
             inventory,
             runId: "run-1",
             settings: {

@@ -20,6 +20,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
         host: world.hosts.get(name)!.host,
         together: [name],
         owners: new OwnerTurns(),
+        gates: {},
         inventory: world.inventory,
         runId: RUN_ID,
         settings: { ...SETTINGS, policy },
