@@ -54,7 +54,7 @@ function untrustedBalancers({ proxyProtocolFrom = [] }: SkipperConfig, inventory
 
 /** The inventory has no address of an external load balancer, and has its ports only if there is a hook. */
 function trustWarnings(skipper: SkipperConfig, inventory: ClusterInventory): string[] {
-    const { port, tlsPort, proxyProtocolFrom = [] } = skipper;
+    const { proxyProtocolFrom = [] } = skipper;
     if (proxyProtocolFrom.length > 0) {
         const untrusted = untrustedBalancers(skipper, inventory);
         const message =
@@ -62,7 +62,7 @@ function trustWarnings(skipper: SkipperConfig, inventory: ClusterInventory): str
             `their PROXY headers; add ${untrusted.join(", ")}`;
         return untrusted.length > 0 ? [message] : [];
     }
-    const main = terminatesTls(skipper, inventory) ? tlsPort : port;
+    const main = mainPort(skipper, inventory);
     return (inventory.balancerHook?.backends ?? [])
         .filter(({ proxyProtocol, servers }) => proxyProtocol === true && servers[0]?.port === main)
         .map(
@@ -73,9 +73,12 @@ function trustWarnings(skipper: SkipperConfig, inventory: ClusterInventory): str
 }
 
 /** Skipper 0.26 reads PROXY headers only on its main listener, which is the TLS port if it has one. */
+function mainPort(skipper: SkipperConfig, inventory: ClusterInventory): number {
+    return terminatesTls(skipper, inventory) ? skipper.tlsPort : skipper.port;
+}
+
 function proxyProtocolProblems(skipper: SkipperConfig, inventory: ClusterInventory, cluster: string): ConfigProblem[] {
-    const { port, tlsPort } = skipper;
-    const main = terminatesTls(skipper, inventory) ? tlsPort : port;
+    const main = mainPort(skipper, inventory);
     const untrusted = untrustedBalancers(skipper, inventory);
     return ingressFrontends(inventory).flatMap(({ name, target, proxyProtocol }) => {
         if (!proxyProtocol) return [];
@@ -83,7 +86,7 @@ function proxyProtocolProblems(skipper: SkipperConfig, inventory: ClusterInvento
             const message = `the frontend ${name} sends the PROXY protocol, which Skipper would reject; add ${untrusted.join(", ")}`;
             return [{ path: "ingress.proxyProtocolFrom", message }];
         }
-        if (target === main || target !== port) return [];
+        if (target === main || target !== skipper.port) return [];
         const message =
             `with TLS, Skipper accepts the PROXY protocol only on tlsPort; remove proxyProtocol from ${name} in ` +
             `endpoint.ingress of the stack "${cluster}", and write protocol: http there to get X-Forwarded-For`;
