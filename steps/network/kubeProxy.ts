@@ -26,13 +26,18 @@ function configurationFile({ kubeProxy, network }: ClusterConfig): string {
 
 /** The SHA-256 of kube-proxy's configuration file. */
 export function kubeProxyDigest(config: ClusterConfig): string {
-    return createHash("sha256").update(configurationFile(config)).digest("hex");
+    return sha256(configurationFile(config));
+}
+
+function sha256(text: string): string {
+    return createHash("sha256").update(text).digest("hex");
 }
 
 /** What kubeProxy.sh reads. */
 export function kubeProxySettings(config: ClusterConfig): ShellSettings {
     const metadata = { name: "kube-proxy", namespace: "kube-system" };
-    const digest = kubeProxyDigest(config);
+    const file = configurationFile(config);
+    const digest = sha256(file);
     const template = { metadata: { annotations: { "quorate.dev/config": digest } } };
     return {
         has_kube_proxy: hasKubeProxy(config),
@@ -40,7 +45,7 @@ export function kubeProxySettings(config: ClusterConfig): ShellSettings {
         kube_proxy_manifest: KUBE_PROXY_MANIFEST,
         kube_proxy_digest: digest,
         kube_proxy_objects: yamlDocuments([
-            { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.conf": configurationFile(config) } },
+            { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.conf": file } },
             { apiVersion: "apps/v1", kind: "DaemonSet", metadata, spec: { template } },
         ]),
     };
