@@ -1,5 +1,4 @@
 // The types of the fields in a Kubernetes component's configuration file.
-import type { ConfigProblem } from "../configError";
 import { Duration, isGoDuration } from "../duration";
 import { unquoted } from "../parseConfig";
 import { amountOf } from "../quantity";
@@ -96,23 +95,26 @@ export interface FieldWords {
     readonly unknown: string;
 }
 
+/** What is wrong with the field that these keys lead to. */
+export interface FieldProblem {
+    readonly keys: readonly string[];
+    readonly message: string;
+}
+
 /** Unknown fields, and values of the wrong type. Quotes no value. */
-export function fieldProblems(path: string, value: unknown, type: ValueType, words: FieldWords): ConfigProblem[] {
+export function fieldProblems(value: unknown, type: ValueType, words: FieldWords, keys: string[] = []): FieldProblem[] {
     if (value === null || value === undefined) return [];
-    if (!type.is(value))
-        return [
-            {
-                path,
-                message: type.mismatch ?? `has a type that ${words.component} cannot read; write ${type.expected}`,
-            },
-        ];
+    if (!type.is(value)) {
+        const message = type.mismatch ?? `has a type that ${words.component} cannot read; write ${type.expected}`;
+        return [{ keys, message }];
+    }
     if (!isMap(value)) return [];
     return Object.entries(value).flatMap(([name, entry]) => {
         const known = type.entries ?? type.fields?.get(name);
-        if (known !== undefined) return fieldProblems(`${path}.${name}`, entry, known, words);
+        if (known !== undefined) return fieldProblems(entry, known, words, [...keys, name]);
         if (type.fields === undefined) return [];
         const meant = similarField(type, name);
         const advice = meant === undefined ? "check its name" : `did you mean ${meant}?`;
-        return [{ path: `${path}.${name}`, message: `${words.unknown}; ${advice}` }];
+        return [{ keys: [...keys, name], message: `${words.unknown}; ${advice}` }];
     });
 }

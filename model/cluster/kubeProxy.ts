@@ -71,12 +71,9 @@ const OWNED: Readonly<Record<string, string>> = {
 
 function refuseWrongFields(fields: Fields, context: z.RefinementCtx): void {
     const words = { component: "kube-proxy", unknown: "is not a field of KubeProxyConfiguration" };
-    for (const found of fieldProblems("", fields, CONFIGURATION, words)) {
-        const path = found.path.slice(1);
-        const owned = Object.entries(OWNED).find(([pattern]) => new RegExp(`^(${pattern})$`).test(path));
-        // Other text stays whole, so that credentials in it are recognized and hidden.
-        const keys = /^[\w.]+$/.test(path) ? path.split(".") : [path];
-        context.addIssue({ code: "custom", path: keys, message: owned?.[1] ?? found.message });
+    for (const { keys, message } of fieldProblems(fields, CONFIGURATION, words)) {
+        const owned = Object.entries(OWNED).find(([pattern]) => new RegExp(`^(${pattern})$`).test(keys.join(".")));
+        context.addIssue({ code: "custom", path: [...keys], message: owned?.[1] ?? message });
     }
 }
 

@@ -80,5 +80,6 @@ export function typedKubeletFields(fields: Fields): Record<string, unknown> {
 /** Unknown fields, which a newer kubelet may have, and values of the wrong type. Quotes no value. */
 export function kubeletFieldWarnings(path: string, fields: Fields): ConfigProblem[] {
     const unknown = "is not a known field of KubeletConfiguration, and kubelet ignores unknown fields";
-    return fieldProblems(path, fields, KUBELET_CONFIGURATION, { component: "kubelet", unknown });
+    const problems = fieldProblems(fields, KUBELET_CONFIGURATION, { component: "kubelet", unknown });
+    return problems.map(({ keys, message }) => ({ path: [path, ...keys].join("."), message }));
 }
