@@ -1,4 +1,4 @@
-import type { ClusterConfig, HostConfig } from "./clusterConfig";
+import type { ClusterConfig } from "./clusterConfig";
 import { Duration } from "./duration";
 import { evictionOutlastsReturn, graceOutlastsReports, leaseTimes } from "./failureRules";
 import {
@@ -6,6 +6,7 @@ import {
     nameOfTheEndpoint,
     nodesOnOneLink,
     ordinaryNetworks,
+    ownSshAddresses,
     roomForNodes,
     roomForServices,
     separateNetworks,
@@ -15,7 +16,7 @@ import { repeated } from "./repeated";
 import { type Rule, problem } from "./rule";
 import { type ConfigProblem, pathsDownTo } from "./configError";
 import { noticesWithin } from "./healthCheck";
-import { ingressHosts, isInService, nodeHosts, sshAddressOf, sshLogin } from "./hosts";
+import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
 import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import {
@@ -102,22 +103,6 @@ const RULES: readonly Rule[] = [
 function uniqueHosts({ hosts }: ClusterConfig): ConfigProblem[] {
     const next = "each host needs its own";
     return [...repeated("hosts", hosts, "name", next), ...repeated("hosts", hosts, "address", next)];
-}
-
-/** Hosts behind a NAT may share an SSH address, each with its own port. */
-function ownSshAddresses(config: ClusterConfig): ConfigProblem[] {
-    const target = (host: HostConfig) => `${sshAddressOf(host)}:${sshLogin(config, host).port}`;
-    return config.hosts.flatMap((host, index) => {
-        if (host.sshAddress === undefined) return [];
-        const path = `hosts[${index}].sshAddress`;
-        if (config.endpoint.kind !== "external" && host.sshAddress === config.endpoint.address)
-            return [
-                problem(path, `${host.sshAddress} is the VIP, which moves between hosts; write the host's own address`),
-            ];
-        const other = config.hosts.find((each) => each !== host && target(each) === target(host));
-        if (other === undefined) return [];
-        return [problem(path, `${target(host)} is also the SSH server of ${other.name}; each host needs its own`)];
-    });
 }
 
 function knownPools({ hosts, pools }: ClusterConfig): ConfigProblem[] {

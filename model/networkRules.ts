@@ -1,7 +1,7 @@
 import { Cidr } from "./address";
-import type { ClusterConfig } from "./clusterConfig";
+import type { ClusterConfig, HostConfig } from "./clusterConfig";
 import type { ConfigProblem } from "./configError";
-import { balancerHosts, hostNetworks, nodeHosts } from "./hosts";
+import { balancerHosts, hostNetworks, nodeHosts, sshAddressOf, sshLogin } from "./hosts";
 import { problem } from "./rule";
 
 /** A configured network, with its key. */
@@ -169,4 +169,20 @@ export function roomForServices({ network: { services } }: ClusterConfig): Confi
     }
     if (services.prefix >= 12) return [];
     return [problem("network.services", `${services} is larger than Kubernetes can allocate; write a /12 or smaller`)];
+}
+
+/** Hosts behind a NAT may share an SSH address, each with its own port. */
+export function ownSshAddresses(config: ClusterConfig): ConfigProblem[] {
+    const target = (host: HostConfig) => `${sshAddressOf(host)}:${sshLogin(config, host).port}`;
+    return config.hosts.flatMap((host, index) => {
+        if (host.sshAddress === undefined) return [];
+        const path = `hosts[${index}].sshAddress`;
+        if (config.endpoint.kind !== "external" && host.sshAddress === config.endpoint.address)
+            return [
+                problem(path, `${host.sshAddress} is the VIP, which moves between hosts; write the host's own address`),
+            ];
+        const other = config.hosts.find((each) => each !== host && target(each) === target(host));
+        if (other === undefined) return [];
+        return [problem(path, `${target(host)} is also the SSH server of ${other.name}; each host needs its own`)];
+    });
 }
