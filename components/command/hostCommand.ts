@@ -7,11 +7,11 @@ import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
 import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
 import { connectionTo } from "./connection";
-import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs, type WithInputs } from "./rendered";
+import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs, type SettingInputs } from "./rendered";
 import { untraced } from "./untraced";
 
 /** What every step on any host of a cluster needs to know. */
-export interface ClusterAccess extends WithInputs {
+export interface ClusterAccess extends SettingInputs {
     /** Name of the cluster; a step does nothing on a host that is marked as another's, or as nobody's. */
     readonly cluster: string;
     readonly ssh: ClusterConfig["ssh"];

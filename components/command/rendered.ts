@@ -8,7 +8,7 @@ export interface SettingInput extends ResolvedInput {
 }
 
 /** What the resources of a cluster know about the Outputs in its settings. */
-export interface WithInputs {
+export interface SettingInputs {
     readonly inputs?: readonly SettingInput[];
 }
 
@@ -29,7 +29,7 @@ export function placeholders(index: number): Readonly<Record<string, string>> {
  * Whether the settings are complete, apart from a preview's placeholders. If not, they only tell which resources there are. In an
  * update, a value is unknown if its resource was skipped.
  */
-export function canRender({ inputs = [] }: WithInputs): boolean {
+export function canRender({ inputs = [] }: SettingInputs): boolean {
     return inputs.every(({ isKnown, host }) => isKnown || (host !== undefined && pulumi.runtime.isDryRun()));
 }
 
@@ -37,7 +37,7 @@ export function canRender({ inputs = [] }: WithInputs): boolean {
  * A value that is rendered from the settings. It is unknown if it has a placeholder, so that a new machine leaves the steps of
  * other hosts unchanged in a preview, and whenever another setting is unknown.
  */
-export function rendered<T>(settings: WithInputs, render: () => T | pulumi.Output<T>): pulumi.Output<T> {
+export function rendered<T>(settings: SettingInputs, render: () => T | pulumi.Output<T>): pulumi.Output<T> {
     const unknown = settings.inputs?.find(({ isKnown }) => !isKnown);
     const never = (): pulumi.Output<T> => pulumi.unsecret(derivedFrom(unknown ? [unknown] : [], undefined as T));
     if (!canRender(settings)) return never();
@@ -47,18 +47,18 @@ export function rendered<T>(settings: WithInputs, render: () => T | pulumi.Outpu
 }
 
 /** A secret if any setting is one: a step may have it quoted, encoded or hashed, so no search would find it. */
-export function secretIfAnyIs<T>({ inputs = [] }: WithInputs, value: pulumi.Output<T>): pulumi.Output<T> {
+export function secretIfAnyIs<T>({ inputs = [] }: SettingInputs, value: pulumi.Output<T>): pulumi.Output<T> {
     return inputs.some(({ isSecret }) => isSecret) ? (pulumi.secret(value) as pulumi.Output<T>) : value;
 }
 
 /** The same for what a command prints. */
-export function secretOutputsIfAnyIs({ inputs = [] }: WithInputs): pulumi.CustomResourceOptions {
+export function secretOutputsIfAnyIs({ inputs = [] }: SettingInputs): pulumi.CustomResourceOptions {
     return inputs.some(({ isSecret }) => isSecret) ? { additionalSecretOutputs: ["stdout", "stderr"] } : {};
 }
 
 /** A secret that depends on the machines of these hosts and on the other settings, so that Pulumi deletes those later. */
 export function secretFor<T>(
-    { inputs = [] }: WithInputs,
+    { inputs = [] }: SettingInputs,
     hosts: readonly { readonly name: string }[],
     value: pulumi.Output<T>,
 ): pulumi.Output<T> {
