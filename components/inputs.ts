@@ -55,6 +55,11 @@ export function plainValueProblems(inputs: readonly FoundInput[], plain: readonl
     });
 }
 
+/** The inputs as they are before any has resolved, for checking the plain values at once. */
+export function unresolvedInputs(inputs: readonly FoundInput[]): ResolvedInput[] {
+    return inputs.map((input) => ({ ...input, isKnown: false, isSecret: false, value: undefined }));
+}
+
 /** Waits for the values. Unlike `apply`, it also returns in a preview that does not know some of them. */
 export function resolveInputs(inputs: readonly FoundInput[]): Promise<ResolvedInput[]> {
     return Promise.all(

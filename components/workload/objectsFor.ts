@@ -7,6 +7,7 @@ import {
     findInputs,
     plainValueProblems,
     resolveInputs,
+    unresolvedInputs,
     withoutSecrets,
     withValues,
 } from "../inputs";
@@ -51,7 +52,7 @@ export function objectsFor<Args, Parsed, Objects>(
             values as Args,
             rules.map((rule) => awareOf(inputs, rule)),
         );
-    const unresolved = found.map((input) => ({ ...input, isKnown: false, isSecret: false, value: undefined }));
+    const unresolved = unresolvedInputs(found);
     const draft = withStandIns(fields, args, unresolved);
     const problems = [...plainValueProblems(found, plain), ...problemsIn(() => validated(draft, unresolved))];
     if (problems.length > 0) throw new ConfigError(`${component} ${name}`, problems);

@@ -12,6 +12,7 @@ import {
     plainValueProblems,
     type ResolvedInput,
     resolveInputs,
+    unresolvedInputs,
     type WithInputs,
     withoutSecrets,
     withValues,
@@ -67,8 +68,7 @@ export async function resolveSettings(
 ): Promise<ClusterSettings> {
     const settings = { ...given, name: given.name ?? name };
     const found = findInputs(settings);
-    const pending = found.map((input) => ({ ...input, isKnown: false, isSecret: false, value: undefined }));
-    if (found.length > 0) read(settings, pending, recorded);
+    if (found.length > 0) read(settings, unresolvedInputs(found), recorded);
     return read(settings, await resolveInputs(found), recorded);
 }
 
