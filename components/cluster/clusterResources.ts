@@ -104,42 +104,9 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         },
         below,
     );
-    const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
-    const needed = newWorkers.length > 0;
-    const token = joinToken(
-        `${name}-join-token`,
-        { host: first, access, needed },
-        // On their hosts, so that --target-dependents of a worker's machine includes it.
-        { ...below, dependsOn: [controlPlane.formed, ...newWorkers.flatMap(({ name }) => accepted(name) ?? [])] },
-    );
-    const joinSecret = pulumi
-        .all([answer(token), controlPlane.authority])
-        .apply(([text, authority]) => `${onlyFields(text, ["token"])}${authority}`);
-    const pools = populatedPools(config).map(
-        ({ pool, hosts: members }) =>
-            new WorkerPool(
-                `${name}-pool-${pool.name}`,
-                {
-                    hosts: members,
-                    pool,
-                    access,
-                    config,
-                    joinSecret,
-                    joining,
-                    runtimes: ready,
-                    formed: controlPlane.formed,
-                },
-                below,
-            ),
-    );
+    const workers = joinWorkers(name, args, controlPlane, hosts, ready, below);
     const { members } = controlPlane;
-    const joined = [...members, ...pools.flatMap((pool) => pool.joined)];
     const balancing = localBalancers.ofOthers(members);
-    withdrawnTokens(
-        `${name}-withdraw-tokens`,
-        { host: first, access, needed },
-        { ...below, dependsOn: [token, ...pools.flatMap((pool) => pool.joined)] },
-    );
     const network = new Network(
         `${name}-network`,
         { host: first, access, config },
@@ -148,18 +115,10 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const nodes = hostCommand(
         `${name}-nodes`,
         { host: first, access, script: () => renderNodes(config) },
-        { ...below, dependsOn: joined },
+        { ...below, dependsOn: [...members, ...workers] },
     );
     const dialled = localBalancers.dialled([...members, ...balancing], nodes);
-    const verified = hostCommand(
-        `${name}-verify`,
-        { host: first, access, script: () => renderVerify(config, formed) },
-        { ...below, dependsOn: [nodes, network, ...dialled] },
-    );
-    for (const host of nodesInService(config)) {
-        const script = (): HostScript => renderVerifyNode(config);
-        hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
-    }
+    const verified = verification(name, args, [nodes, network, ...dialled], below);
     const outOfService = outOfServiceNames(config);
     const inventory = secretIfAnyIs(
         access,
@@ -188,6 +147,74 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         // A provider that has it is deleted, with its objects, before the hosts are reset.
         clusterIdentifier: pulumi.all([foundingId, departures.whole.urn]).apply(([id]) => id),
     };
+}
+
+/** Joins new workers with a token that is withdrawn afterwards. Returns the steps after which all workers are nodes. */
+function joinWorkers(
+    name: string,
+    { config, access, first, joining }: HaClusterArgs,
+    controlPlane: ControlPlane,
+    hosts: ReadonlyMap<string, Host>,
+    ready: ReadonlyMap<string, pulumi.Resource>,
+    below: Below,
+): pulumi.Resource[] {
+    const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
+    const needed = newWorkers.length > 0;
+    const token = joinToken(
+        `${name}-join-token`,
+        { host: first, access, needed },
+        // On their hosts, so that --target-dependents of a worker's machine includes it.
+        {
+            ...below,
+            dependsOn: [controlPlane.formed, ...newWorkers.flatMap(({ name }) => hosts.get(name)?.accepted ?? [])],
+        },
+    );
+    const joinSecret = pulumi
+        .all([answer(token), controlPlane.authority])
+        .apply(([text, authority]) => `${onlyFields(text, ["token"])}${authority}`);
+    const pools = populatedPools(config).map(
+        ({ pool, hosts: members }) =>
+            new WorkerPool(
+                `${name}-pool-${pool.name}`,
+                {
+                    hosts: members,
+                    pool,
+                    access,
+                    config,
+                    joinSecret,
+                    joining,
+                    runtimes: ready,
+                    formed: controlPlane.formed,
+                },
+                below,
+            ),
+    );
+    const joined = pools.flatMap((pool) => pool.joined);
+    withdrawnTokens(
+        `${name}-withdraw-tokens`,
+        { host: first, access, needed },
+        { ...below, dependsOn: [token, ...joined] },
+    );
+    return joined;
+}
+
+/** Verifies the cluster, and then each node. Returns the cluster's step. */
+function verification(
+    name: string,
+    { config, access, first, recorded }: HaClusterArgs,
+    dependsOn: pulumi.Resource[],
+    below: Below,
+) {
+    const verified = hostCommand(
+        `${name}-verify`,
+        { host: first, access, script: () => renderVerify(config, formedCluster(recorded)) },
+        { ...below, dependsOn },
+    );
+    for (const host of nodesInService(config)) {
+        const script = (): HostScript => renderVerifyNode(config);
+        hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
+    }
+    return verified;
 }
 
 /**
@@ -221,8 +248,8 @@ function prepareDepartures(
                 deletedWith: whole,
             },
         );
-    // Whoever has a member of etcd, or an API server, leaves one after the other, whichever of them do: an order through one that
-    // stays would be none. Everything else leaves as it likes.
+    // Hosts with an etcd member or an API server leave one at a time. Each depends on all earlier ones, because a chain through a
+    // host that stays would order nothing. Other hosts leave in any order.
     const own = new Map<string, pulumi.Resource>();
     for (const host of [...controlPlanes, ...hostsWithRole(config, "etcd")]) {
         own.set(host.name, leaves(host, [...own.values()]));
