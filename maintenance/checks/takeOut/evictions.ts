@@ -30,7 +30,7 @@ export const podsCanMove: Check<PodFacts> = {
         ...view.blocked
             .filter(({ pod }) => !stays(view, pod.node))
             .filter((each) => isRefused(each, view))
-            .map((each) => blocked(each, view)),
+            .map((each) => against(blockedText(each), blockedRemedy(each, view))),
         ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)).map(hindered),
         ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ],
@@ -84,7 +84,7 @@ export const evictionsAfterCordon: Check<PodFacts> = {
             .filter((each) => !stays(view, each.pod.node) && !isRefused(each, view))
             .map((each) =>
                 against(
-                    blocked(each, view).found,
+                    blockedText(each),
                     "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
                 ),
             ),
@@ -161,13 +161,17 @@ export const podsAreLost: Check<TakeOutFacts> = {
     },
 };
 
-function blocked({ pod, budget, reason }: BlockedPod, view: PodFacts): Finding {
+function blockedText({ pod, budget, reason }: BlockedPod): string {
     const which = `pod ${pod.namespace}/${pod.name} on ${pod.node}`;
-    if (budget === "") return against(`${which} cannot be evicted (${reason})`, remedy(reason));
-    const next = mayBeOperated(pod, view)
+    if (budget === "") return `${which} cannot be evicted (${reason})`;
+    return `PodDisruptionBudget ${budget} blocks ${which} (${reason})`;
+}
+
+function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): string {
+    if (budget === "") return remedy(reason);
+    return mayBeOperated(pod, view)
         ? "an operator may lift this after the cordon; to try that, run without --strict"
         : budgetRemedy(pod, view);
-    return against(`PodDisruptionBudget ${budget} blocks ${which} (${reason})`, next);
 }
 
 function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
