@@ -14,11 +14,18 @@ const SIMULATION_TAG = "@simulation";
 
 const script = (name: string, title: string): Job => ({ title, run: (output) => runScript(name, title, output) });
 
-/** In one process, the unit tests would outlast everything else. Those of host scripts, which run bash, get a second one. */
+/** The tests of host scripts, which run bash, take longest. In several parts, they use the other tests' CPU once those have ended. */
+const STEP_PARTS = 3;
+
+/** Two processes at a time: in one, the unit tests would outlast everything else. */
 function unitTests(title: string, ...filter: readonly string[]): Promise<Counts> {
     const files = testFiles("test/unit");
     const steps = files.filter((file) => file.startsWith("test/unit/steps/"));
-    const jobs = Object.entries({ [title]: files.filter((file) => !steps.includes(file)), [`${title}, steps`]: steps })
+    const parts = Array.from({ length: STEP_PARTS }, (_, part): [string, string[]] => [
+        `${title}, steps ${part + 1}`,
+        steps.filter((_, index) => index % STEP_PARTS === part),
+    ]);
+    const jobs = [[title, files.filter((file) => !steps.includes(file))] as const, ...parts]
         .filter(([, group]) => group.length > 0)
         .map(([name, group]) => tests(name, ["--fgrep", SIMULATION_TAG, ...filter, ...group]));
     return runJobs(jobs, 2);
