@@ -84,11 +84,6 @@ export function stopRunningCommands(): void {
     }
 }
 
-/** Lets commands start again after {@link stopRunningCommands}: for putting back what the interrupted work has changed. */
-export function letCommandsStart(): void {
-    stopping = false;
-}
-
 /** Ends work that waits for something else than a command. @throws LabError once the person has interrupted */
 export function throwIfStopping(): void {
     if (stopping) throw new LabError("interrupted", exitCode.interrupted);

@@ -1,4 +1,3 @@
-import { isObject } from "../protocol/values";
 import { KubernetesObject } from "./kubernetesObject";
 import { ProviderSettings } from "./providerSettings";
 
@@ -42,9 +41,4 @@ export function needsReplacement(object: KubernetesObject, settings: ProviderSet
     const fields = [...identity, ...own, ...contentFields(object, settings)];
     return (path) =>
         fields.some((field) => path === field || path.startsWith(`${field}.`) || path.startsWith(`${field}[`));
-}
-
-/** True for an object that has been named by the plugin or has a name of its own that is known. */
-export function hasName(object: KubernetesObject): boolean {
-    return isObject(object.metadata) && typeof object.metadata.name === "string" && object.metadata.name !== "";
 }
