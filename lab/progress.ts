@@ -12,9 +12,9 @@ const terminal: ProgressOutput = {
 };
 
 /** A first line when a step takes longer than this, in milliseconds. */
-export const firstLineAfter = 2_000;
+const firstLineAfter = 2_000;
 /** Another line each time this has passed, in milliseconds. */
-export const lineEvery = 15_000;
+const lineEvery = 15_000;
 
 /** Plain progress lines: a step that lasts says so, again and again, and each step ends with how long it took. */
 export class Progress {

@@ -17,7 +17,7 @@ export interface ReplicaCount {
 export const DEFAULT_REPLICAS = 3;
 
 /** What the budget is measured against: the autoscaler's minimum, or the replicas. */
-export function fewestReplicas({ replicas, autoscaling }: ReplicaCount): number {
+function fewestReplicas({ replicas, autoscaling }: ReplicaCount): number {
     return autoscaling?.min ?? replicas ?? DEFAULT_REPLICAS;
 }
 

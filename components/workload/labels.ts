@@ -1,7 +1,7 @@
 import { DRAIN_LABEL } from "../../model/drainLabel";
 
 /** Which pods are one workload's. The only label in selectors, which Kubernetes never lets change. */
-export const WORKLOAD_LABEL = "quorate.dev/workload";
+const WORKLOAD_LABEL = "quorate.dev/workload";
 
 /** Set by the components themselves: arguments may not contain them. */
 export const RESERVED_LABELS: readonly string[] = [

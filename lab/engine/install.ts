@@ -124,7 +124,7 @@ export async function installEngine(options: {
 }
 
 /** The user's own PULUMI_HOME. */
-export function userPulumiHome(): string {
+function userPulumiHome(): string {
     return process.env["PULUMI_HOME"] || join(homedir(), ".pulumi");
 }
 

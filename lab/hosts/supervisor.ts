@@ -16,7 +16,7 @@ export interface BootSettings {
 }
 
 /** systemd-nspawn's exit status when the host has asked for a reboot. */
-export const rebootStatus = 133;
+const rebootStatus = 133;
 
 /**
  * By so many nanoseconds a timer of a host's programs may be late, so that the kernel can serve several at once (prctl(2),

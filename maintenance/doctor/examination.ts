@@ -144,7 +144,7 @@ async function withRuntimeConfirmed(remote: Remote, host: InventoryHost, lines: 
 }
 
 /** Reads the output of examine.sh. */
-export function parseLines(output: string): HostState["lines"] {
+function parseLines(output: string): HostState["lines"] {
     const pairs = [...output.matchAll(/^([^\t\n]+)\t(.*)$/gm)].map(([, key = "", value = ""]) => ({ key, value }));
     const grouped = [...groupBy(pairs, ({ key }) => key)];
     return Object.fromEntries(grouped.map(([key, own]) => [key, own.map(({ value }) => value)]));

@@ -54,14 +54,14 @@ export async function compareData(
 }
 
 /** Whether every member that answers was asked about the same: pure. */
-export function areComparable(heard: readonly Heard[]): boolean {
+function areComparable(heard: readonly Heard[]): boolean {
     const answers = heard.filter(({ why }) => why === undefined).map(({ hash }) => hash);
     const kinds = new Set(answers.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
     return !kinds.has(undefined) && kinds.size <= 1;
 }
 
 /** Whose data is not that of most members, where it is not all the same: pure. Those that were not heard may have any. */
-export function differentOnes(heard: readonly Heard[]): readonly string[] {
+function differentOnes(heard: readonly Heard[]): readonly string[] {
     const answers = heard.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
     const countOf = (hash: number) => answers.filter((other) => other.hash === hash).length;
     return answers

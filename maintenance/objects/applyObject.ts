@@ -9,7 +9,7 @@ import { differences } from "./differences";
 import { changedFields, conflictsBetween, type FieldConflict } from "./managedFields";
 
 /** The field manager of an import. */
-export const IMPORT_MANAGER = "quorate-import";
+const IMPORT_MANAGER = "quorate-import";
 
 export interface ApplyOptions {
     /** Overwrites fields that other managers own. */

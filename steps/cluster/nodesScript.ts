@@ -9,7 +9,7 @@ import { poolOf } from "../workers/pools";
 import { yamlDocuments } from "../yaml";
 
 /** Label of nodes that carry the ingress proxy; its DaemonSet selects by it. */
-export const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
+const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 
 const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";

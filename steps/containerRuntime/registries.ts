@@ -30,11 +30,7 @@ export function hasRegistries({ artifacts, registries = [] }: Settings): boolean
 }
 
 /** `registries`, with `artifacts.imageRegistry` as the first mirror of the registries that quorate's own images come from. */
-export function effectiveRegistries({
-    artifacts,
-    registries: written = [],
-    versions,
-}: Settings): readonly RegistryConfig[] {
+function effectiveRegistries({ artifacts, registries: written = [], versions }: Settings): readonly RegistryConfig[] {
     if (artifacts.source !== "mirror") return withEntryFor(DOCKER_HUB, written);
     const [mirror = "", ...prefix] = artifacts.imageRegistry.split("/");
     const api = [`https://${mirror}/v2`, ...prefix].join("/");

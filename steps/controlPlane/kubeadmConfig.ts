@@ -203,4 +203,4 @@ export function renderJoinConfig(config: ClusterConfig, host: HostConfig, taints
 }
 
 /** In memory for the moment of a join (secrets.sh). */
-export const DISCOVERY_FILE = "/run/quorate-private/discovery.conf";
+const DISCOVERY_FILE = "/run/quorate-private/discovery.conf";

@@ -15,7 +15,7 @@ const OLDEST_HAPROXY = "2.6";
 export const MISSING_PACKAGES = loadScript(__dirname, "missingPackages.sh");
 
 /** The packages that a host needs to compress, encrypt and upload snapshots; each has a binary of its name. */
-export function snapshotPackages(config: Pick<ClusterConfig, "snapshots">, host: HostConfig): readonly string[] {
+function snapshotPackages(config: Pick<ClusterConfig, "snapshots">, host: HostConfig): readonly string[] {
     if (host.role !== "control-plane" || !takesSnapshots(config)) return [];
     return ["zstd", "age", ...(config.snapshots.stores.length === 0 ? [] : ["rclone"])];
 }

@@ -79,7 +79,7 @@ export function renderSnapshots(
  * Shell to run before the program starts an etcd. Until their next `pulumi up`, hosts may have a version that runs the binary of the oldest
  * process named etcd, which can be a pod's. This answers that version's `pgrep` with the host's own member.
  */
-export const PIN_ETCD_PROCESS = [
+const PIN_ETCD_PROCESS = [
     "# quorate: snapshot inspected",
     OWN_SERVERS,
     ETCD_BINARY,
@@ -93,7 +93,7 @@ const load = (name: string) => loadScript(__dirname, `${name}.sh`);
 export const UPLOAD_STORE = "upload:";
 
 /** The API servers' EncryptionConfiguration on a control plane. */
-export const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
+const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
 
 /** Shell that prints a fingerprint of each key in {@link ENCRYPTION_FILE}, and no secret. */
 export function keyFingerprintsScript(): string {

@@ -11,7 +11,7 @@ import { runRemote } from "./remoteCommand";
 import { resourceInputs } from "./schema";
 
 /** Version of the published plugin whose schema and semantics this one follows. */
-export const commandPluginVersion = "1.2.1";
+const commandPluginVersion = "1.2.1";
 
 const copyType = "command:remote:CopyToRemote";
 

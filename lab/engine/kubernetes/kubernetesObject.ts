@@ -50,7 +50,7 @@ export function parseObjectId(id: string): { namespace?: string; name: string } 
 }
 
 /** What a type token such as `kubernetes:apps/v1:Deployment` names. */
-export function kindOfType(type: string): { apiVersion: string; kind: string } {
+function kindOfType(type: string): { apiVersion: string; kind: string } {
     const [, group = "", kind = ""] = type.split(":");
     return { apiVersion: group.startsWith("core/") ? group.slice("core/".length) : group, kind };
 }

@@ -17,7 +17,7 @@ function flag(name: string, value: string | number): string[] {
 }
 
 /** The command line of the SDK's program runner. */
-export function runArguments(request: RunRequest, engine: string): string[] {
+function runArguments(request: RunRequest, engine: string): string[] {
     const info = request.getInfo();
     return [
         ...flag("monitor", request.getMonitorAddress()),
@@ -35,7 +35,7 @@ export function runArguments(request: RunRequest, engine: string): string[] {
 }
 
 /** The stack's configuration as the SDK reads it; it travels in variables as it may be large, never in arguments. */
-export function configVariables(request: RunRequest): Record<string, string> {
+function configVariables(request: RunRequest): Record<string, string> {
     const config = Object.fromEntries(request.getConfigMap().toArray());
     return {
         PULUMI_CONFIG: JSON.stringify(config),

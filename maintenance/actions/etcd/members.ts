@@ -142,7 +142,7 @@ function findMember({ members }: Pick<EtcdView, "members">, name: string): EtcdM
 }
 
 /** By host or ID. Pure. @throws RefusedError naming all members when there is none */
-export function memberNamed({ members }: Pick<EtcdView, "members">, name: string): EtcdMemberView {
+function memberNamed({ members }: Pick<EtcdView, "members">, name: string): EtcdMemberView {
     const found = findMember({ members }, name);
     if (found !== undefined) return found;
     const all = members.map(({ host, id }) => (host === "" ? id : `${host} (${id})`)).join(", ");

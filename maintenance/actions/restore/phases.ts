@@ -162,7 +162,7 @@ async function reconcileAndVerify({ inventory, settings, ports, progress }: Rest
 }
 
 /** Afterwards the API servers have exactly what `pulumi up` gave them. No etcd member stops for it. */
-export const dropOtherKeys: Phase<RestoreScope> = {
+const dropOtherKeys: Phase<RestoreScope> = {
     name: "drop-keys",
     purpose: "control-plane",
     title: () =>

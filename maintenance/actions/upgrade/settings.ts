@@ -6,7 +6,7 @@ import { readSettings, type RunSettings } from "../../engine/settings";
 import type { RollingContext } from "../../phases/hostScope";
 
 /** When a host is rebooted: if its packages or kernel require it, always, or never. */
-export const REBOOT_MODES = ["required", "always", "never"] as const;
+const REBOOT_MODES = ["required", "always", "never"] as const;
 export type RebootMode = (typeof REBOOT_MODES)[number];
 
 const hostWork = z.object({

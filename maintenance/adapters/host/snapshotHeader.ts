@@ -35,7 +35,7 @@ export async function headerFor(beginning: Buffer, identities: string, recipient
 }
 
 /** The secret keys of a file, which may have comments. */
-export function identitiesIn(text: string): readonly string[] {
+function identitiesIn(text: string): readonly string[] {
     return text
         .split("\n")
         .map((line) => line.trim())

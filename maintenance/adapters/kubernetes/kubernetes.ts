@@ -144,7 +144,7 @@ export function lacksFlannel(node: Node): boolean {
 }
 
 /** What `quorate` reads from a Lease of a scheduler or controller manager. */
-export function leaseFacts(lease: V1Lease): LeaseFacts {
+function leaseFacts(lease: V1Lease): LeaseFacts {
     const renewed = lease.spec?.renewTime;
     return {
         name: lease.metadata?.name ?? "",

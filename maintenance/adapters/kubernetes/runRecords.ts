@@ -6,7 +6,7 @@ import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./ap
 import { readJson, writeJson } from "./apiRead";
 
 /** The Lease that only one run at a time can hold. */
-export const LEASE_NAME = "quorate-maintenance";
+const LEASE_NAME = "quorate-maintenance";
 /** The ConfigMap that shows others what a run is doing. */
 export const MIRROR_NAME = "quorate-run";
 

@@ -19,7 +19,7 @@ export interface RemovedApi {
  * The removals of 1.35 to 1.37. Source: `APILifecycleRemoved` in `zz_generated.prerelease-lifecycle.go` of the module
  * k8s.io/api, v0.34.3 to v0.37.1.
  */
-export const REMOVED_APIS: readonly RemovedApi[] = [
+const REMOVED_APIS: readonly RemovedApi[] = [
     { apiVersion: "storage.k8s.io/v1alpha1", resource: "volumeattributesclasses", removedIn: "1.35" },
     { apiVersion: "certificates.k8s.io/v1alpha1", resource: "clustertrustbundles", removedIn: "1.37" },
     { apiVersion: "networking.k8s.io/v1beta1", resource: "ipaddresses", removedIn: "1.37" },
