@@ -66,9 +66,11 @@ async function authenticated({ address, port, identity }: ApiServerPath, access:
  */
 function readiness(path: ApiServerPath, ca: string, timeout: Duration): Promise<Readiness> {
     const started = performance.now();
+    // By default, the certificate would also have to name the address that is dialed.
+    const tls = { ca, rejectUnauthorized: false, checkServerIdentity: () => undefined };
     return new Promise((resolve, reject) => {
         const asked = request(
-            { host: path.address, port: path.port, path: "/readyz", ca, rejectUnauthorized: false, agent: false },
+            { host: path.address, port: path.port, path: "/readyz", agent: false, ...tls },
             (response) => {
                 const socket = response.socket as TLSSocket;
                 const certificate = socket.getPeerCertificate();

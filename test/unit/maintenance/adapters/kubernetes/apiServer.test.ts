@@ -84,6 +84,15 @@ describe("asking API servers for /readyz", () => {
         assert.match(certificateProblem, /10\.89\.0\.10 is not in the cert's list/);
     });
 
+    it("accepts a certificate for the endpoint through an address that it lacks, such as a load balancer's", async () => {
+        const path = await start(
+            { ...authority, issue: (_, end) => authority.issue("192.0.2.10", end) },
+            { "/readyz": { body: "ok" } },
+        );
+        const readiness = await openApiServers(authority.pem, TIMEOUT).readiness({ ...path, identity: "192.0.2.10" });
+        assert.equal(readiness.certificateProblem, "");
+    });
+
     it("gives up on a server that hangs", async () => {
         const path = await start(authority, {});
         await assert.rejects(openApiServers(authority.pem, SHORT).readiness(path), /no response within 400ms/);
