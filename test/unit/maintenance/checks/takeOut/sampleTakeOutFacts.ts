@@ -18,7 +18,7 @@ export function sampleNode(name: string, change: Partial<NodeView> = {}): NodeVi
         notReadyTaints: [],
         avoided: false,
         reserved: /^cp/.test(name),
-        bootId: "boot-1",
+        bootId: `boot-of-${name}`,
         allocatable: { cpu: 2000, memory: 4 * GIB },
         requested: { cpu: 500, memory: GIB },
         podRoom: 100,
@@ -70,7 +70,7 @@ export function sampleTakeOutFacts(
         unreachable: {},
         rebootRequired: [],
         rebootUnknown: [],
-        bootIds: Object.fromEntries(inventory.hosts.map(({ name }) => [name, "boot-1"])),
+        bootIds: Object.fromEntries(inventory.hosts.map(({ name }) => [name, `boot-of-${name}`])),
         nodes: [...controlPlanes, "w1", "w2", "w3"].map((name) => sampleNode(name)),
         etcd: {
             members: members.map((host) => ({ host, id: host, started: true, learner: false, unhealthy: "" })),
