@@ -2,9 +2,8 @@ import { gate } from "../../maintenance/phases/gate/gate";
 import { gatherTakeOutFacts } from "../../maintenance/facts/takeOut/gatherTakeOutFacts";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
-import { OwnerTurns } from "../../maintenance/cluster/ownerTurns";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
-import type { HostScope } from "../../maintenance/phases/hostScope";
+import { type HostScope, newBatchScope } from "../../maintenance/phases/hostScope";
 import { nodeBack } from "../../maintenance/phases/node/nodeBack";
 import { volumesDetached } from "../../maintenance/phases/pods/volumesDetached";
 import { Duration } from "../../model/duration";
@@ -55,7 +54,7 @@ function drainedHost(ports: ClusterPorts, inventory: ClusterInventory): HostScop
     return {
         host,
         together: [host.name],
-        owners: new OwnerTurns(),
+        ...newBatchScope(),
         inventory,
         runId: RUN_ID,
         settings: {
