@@ -190,6 +190,14 @@ export type InventoryHandWritten = Extract<InventoryLoadBalancer, { kind: "hand-
 export type InventoryBalancerHook = NonNullable<ClusterInventory["balancerHook"]>;
 export type InventoryMember = ClusterInventory["etcd"]["members"][number];
 
+/** The inventory of a cluster that quorate created: every host has its login, and every load balancer its admin socket. */
+export interface StackInventory extends ClusterInventory {
+    hosts: (Omit<InventoryHost, "ssh"> & {
+        ssh: { user: string; port: number; hostKey: string; address?: string | undefined };
+    })[];
+    loadBalancers: Exclude<InventoryLoadBalancer, InventoryHandWritten>[];
+}
+
 /**
  * Reads an inventory that came from a stack output or a file.
  * @throws ConfigError with every problem at once

@@ -9,5 +9,5 @@ export { HaWorkload, type HaWorkloadArgs } from "../components/workload/haWorklo
 export { VeleroBackups, type VeleroBackupsArgs } from "../components/workload/veleroBackups";
 export type { ClusterConfigInput } from "../model/clusterConfig";
 export { ConfigError, type ConfigProblem } from "../model/configError";
-export type { ClusterInventory } from "../model/inventory";
+export type { StackInventory as ClusterInventory } from "../model/inventory";
 export { clusterArgs } from "../components/cluster/settings/clusterArgs";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
-import type { ClusterInventory } from "../../model/inventory";
+import type { StackInventory } from "../../model/inventory";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { withPresetOf } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
@@ -34,7 +34,7 @@ import { WorkerPool } from "./workerPool";
 
 /** What HaCluster gives out. */
 export interface ClusterOutputs {
-    readonly inventory: pulumi.Output<ClusterInventory>;
+    readonly inventory: pulumi.Output<StackInventory>;
     readonly kubeconfig: pulumi.Output<string>;
     readonly clusterIdentifier: pulumi.Output<string>;
 }

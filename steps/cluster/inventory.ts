@@ -7,7 +7,7 @@ import { alarmAge, takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts, ingressHosts } from "../../model/clusterConfig";
 import { noticesWithin } from "../../model/healthCheck";
 import {
-    type ClusterInventory,
+    type StackInventory,
     INVENTORY_SCHEMA_VERSION,
     type InventoryLoadBalancer,
     type InventoryMember,
@@ -19,7 +19,7 @@ import { declaredRelease } from "../release/declaredRelease";
 import { storedCheck } from "../../model/cluster/healthChecks";
 
 /** The contract with `quorate`, made from the configuration that made the cluster. Pure; holds no secret. */
-export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): ClusterInventory {
+export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): StackInventory {
     const { endpoint, network, ssh, versions } = config;
     const times = nodeTimes(config);
     const outOfService = config.hosts.filter((host) => host.outOfService).map(({ name }) => name);
@@ -111,7 +111,7 @@ function backends(config: ClusterConfig): InventoryLoadBalancer["backends"] {
     }));
 }
 
-function snapshotPolicy(config: ClusterConfig): ClusterInventory["snapshotPolicy"] {
+function snapshotPolicy(config: ClusterConfig): StackInventory["snapshotPolicy"] {
     if (!takesSnapshots(config)) return null;
     const { interval, stores } = config.snapshots;
     return {

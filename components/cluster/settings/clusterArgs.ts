@@ -5,7 +5,7 @@ import type { ClusterConfig, ClusterConfigInput, HostConfig } from "../../../mod
 import { clusterWarnings } from "../../../model/clusterWarnings";
 import { ConfigError } from "../../../model/configError";
 import { hostsWithRole, isInService } from "../../../model/hosts";
-import type { ClusterInventory } from "../../../model/inventory";
+import type { StackInventory } from "../../../model/inventory";
 import type { SnapshotSecrets } from "../../../model/snapshotSecrets";
 import { securityWarnings } from "../../../steps/artifacts/securityFixes";
 import { formedCluster } from "../../../steps/machines";
@@ -33,7 +33,7 @@ export interface HaClusterArgs {
     /** The control plane that holds the cluster's identity; the first configured one when the cluster is new. */
     readonly first: HostConfig;
     /** What the last `up` that finished recorded; undefined for a new cluster. */
-    readonly recorded?: ClusterInventory | undefined;
+    readonly recorded?: StackInventory | undefined;
     /** Names of the nodes that have still to join, as far as it has recorded. */
     readonly joining: ReadonlySet<string>;
     /** Counts up when the administrator's kubeconfig is to be read anew. */

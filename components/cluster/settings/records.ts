@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../../model/configError";
-import { type ClusterInventory, parseInventory } from "../../../model/inventory";
+import { type StackInventory, parseInventory } from "../../../model/inventory";
 
 /** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
 export interface RecordedOutputs {
-    readonly inventory: ClusterInventory | undefined;
+    readonly inventory: StackInventory | undefined;
     readonly kubeconfig: string | undefined;
 }
 
@@ -82,7 +82,8 @@ function organization(): string {
 
 function parsed({ inventory, kubeconfig }: Outputs): RecordedOutputs {
     return {
-        inventory: inventory === undefined || inventory === null ? undefined : parseInventory(inventory),
+        inventory:
+            inventory === undefined || inventory === null ? undefined : (parseInventory(inventory) as StackInventory),
         kubeconfig: typeof kubeconfig === "string" ? kubeconfig : undefined,
     };
 }
