@@ -27,8 +27,8 @@ etcd_unit() {
     local pid unit found=
     for pid in $(pgrep -x etcd); do
         unit=$(ps -ww -o cgroup= -p "$pid" | sed -n 's|.*/\([^/,;]*\)\.service\([,;].*\)\?$|\1|p')
-        [ -n "$unit" ] && [ "$(timeout 10 systemctl show --property MainPID --value "$unit")" = "$pid" ] || continue
-        [ -n "$found" ] && [ "$unit" != etcd ] || found="$pid $unit"
+        [[ -n $unit && $(timeout 10 systemctl show --property MainPID --value "$unit") == "$pid" ]] || continue
+        [[ -n $found && $unit != etcd ]] || found="$pid $unit"
     done
     echo "$found"
 }

@@ -148,7 +148,8 @@ describe("availability gaps", () => {
         const { files, discover, gaps } = cluster();
         const balancers = await discover();
         const unlisted = async (file: unknown) => (await gaps(file)).filter(({ id }) => id === "unlisted-server");
-        files[HAPROXY] += `listen shop\n    bind :81\n    server a ${WORKER.address}:30081\n    server b 203.0.113.9:81\n`;
+        files[HAPROXY] +=
+            `listen shop\n    bind :81\n    server a ${WORKER.address}:30081\n    server b 203.0.113.9:81\n`;
         const [gap, ...others] = await unlisted(balancers);
         assert.deepEqual([gap?.hosts, gap?.affects, others], [["lb1", "lb2"], [WORKER.name], []]);
         assert.match(gap!.problem, /backend shop/);
