@@ -110,7 +110,7 @@ describe("a snapshot of another installer's cluster", function () {
         caHash = `sha256:${host().run(`${der} | sha256sum`).stdout.split(" ")[0]}`;
         const cluster = open();
         const name = await cluster.snapshots.create("cp1", ignore);
-        await pullSnapshot(cluster, name, { to: host().at("/pulled") } as never, fakeIo());
+        await pullSnapshot(cluster, name, { to: host().at("/pulled") } as never, fakeIo().io);
         rmSync(host().at("/var/backups"), { recursive: true });
         await member().stop();
         const snapshots = await withSnapshotFile(cluster.snapshots, host().at(`/pulled/${name}.json`));
