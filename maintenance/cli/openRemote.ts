@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { ConfigError } from "../../model/configError";
+import { Duration } from "../../model/duration";
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { openSystemSsh } from "../adapters/openssh/systemSsh";
 import type { PoolOptions } from "../adapters/ssh/pooledRemote";
@@ -21,6 +22,9 @@ export type RemoteOptions = Pick<
 
 type Open = (pool: PoolOptions) => Remote & Tunnels;
 
+/** sudo checks the password for every command, with a slow hash or a directory server. */
+const MIN_TIMEOUT_WITH_PASSWORD = Duration.seconds(15);
+
 /**
  * Opens SSH as the options say. OpenSSH is the default unless quorate has created the cluster. A sudo password is tested on every
  * reachable host of the inventory first.
@@ -37,7 +41,7 @@ export async function openRemote(
     const open = client === "builtin" ? builtin(options, io, hosts) : system(options, io);
     const password = await sudoPassword(options, io);
     const sudo = password === undefined ? undefined : new SudoPassword(password);
-    const { dialTimeout, explicitTimeout: minTimeout } = options;
+    const { dialTimeout, explicitTimeout: minTimeout = sudo && MIN_TIMEOUT_WITH_PASSWORD } = options;
     const remote = open({ proxy: inventory?.proxy, dialTimeout, minTimeout, sudo });
     if (sudo !== undefined) await requirePasswordAccepted(remote, hosts);
     return remote;

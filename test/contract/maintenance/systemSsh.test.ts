@@ -231,7 +231,7 @@ describe("SSH to a real sshd", function () {
             const rejections = () => server.read("sudo.log").match(/\d+ incorrect password/g) ?? [];
             beforeEach(() => rmSync(server.file("sudo.log"), { force: true }));
 
-            async function login(password: string | undefined, hosts?: readonly RemoteHost[]) {
+            async function login(password: string | undefined, hosts?: readonly RemoteHost[], more = {}) {
                 const sudoPasswordFile = server.file("password");
                 writeFileSync(sudoPasswordFile, `${password}\r\n`);
                 const options = {
@@ -239,6 +239,7 @@ describe("SSH to a real sshd", function () {
                     sshConfig: configFile,
                     identity: server.file("client"),
                     explicitTimeout: PATIENT,
+                    ...more,
                 };
                 const remote = await openRemote(
                     { ...options, ...(password !== undefined && { sudoPasswordFile }) },
@@ -258,6 +259,11 @@ describe("SSH to a real sshd", function () {
                     assert.deepEqual({ stdout, stderr }, { stdout: "root\ninput\n0\n", stderr: "" }, host.name);
                 }
                 assert.doesNotMatch(server.read("sudo.log") + server.read("log"), /s3cret|incorrect/);
+            });
+
+            it("gives a short command time for the password check", async () => {
+                const remote = await login(SUDO_PASSWORD, undefined, { explicitTimeout: undefined });
+                assert.equal((await remote.exec(as("admin"), "true", { timeout: Duration.milliseconds(1) })).code, 0);
             });
 
             it("tries a wrong password once, on one host", async () => {
