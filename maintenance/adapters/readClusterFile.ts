@@ -1,5 +1,5 @@
 import { parseDocument } from "yaml";
-import { CLUSTER_FILE_KIND, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
+import { CLUSTER_FILE_KIND, type ClusterFile, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
 import { ConfigError } from "../../model/configError";
 import { readTextFile } from "../base/textFile";
 import type { StackOutputs } from "./pulumi/stackOutputs";
@@ -18,7 +18,21 @@ export function readClusterFile(path: string): StackOutputs {
     const subject = `--cluster ${path}`;
     const text = readTextFile(path, { source: "--cluster", maxMiB: 4, remedy: CREATE, lenient: true });
     const file = parseClusterFile(parseYaml(text, subject), subject);
+    requireBalancers(file, subject);
     return { inventory: clusterFileInventory(file, subject), kubeconfig: undefined, context: file.context };
+}
+
+/** A run would reboot a load balancer that the file does not describe without moving its VIP. */
+function requireBalancers({ hosts, balancers }: ClusterFile, subject: string): void {
+    if (balancers.balancerHook !== undefined) return;
+    const described = balancers.haproxy.flatMap((haproxy) => haproxy.hosts);
+    const problems = hosts
+        .filter(({ name, role }) => role === "load-balancer" && !described.includes(name))
+        .map(({ name }) => ({
+            path: "balancers",
+            message: `lacks the load balancer ${name}; run \`quorate discover\` again, or remove that host`,
+        }));
+    if (problems.length > 0) throw new ConfigError(subject, problems);
 }
 
 /** Never quotes the text: it may be a kubeconfig. */

@@ -41,6 +41,13 @@ const CAUSES: readonly Cause[] = [
         blocks: [ANY_CHANGE, "the lock is released"],
     },
     {
+        // etcd is queried with the file's hosts and paths.
+        matches: problemOf("cluster-file"),
+        explains: ({ check }, cause, { facts }) =>
+            [...ETCD, "etcd-quorum"].includes(check) &&
+            (facts.fileDifferences ?? []).some(({ subject, affectsData }) => affectsData && subject === cause.subject),
+    },
+    {
         matches: problemOf("expired-certificates"),
         explains(other, _, view) {
             const hosts = expiredHosts(view);

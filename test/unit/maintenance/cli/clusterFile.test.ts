@@ -70,6 +70,11 @@ describe("--cluster", () => {
             ["a wrong snapshot key", `${CLUSTER_FILE}snapshots: { recipients: [x] }\n`, /snapshots\.recipients\[0\]/],
             ["a repeated address", CLUSTER_FILE.replace(".31", ".21"), /hosts\[1\]\.address: .* is already hosts\[0\]/],
             [
+                "a file that ends before its load balancers",
+                `${CLUSTER_FILE}  - { name: lb1, role: load-balancer, address: 192.0.2.11 }\n`,
+                /balancers: lacks the load balancer lb1/,
+            ],
+            [
                 "two mistakes at once",
                 CLUSTER_FILE.replace("context", "Context").replace("w1.example.org", "../w1"),
                 /2 problems[^]*"\.\.\/w1" is not a name[^]*did you mean "context"/,
@@ -154,6 +159,18 @@ describe("--cluster", () => {
             assert.match(advice(sampleInventory()), /pulumi up/);
             assert.doesNotMatch(advice(inventory), /pulumi|quorate etcd replace/);
             assert.match(advice(inventory), /"check":"cluster-file".*w9: this worker node is not in the file/);
+        });
+
+        it("names a missing control plane as the cause of what etcd reports", () => {
+            const found = "this control-plane node is not in the file";
+            const change = ({ etcd }) => ({
+                fileDifferences: [{ subject: "cp9", found, affectsData: true }],
+                etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } },
+            });
+            const [first, ...others] = statusReport(observation(change, inventory)).findings;
+            const ofEtcd = others.filter(({ check }) => check.startsWith("etcd-"));
+            assert.equal(first!.check, "cluster-file");
+            assert.ok(ofEtcd.length > 0 && ofEtcd.every(({ causedBy }) => causedBy?.subject === "cp9"));
         });
 
         it("expects the endpoint's name in certificates, and does not resolve it", async () => {
