@@ -9,6 +9,6 @@ export const clusterFile: Check<Observation> = {
 
     findings: ({ facts }) =>
         (facts.fileDifferences ?? []).map(({ subject, found }) =>
-            problem({ subject, found, expected: "what the cluster file says", next: UPDATE_FILE }),
+            problem({ subject, found, expected: "the file to match the cluster", next: UPDATE_FILE }),
         ),
 };

@@ -31,5 +31,8 @@ function successor(view: SharedFacts & Going): Finding[] {
     const out = view.inventory.loadBalancers.filter(({ host }) => !stays(view, host)).map(({ host }) => host);
     const isServing = view.balancers.some(({ balancer, unreachable }) => stays(view, balancer) && unreachable === "");
     if (out.length === 0 || isServing) return [];
-    return [against(`${out.join(", ")} is the only load balancer that serves`, "add a second one")];
+    const next = view.inventory.installer
+        ? "add a second one, and pass it to `quorate discover` with --balancer"
+        : "add a second one";
+    return [against(`${out.join(", ")} is the only load balancer that serves`, next)];
 }

@@ -47,8 +47,8 @@ export function requireMatch(
     const inWords = ({ subject, found }: FileDifference) => `${subject}: ${found}`;
     if (differences.some(refuses))
         throw new RefusedError(
-            "the cluster file",
-            ["it does not match the cluster", ...differences.map(inWords)],
+            "the command",
+            ["the cluster file does not match the cluster", ...differences.map(inWords)],
             UPDATE_FILE,
         );
     for (const difference of differences) stderr.write(`quorate: warning: ${inWords(difference)}\n`);

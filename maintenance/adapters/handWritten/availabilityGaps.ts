@@ -16,7 +16,8 @@ import { isAnonymous, otherBalancerGaps, shutdownGaps } from "./nodeGaps";
  * cannot be inspected is a gap, too. Empty for quorate's own clusters.
  */
 export async function availabilityGaps(remote: Remote, inventory: ClusterInventory): Promise<AvailabilityGap[]> {
-    if (inventory.installer === undefined) return [];
+    const { installer } = inventory;
+    if (installer === undefined) return [];
     const { address, port } = inventory.endpoint;
     const unknown: AvailabilityGap[] = [];
     const inspect = <T>(host: InventoryHost, read: () => Promise<T>): Promise<T[]> =>
@@ -57,7 +58,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...others,
         ...balancerGaps(balancers, anonymous),
         ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
-        ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice)),
+        ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, installer)),
         ...unknown,
     ]);
 }
@@ -81,8 +82,8 @@ function endpointGaps(inventory: ClusterInventory, controlPlanes: readonly strin
     return gap(
         "unknown-balancer",
         controlPlanes,
-        `no HAProxy on these hosts serves ${endpoint.address}:${endpoint.port}, so quorate cannot drain API servers: requests on open connections fail when one stops`,
-        "name the load balancer hosts to `quorate discover`, or set balancers.balancerHook in the cluster file",
+        `the cluster file has no HAProxy for ${endpoint.address}:${endpoint.port}, so quorate cannot drain API servers: requests on open connections fail when one stops`,
+        "run `quorate discover` with --balancer for each load balancer host, or set balancers.balancerHook in the cluster file",
     );
 }
 

@@ -204,7 +204,9 @@ function preemption(
         ...(priority === wanted ? [] : [`priority ${wanted}`]),
         ...(hasWeights || own("nopreempt").length > 0 ? [] : ["nopreempt"]),
     ];
-    const why = hasWeights ? "; use equal priorities, because with nopreempt a weighted check cannot move the VIP" : "";
+    const why = hasWeights
+        ? "; every host needs the same priority, because with nopreempt a weighted check cannot move the VIP"
+        : "";
     return [
         {
             id: "nopreempt",

@@ -50,7 +50,7 @@ function summary({ inventory }: Discovery): string {
     const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? "" : "s"}`;
     const { installer, versions, etcd, loadBalancers, outOfService = [] } = inventory;
     return [
-        `found Kubernetes ${versions.kubernetes} of ${installer} with ${count(inventoryHosts(inventory, "control-plane").length, "control plane")}`,
+        `found a ${installer} cluster with Kubernetes ${versions.kubernetes}, ${count(inventoryHosts(inventory, "control-plane").length, "control plane")}`,
         count(inventoryHosts(inventory, "worker").length + outOfService.length, "worker"),
         `${etcd.topology} etcd ${versions.etcd}`,
         `and HAProxy on ${count(loadBalancers.length, "host")}`,

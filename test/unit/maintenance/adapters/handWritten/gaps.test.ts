@@ -83,7 +83,7 @@ function cluster(more: Record<string, string> = {}) {
     const discover = () => discoverBalancers(remote, SAMPLE.hosts, CONTROL_PLANES, SAMPLE.endpoint);
     const gaps = async (balancers?: unknown) =>
         availabilityGaps(remote, inventoryWith(balancers ?? (await discover())));
-    return { files, discover, gaps };
+    return { files, discover, gaps, remote };
 }
 
 function inventoryWith(balancers: unknown) {
@@ -154,6 +154,14 @@ describe("availability gaps", () => {
         assert.deepEqual([gap?.hosts, gap?.affects, others], [["lb1", "lb2"], [WORKER.name], []]);
         assert.match(gap!.problem, /backend shop/);
         assert.deepEqual(await unlisted(await discover()), []);
+    });
+
+    it("name the settings with which the cluster's installer keeps the shutdown delay", async () => {
+        const { discover, remote } = cluster();
+        const inventory = inventoryWith(await discover());
+        const advice = async (installer) => gapsText(await availabilityGaps(remote, { ...inventory, installer }));
+        assert.match(await advice("kubeadm"), /ConfigMap kubeadm-config/);
+        assert.match(await advice("kubespray"), /kube_kubeadm_apiserver_extra_args/);
     });
 
     it("keep a weighted check, and level the priorities in place of nopreempt", async () => {
