@@ -1,5 +1,4 @@
-import { inventoryHosts, type ClusterInventory } from "../../model/inventory";
-import { layoutOf } from "../../model/hostLayout";
+import type { ClusterInventory } from "../../model/inventory";
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
@@ -12,6 +11,7 @@ import { openReleaseControl } from "./host/releaseControl";
 import { openSnapshots } from "./host/snapshotProgram";
 import { freshReads } from "./kubernetes/clusterReads";
 import { healthResults } from "./kubernetes/healthResults";
+import { apiServers } from "./kubernetes/apiUrls";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { openLeaders } from "./kubernetes/leaderLeases";
 import { openNodeControl } from "./kubernetes/nodeControl";
@@ -64,11 +64,4 @@ export function openClusterPorts(
             };
         },
     };
-}
-
-/** URLs of the cluster's API, the endpoint first, for `openApiCaller`; only the forwarded ones where there are such. */
-export function apiServers({ server, forwards }: ClusterAccess, inventory: ClusterInventory): string[] {
-    if (forwards !== undefined) return [...forwards];
-    const controlPlanes = inventoryHosts(inventory, "control-plane");
-    return [server, ...controlPlanes.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`)];
 }

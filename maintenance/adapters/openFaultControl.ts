@@ -7,7 +7,7 @@ import { openHostScripts } from "./host/hostScripts";
 import { type ApiCaller, openApiCaller } from "./kubernetes/apiCaller";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { listPages } from "./kubernetes/listPages";
-import { apiServers } from "./openClusterPorts";
+import { apiServers } from "./kubernetes/apiUrls";
 import { openLaneSources } from "./openLaneSources";
 import { inventoryHost } from "./ssh/inventoryHost";
 import type { Remote } from "./ssh/remote";

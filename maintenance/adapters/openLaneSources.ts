@@ -9,7 +9,7 @@ import { openEtcdLeader } from "./etcd/etcdLeader";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { nodeStates } from "./kubernetes/nodeStates";
 import { openBalancers } from "./openBalancers";
-import { apiServers } from "./openClusterPorts";
+import { apiServers } from "./kubernetes/apiUrls";
 import type { Remote } from "./ssh/remote";
 import { openVirtualAddress } from "./keepalived/addressControl";
 

@@ -5,7 +5,7 @@ import type { NodeEvents } from "../cluster/nodes";
 import { openApiCaller } from "./kubernetes/apiCaller";
 import { writeJson } from "./kubernetes/apiRead";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
-import { apiServers } from "./openClusterPorts";
+import { apiServers } from "./kubernetes/apiUrls";
 
 /** Short, because a run waits for its last Event before it exits. */
 const TIMEOUT = Duration.seconds(2);

@@ -1,4 +1,4 @@
-import { apiServers } from "../adapters/openClusterPorts";
+import { apiServers } from "../adapters/kubernetes/apiUrls";
 import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { openApiCaller } from "../adapters/kubernetes/apiCaller";
-import { apiServers } from "../adapters/openClusterPorts";
+import { apiServers } from "../adapters/kubernetes/apiUrls";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote } from "../adapters/ssh/remote";
 import type { Io } from "../base/io";

@@ -2,7 +2,7 @@ import { ConfigError } from "../../../model/configError";
 import { reworded } from "../../../model/installers";
 import { availabilityGaps } from "../../adapters/handWritten/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
-import { apiServers } from "../../adapters/openClusterPorts";
+import { apiServers } from "../../adapters/kubernetes/apiUrls";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
