@@ -64,7 +64,7 @@ import * as database from "../../../steps/restore/databaseScripts";
 import * as fromOther from "../../../steps/restore/otherClusterScripts";
 import * as restore from "../../../steps/restore/restoreScripts";
 import { renderSnapshotCredentials } from "../../../steps/snapshot/snapshotScripts";
-import { uninstalledProgram } from "../../../steps/snapshot/uninstalledProgram";
+import { SHOW_API_VERSION, uninstalledProgram } from "../../../steps/snapshot/uninstalledProgram";
 import * as teardown from "../../../steps/teardown/teardownScripts";
 import { showServicesScript } from "../../../steps/host/showServices";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
@@ -194,6 +194,7 @@ export const SENT: readonly string[] = [
     certificates.showCertificatesScript(layoutOf({})),
     certificates.signKubeletScript("cp1", { address: "10.89.0.21", layout: layoutOf({}), kubeadm: {} }),
     uninstalledProgram(["create"], kubeadm, kubeadm.hosts[0]!),
+    SHOW_API_VERSION,
     restore.exchangeDataScript(kubeadm, "0a", kubeadm.hosts[0]),
     restore.giveDataBackScript(kubeadm, "0a", kubeadm.hosts[0]),
     restore.settleScript(kubeadm, "0a", 7, kubeadm.hosts[0]),
