@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { StackInventory } from "../../model/inventory";
+import type { StackInventory as ClusterInventory } from "../../model/inventory";
 import { findInputs, resolveInputs, withoutSecrets } from "../inputs";
 import { programError } from "../programError";
 import { type ClusterOutputs, clusterResources } from "./clusterResources";
@@ -16,7 +16,7 @@ export type { HaClusterArgs, HaClusterSettings };
  */
 export class HaCluster extends pulumi.ComponentResource {
     /** Description of the cluster, which `quorate` reads. It is a secret only if one of the settings is. */
-    readonly inventory: pulumi.Output<StackInventory>;
+    readonly inventory: pulumi.Output<ClusterInventory>;
     /** The admin kubeconfig; a secret. */
     readonly kubeconfig: pulumi.Output<string>;
     /**
