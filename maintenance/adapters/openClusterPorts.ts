@@ -1,4 +1,3 @@
-import type { ClusterInventory } from "../../model/inventory";
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
