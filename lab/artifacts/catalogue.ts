@@ -25,6 +25,8 @@ export interface GoBuild {
     readonly variables?: Readonly<Record<string, string>>;
     /** Links C code statically; needs a C compiler. */
     readonly staticC?: boolean;
+    /** Compiles the packages' tests, as `NAME.test`. */
+    readonly tests?: boolean;
 }
 
 /** Published files. Each is checked against its checksum. */

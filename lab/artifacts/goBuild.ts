@@ -28,7 +28,8 @@ export function goArguments(build: GoBuild, output: string): string[] {
         flags.push(value.includes(" ") ? `-X '${variable}=${value}'` : `-X ${variable}=${value}`);
     }
     const common = ["-mod=readonly", "-buildvcs=false", "-trimpath", "-v", ...compilerFlags];
-    return ["build", ...common, "-ldflags", flags.join(" "), "-o", `${output}/`, ...build.packages];
+    const command = build.tests ? ["test", "-c", "-vet=off"] : ["build"];
+    return [...command, ...common, "-ldflags", flags.join(" "), "-o", `${output}/`, ...build.packages];
 }
 
 /** Everything that decides what a build produces: part of its cache entry's name. */
@@ -62,7 +63,7 @@ export async function buildWithGo(
     await run("go", goArguments(build, directory), { cwd: module, env: environment, onLine });
     await rm(module, { recursive: true });
     for (const [index, program] of programs.entries()) {
-        const built = binaryName(build.packages[index] ?? "");
+        const built = binaryName(build.packages[index] ?? "") + (build.tests ? ".test" : "");
         if (built !== program) await rename(path.join(directory, built), path.join(directory, program));
     }
 }

@@ -7,11 +7,19 @@ import { moduleDirectory } from "../../../../lab/artifacts/goBuild";
 import { imageRecipes } from "../../../../lab/artifacts/imageCatalogue";
 import { ciliumArtifact, ciliumImages } from "../../../../lab/cilium/software";
 import { statefulArtifacts, statefulImages } from "../../../../lab/stateful/software";
+import { conformanceArtifacts } from "../../../lab/conformance/software";
 import { veleroArtifacts, veleroImages } from "../../../lab/veleroImages";
 import { corefile } from "../../../../steps/network/corefile";
 import { configWith } from "../../model/sampleConfig";
 
-const all = [...clusterArtifacts, pulumiArtifact, ...veleroArtifacts, ...statefulArtifacts, ciliumArtifact];
+const all = [
+    ...clusterArtifacts,
+    pulumiArtifact,
+    ...veleroArtifacts,
+    ...statefulArtifacts,
+    ciliumArtifact,
+    ...conformanceArtifacts,
+];
 const known = new Set([
     "pause/usr/bin/catatonit",
     ...all.flatMap(({ name, programs }) => programs.map((program) => `${name}/${program}`)),
