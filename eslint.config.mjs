@@ -50,7 +50,7 @@ const INNER_ARROWS = {
     init: ["base"],
     bundle: ["base", "init"],
     objects: ["base", "adapters"],
-    discover: ["base", "cluster", "adapters", "report"],
+    discover: ["base", "cluster", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
     doctor: ["base", "cluster", "adapters", "facts", "checks", "report"],
     actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report", "probe"],

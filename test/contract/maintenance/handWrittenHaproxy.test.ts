@@ -15,7 +15,8 @@ import { unservedByBalancer } from "../../../maintenance/adapters/haproxy/balanc
 import { openLoadBalancers } from "../../../maintenance/adapters/haproxy/loadBalancer";
 import { execOk, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import { discoverBalancers } from "../../../maintenance/discover/balancers";
-import { availabilityGaps, gapsText } from "../../../maintenance/discover/gaps";
+import { availabilityGaps } from "../../../maintenance/adapters/handWritten/availabilityGaps";
+import { gapsText } from "../../../maintenance/report/gapsText";
 import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { hostLayoutSchema } from "../../../model/hostLayout";
 import type { ClusterInventory, InventoryHandWritten } from "../../../model/inventory";

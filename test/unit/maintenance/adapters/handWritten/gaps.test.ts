@@ -5,7 +5,8 @@ import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot
 import { parseDescribed } from "../../../../../maintenance/adapters/handWritten/described";
 import { parseKeepalived } from "../../../../../maintenance/adapters/handWritten/keepalivedSetup";
 import { discoverBalancers } from "../../../../../maintenance/discover/balancers";
-import { availabilityGaps, gapsText } from "../../../../../maintenance/discover/gaps";
+import { availabilityGaps } from "../../../../../maintenance/adapters/handWritten/availabilityGaps";
+import { gapsText } from "../../../../../maintenance/report/gapsText";
 import { balancerInventory, balancersSchema } from "../../../../../model/clusterFileBalancers";
 import { parseInventory } from "../../../../../model/inventory";
 import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScripts";
