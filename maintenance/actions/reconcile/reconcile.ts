@@ -19,7 +19,11 @@ export interface ReconcileRequest extends Tolerance {
     readonly host: readonly string[];
 }
 
-/** One host at a time: those that are out of service first, and control planes last. @throws ConfigError for an unknown host */
+/**
+ * Repairs one host at a time: failing control planes, other failing hosts, healthy hosts, and healthy control planes last. Workers
+ * that are declared out of service are skipped.
+ * @throws ConfigError for an unknown host
+ */
 export function reconcileJob(whole: MaintenanceCluster, io: Io, request: ReconcileRequest): Job<ReconcileContext> {
     const cluster = withoutDeclared(whole, request);
     refuseUnknownHosts(request.host, cluster.inventory);
