@@ -9,7 +9,7 @@ import {
 import { ConfigError, keyPath } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
-import { resolveScript } from "../../steps/handWritten/handWrittenScripts";
+import { resolveScript } from "../../steps/discover/discoverScripts";
 import { describedBy, type Supervisor } from "../adapters/handWritten/described";
 import {
     backendsOf,
@@ -107,7 +107,7 @@ async function resolverOn(remote: Remote, host: RemoteHost, haproxy: HaproxySetu
         (name) => /^\w[\w.-]*$/.test(name) && !isIPv4(name),
     );
     if (names.length === 0) return (name) => name;
-    const resolved = await describedBy(remote, host, resolveScript(names), "resolving HAProxy's server names");
+    const resolved = await describedBy(remote, host, resolveScript(names, 5), "resolving HAProxy's server names");
     return (name) => resolved.values(name)[0] ?? name;
 }
 

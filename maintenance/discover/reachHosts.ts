@@ -1,6 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { Duration } from "../../model/duration";
 import { resolveScript } from "../../steps/discover/discoverScripts";
+import { parseDescribed } from "../adapters/handWritten/described";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { withoutName } from "../base/withoutName";
@@ -61,6 +62,6 @@ function hostAt({ ssh }: Login, destination: string): RemoteHost {
 export async function resolveOn(login: Login, { destination }: Reached, name: string): Promise<readonly string[]> {
     if (isIPv4(name)) return [name];
     const what = `resolving ${name}`;
-    const output = await execOk(login.remote, hostAt(login, destination), resolveScript(name), { what });
-    return output.split("\n").filter((line) => isIPv4(line));
+    const output = await execOk(login.remote, hostAt(login, destination), resolveScript([name], 20), { what });
+    return parseDescribed(output).values(name).filter(isIPv4).sort();
 }

@@ -7,8 +7,8 @@ export function describeScript(peer = ""): string {
     return maintenanceScript("describe-host", { peer }, OWN_SERVERS, API_FLAG, loadScript(__dirname, "describe.sh"));
 }
 
-/** Prints the IPv4 addresses of a name as the host resolves it, one a line; nothing if it has none. */
-export function resolveScript(name: string): string {
-    const command = `timeout 20 getent ahostsv4 -- "$name" | awk '{ print $1 }' | sort -u`;
-    return maintenanceScript("resolve-name", { name }, command);
+/** Prints a line for each IPv4 address of each name, in the resolver's order: the name, a tab and the address. @param seconds for each name */
+export function resolveScript(names: readonly string[], seconds: number): string {
+    const lookUp = `timeout "$seconds" getent ahostsv4 -- "$name" | awk -v name="$name" '!seen[$1]++ { print name "\\t" $1 }'`;
+    return maintenanceScript("resolve", { names, seconds }, `for name in "\${names[@]}"; do ${lookUp}; done`);
 }

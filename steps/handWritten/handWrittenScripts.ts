@@ -28,12 +28,6 @@ export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS,
 /** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
 export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
 
-/** Prints each name that the host resolves, a tab and its IPv4 address. */
-export function resolveScript(names: readonly string[]): string {
-    const loop = `for name in "\${names[@]}"; do timeout 5 getent ahostsv4 "$name" | awk -v name="$name" 'NR == 1 { print name "\\t" $1 }'; done`;
-    return maintenanceScript("resolve", { names }, loop);
-}
-
 /** Stops keepalived, which returns by itself within seconds. @param unit undefined for a pod */
 export function stopKeepalivedScript(unit: string | undefined): string {
     const settings = { ...TIMERS, unit: unit ?? "", early_seconds: EARLY_SECONDS, return_seconds: RETURN_SECONDS };

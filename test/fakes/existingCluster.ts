@@ -104,8 +104,10 @@ export class ExistingCluster implements Remote {
                 .map((pair) => `${pair.join(" ")}\n`)
                 .join("");
         }
-        if (command.startsWith("# quorate: resolve-name"))
-            return this.names[/^name='?([^'\n]*)/m.exec(command)![1]!] ?? "";
+        if (command.startsWith("# quorate: resolve\n"))
+            return Object.entries(this.names)
+                .map((pair) => `${pair.join("\t")}\n`)
+                .join("");
         const members = this.machines.filter(({ prints }) => "etcd" in prints);
         if (command.includes(" endpoint status "))
             return JSON.stringify([{ Status: { header: { member_id: members.indexOf(on) + 1 }, version: "3.6.10" } }]);
