@@ -1,4 +1,3 @@
-import { isIPv4 } from "node:net";
 import pLimit from "p-limit";
 import {
     balancersSchema,
@@ -9,17 +8,18 @@ import {
 import { ConfigError, keyPath } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
-import { resolveScript } from "../../steps/discover/discoverScripts";
-import { describedBy, type Supervisor } from "../adapters/handWritten/described";
+import type { Supervisor } from "../adapters/handWritten/described";
 import {
     backendsOf,
     bindsOf,
-    configuredServers,
+    enabledServers,
     frontendsOf,
     type HaproxySetup,
     leadsTo,
     readHaproxy,
     readsHttp,
+    type Resolver,
+    resolverOn,
     type Section,
 } from "../adapters/handWritten/haproxySetup";
 import { readKeepalived } from "../adapters/handWritten/keepalivedSetup";
@@ -100,29 +100,18 @@ async function discoverOn(remote: Remote, host: RemoteHost, cluster: Cluster): P
     ];
 }
 
-/** Resolves the names in a configuration as its host does. */
-async function resolverOn(remote: Remote, host: RemoteHost, haproxy: HaproxySetup): Promise<(name: string) => string> {
-    const sockets = [...frontendsOf(haproxy).flatMap(bindsOf), ...backendsOf(haproxy).flatMap(configuredServers)];
-    const names = [...new Set(sockets.map((socket) => socket.host))].filter(
-        (name) => /^\w[\w.-]*$/.test(name) && !isIPv4(name),
-    );
-    if (names.length === 0) return (name) => name;
-    const resolved = await describedBy(remote, host, resolveScript(names, 5), "resolving HAProxy's server names");
-    return (name) => resolved.values(name)[0] ?? name;
-}
-
 /** Nothing for a backend that has no node among its servers. */
 function fileBackend(
     backend: Section,
     haproxy: HaproxySetup,
-    resolve: (name: string) => string,
+    resolve: Resolver,
     { nodes, controlPlanes }: Cluster,
 ): FileBackend[] {
     const frontends = frontendsOf(haproxy).filter((frontend) => leadsTo(frontend, backend));
     const ports = [...new Set(frontends.flatMap(bindsOf).map(({ port }) => port))];
-    const servers = configuredServers(backend).flatMap(({ host, port = ports[0], options }) => {
-        const node = nodes.find(({ address }) => address === resolve(host));
-        if (node === undefined || port === undefined || options.includes("disabled")) return [];
+    const servers = enabledServers(backend, resolve).flatMap(({ address, port = ports[0], options }) => {
+        const node = nodes.find((each) => each.address === address);
+        if (node === undefined || port === undefined) return [];
         return [{ name: node.name, port, options }];
     });
     if (servers.length === 0) return [];

@@ -7,9 +7,11 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers } from "./balancerGaps";
 import { describedBy } from "./described";
-import { readHaproxy } from "./haproxySetup";
+import { readHaproxy, type Resolver, resolverOn } from "./haproxySetup";
 import { readKeepalived } from "./keepalivedSetup";
 import { isAnonymous, otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+
+const unresolved: Resolver = (name) => name;
 
 /**
  * What makes requests fail during maintenance of another installer's cluster, as its hosts are now. Changes nothing. A host that
@@ -41,7 +43,9 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
             const host = inventoryHost(inventory, balancer.host);
             return inspect(host, async (): Promise<BalancerSetup> => {
                 const haproxy = await readHaproxy(remote, host, port);
-                return { balancer, haproxy, keepalived: await readKeepalived(remote, host, address) };
+                // Slow DNS must not hide the other gaps.
+                const resolve = haproxy ? await resolverOn(remote, host, haproxy).catch(() => unresolved) : unresolved;
+                return { balancer, haproxy, resolve, keepalived: await readKeepalived(remote, host, address) };
             });
         });
     const nodes = (await Promise.all(readingNodes)).flat();

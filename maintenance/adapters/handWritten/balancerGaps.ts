@@ -4,11 +4,13 @@ import type { ConfigLine, Supervisor } from "./described";
 import {
     backendsOf,
     configuredServers,
+    enabledServers,
     find,
     frontendsOf,
     type HaproxySetup,
     leadsTo,
     readsHttp,
+    type Resolver,
     type Section,
     valueAfter,
 } from "./haproxySetup";
@@ -26,6 +28,8 @@ export interface BalancerSetup {
     readonly balancer: InventoryHandWritten;
     readonly haproxy: HaproxySetup | undefined;
     readonly keepalived: KeepalivedSetup | undefined;
+    /** For the names in HAProxy's configuration. */
+    readonly resolve: Resolver;
 }
 
 const INDENT = "    ";
@@ -42,16 +46,16 @@ export function balancerGaps(setups: readonly BalancerSetup[], isAnonymous: bool
     ]);
 }
 
-/** Servers that HAProxy has on these nodes, by address or node name, and that the cluster file lacks. Pure. */
+/** Servers that HAProxy has on these nodes, by address, DNS name or node name, and that the cluster file lacks. Pure. */
 export function unlistedServers(
-    { balancer, haproxy }: BalancerSetup,
+    { balancer, haproxy, resolve }: BalancerSetup,
     nodes: readonly Pick<InventoryHost, "name" | "address">[],
 ): AvailabilityGap[] {
     return (haproxy ? backendsOf(haproxy) : []).flatMap((backend) => {
         const listed = balancer.backends.find(({ name }) => name === backend.name)?.servers ?? [];
-        const enabled = configuredServers(backend).filter(({ options }) => !options.includes("disabled"));
+        const enabled = enabledServers(backend, resolve);
         const affects = nodes
-            .filter(({ name, address }) => enabled.some(({ host }) => host === address || host === name))
+            .filter(({ name, address }) => enabled.some((server) => server.address === address || server.host === name))
             .map(({ name }) => name)
             .filter((name) => !listed.some((server) => server.name === name));
         if (affects.length === 0) return [];

@@ -1,4 +1,6 @@
+import { isIPv4 } from "node:net";
 import type { InventoryHandWritten } from "../../../model/inventory";
+import { resolveScript } from "../../../steps/discover/discoverScripts";
 import { showHaproxyScript } from "../../../steps/handWritten/handWrittenScripts";
 import { type Remote, RemoteError, type RemoteHost } from "../ssh/remote";
 import { type ConfigLine, type Described, describedBy, type Supervisor, supervisorOf } from "./described";
@@ -147,6 +149,27 @@ export function configuredServers({ own, effective }: Section): (Socket & { read
         const options = [...defaults.flatMap(({ words }) => words.slice(1)), ...server.words.slice(3)];
         return { ...parseSocket(server.words[2] ?? ""), options };
     });
+}
+
+/** The IPv4 address of a name; the name itself if it has none. */
+export type Resolver = (name: string) => string;
+
+/** Resolves the names in a configuration as its host does. */
+export async function resolverOn(remote: Remote, host: RemoteHost, haproxy: HaproxySetup): Promise<Resolver> {
+    const sockets = [...frontendsOf(haproxy).flatMap(bindsOf), ...backendsOf(haproxy).flatMap(configuredServers)];
+    const names = [...new Set(sockets.map((socket) => socket.host))].filter(
+        (name) => /^\w[\w.-]*$/.test(name) && !isIPv4(name),
+    );
+    if (names.length === 0) return (name) => name;
+    const resolved = await describedBy(remote, host, resolveScript(names, 5), "resolving HAProxy's server names");
+    return (name) => resolved.values(name)[0] ?? name;
+}
+
+/** The servers of a backend that are not `disabled`, each with the address of its host. */
+export function enabledServers(backend: Section, resolve: Resolver) {
+    return configuredServers(backend)
+        .filter(({ options }) => !options.includes("disabled"))
+        .map((server) => ({ ...server, address: resolve(server.host) }));
 }
 
 function parseSocket(text: string): Socket {

@@ -157,6 +157,31 @@ describe("availability gaps", () => {
         assert.deepEqual(await unlisted(await discover()), []);
     });
 
+    it("include such a server that HAProxy names by a DNS name", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        files[HAPROXY] +=
+            "listen shop\n    bind :81\n    server a cp2.example.org:81\n    server b cp3.example.org:81 disabled\n";
+        const unlisted = (await gaps(balancers)).filter(({ id }) => id === "unlisted-server");
+        assert.deepEqual(
+            unlisted.map(({ affects }) => affects),
+            [["cp2"]],
+        );
+    });
+
+    it("are still found if resolving names times out", async () => {
+        const { files, discover, gaps, remote } = cluster();
+        const balancers = await discover();
+        files[HAPROXY] += "listen shop\n    bind :81\n    server a cp2:81\n";
+        const { exec } = remote;
+        remote.exec = (host, command) =>
+            command.startsWith("# quorate: resolve") ? Promise.reject(new Error("timed out")) : exec(host, command);
+        assert.deepEqual(
+            (await gaps(balancers)).map(({ id }) => id),
+            ["admin-socket", "readyz-check", "nopreempt", "unlisted-server", "shutdown-delay"],
+        );
+    });
+
     it("name the settings with which the cluster's installer keeps the shutdown delay", async () => {
         const { discover, remote } = cluster();
         const inventory = inventoryWith(await discover());
