@@ -12,9 +12,9 @@ import type { ClusterOptions } from "./options/commonOptions";
 
 /** Where the options say that the cluster's description is. @throws ConfigError when they say nothing */
 export function outputsSource(
-    options: Pick<ClusterOptions, "cluster" | "outputs" | "stack" | "cwd" | "kubeconfig">,
+    options: Pick<ClusterOptions, "clusterFile" | "outputs" | "stack" | "cwd" | "kubeconfig">,
 ): OutputsSource {
-    if (options.cluster !== undefined) return { kind: "cluster", path: options.cluster };
+    if (options.clusterFile !== undefined) return { kind: "cluster", outputs: options.clusterFile };
     if (options.outputs !== undefined) return { kind: "file", path: options.outputs };
     if (options.stack !== undefined) {
         return { kind: "stack", stack: options.stack, cwd: options.cwd, showSecrets: options.kubeconfig === undefined };

@@ -5,7 +5,10 @@ import type { ClusterOptions } from "./options/commonOptions";
 
 /** What `--cluster` changes in every command. */
 export interface InstallerLimits {
-    /** Call it before a command runs. @throws ConfigError for an invalid file, RefusedError for an unsupported command */
+    /**
+     * Call it before a command runs. It reads the cluster file into the command's option `clusterFile`.
+     * @throws ConfigError for an invalid file, RefusedError for an unsupported command
+     */
     admit(command: Command): void;
     /** Replaces the advice that does not apply to the admitted command's cluster. */
     readonly reword: (text: string) => string;
@@ -24,7 +27,9 @@ export function installerLimits(): InstallerLimits {
             // Loaded late, so that help stays fast.
             // eslint-disable-next-line @typescript-eslint/no-require-imports
             const files = require("../adapters/readClusterFile") as typeof import("../adapters/readClusterFile");
-            const { inventory } = files.readClusterFile(cluster);
+            const clusterFile = files.readClusterFile(cluster);
+            command.setOptionValue("clusterFile", clusterFile);
+            const { inventory } = clusterFile;
             installer = inventory.installer;
             isData = json === true || format !== undefined;
             const name = `${nameOf(command)}${packages === undefined ? "" : " --packages"}`;

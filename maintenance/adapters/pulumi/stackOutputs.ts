@@ -21,7 +21,7 @@ export interface StackOutputs {
 /** Where the outputs come from. */
 export type OutputsSource =
     | { readonly kind: "file"; readonly path: string }
-    | { readonly kind: "cluster"; readonly path: string }
+    | { readonly kind: "cluster"; readonly outputs: StackOutputs }
     | { readonly kind: "stack"; readonly stack: string; readonly cwd: string; readonly showSecrets: boolean };
 
 /** What Pulumi writes in place of a secret. */
@@ -48,11 +48,7 @@ const SET_PASSPHRASE = "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRAS
 
 /** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
 export async function readStackOutputs(source: OutputsSource): Promise<StackOutputs> {
-    if (source.kind === "cluster") {
-        // Loaded late, so that it does not delay the start of Pulumi.
-        // eslint-disable-next-line @typescript-eslint/no-require-imports
-        return (require("../readClusterFile") as typeof import("../readClusterFile")).readClusterFile(source.path);
-    }
+    if (source.kind === "cluster") return source.outputs;
     if (source.kind === "file")
         return parseOutputs(readTextFile(source.path, OUTPUTS_FILE), `--outputs ${source.path}`);
     const { text, whyHidden } = await askPulumi(source);

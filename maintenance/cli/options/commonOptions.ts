@@ -1,11 +1,14 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { Duration } from "../../../model/duration";
+import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { DataFormat } from "../../report/dataText";
 import { limitOption, oneOf } from "./optionValues";
 
 /** Options that every command about a cluster has. */
 export interface ClusterOptions {
     readonly cluster?: string;
+    /** The content of `--cluster`, which `installerLimits` reads before the command runs. */
+    readonly clusterFile?: StackOutputs;
     readonly outputs?: string;
     readonly stack?: string;
     readonly cwd: string;

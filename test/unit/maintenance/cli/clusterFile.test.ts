@@ -3,9 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { hostOfMember } from "../../../../maintenance/adapters/etcd/etcdViews";
+import { readStackOutputs } from "../../../../maintenance/adapters/pulumi/stackOutputs";
 import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
 import { holderHost } from "../../../../maintenance/checks/leases";
-import { userKubeconfig } from "../../../../maintenance/cli/clusterSource";
+import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clusterSource";
 import { installerLimits } from "../../../../maintenance/cli/installerLimits";
 import { program, run } from "../../../../maintenance/cli/main";
 import { commandLine } from "../../../../maintenance/cli/proberProcess";
@@ -104,6 +105,15 @@ describe("--cluster", () => {
         limits.admit(upgrade);
         assert.match(limits.reword("run pulumi up"), /^use kubeadm/);
         assert.equal(limits.rewordResult('"run pulumi up"'), '"run pulumi up"');
+    });
+
+    it("is read once, so that a command works on the cluster that was admitted", async () => {
+        const status = program(fakeIo().io).commands.find((command) => command.name() === "status")!;
+        const path = saved(CLUSTER_FILE);
+        status.parseOptions(["--cluster", path]);
+        installerLimits().admit(status);
+        rmSync(path);
+        assert.deepEqual(await readStackOutputs(outputsSource(status.opts())), readClusterFile(saved(CLUSTER_FILE)));
     });
 
     it("rewords the errors of a command", async () => {
