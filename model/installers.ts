@@ -87,6 +87,11 @@ export function limitOf(command: string, installer: Installer): { reason: string
     return { reason: limit.reason, instead: alternative(limit, installer) };
 }
 
+/** Advice to edit a key that both a stack and a cluster file have, completed for the cluster's installer. */
+export function editAdvice(edit: string, installer: Installer | undefined): string {
+    return installer === undefined ? `${edit} and run \`pulumi up\`` : `${edit} in the cluster file`;
+}
+
 /** A terminal's escape sequence, or text up to the next punctuation or table column. Code in backticks is never split. */
 const PHRASE = /(, )?(\u001b\[[\d;?]*[A-Za-z]|(?:`[^`\n]*`|[^\s\u001b;:,.]|[:,.](?=\S)|(?<! ) (?! ))+)/g;
 /** `quorate upgrade` also names a run with --packages, so it counts only as advice with a purpose. */

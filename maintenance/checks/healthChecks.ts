@@ -1,13 +1,16 @@
-import { HEALTH_ADVICE, type HealthResult } from "../cluster/health";
+import { editAdvice } from "../../model/installers";
+import type { HealthResult } from "../cluster/health";
 import type { Observation } from "../facts/clusterFacts";
 import { type Check, problem, warning } from "./check";
 
 /** Degraded storage or a degraded database cannot lose another node. Neither a run's baseline nor its policy excuses that. */
-export const healthChecks: Check<{ readonly health?: readonly HealthResult[] | undefined }> = {
+export const healthChecks: Check<
+    Pick<Observation, "inventory"> & { readonly health?: readonly HealthResult[] | undefined }
+> = {
     name: "health-checks",
     title: "every health check passes",
 
-    findings: ({ health = [] }) =>
+    findings: ({ inventory, health = [] }) =>
         health
             .filter(({ failure }) => failure !== undefined)
             .map(({ check, object, failure }) =>
@@ -15,7 +18,10 @@ export const healthChecks: Check<{ readonly health?: readonly HealthResult[] | u
                     subject: `health check ${check.name}`,
                     found: `${object} ${failure}`,
                     expected: "that the check passes",
-                    next: HEALTH_ADVICE,
+                    next: editAdvice(
+                        "wait until it has recovered, or change the check's entry of `healthChecks`",
+                        inventory.installer,
+                    ),
                 }),
             ),
 };

@@ -1,3 +1,4 @@
+import { editAdvice } from "../../model/installers";
 import { answered, type Answer } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { warning, type Check } from "./check";
@@ -13,7 +14,7 @@ export const outOfService: Check<Pick<Observation, "inventory">> = {
                 subject: name,
                 found: "the worker is out of service and was not checked",
                 expected: "in service",
-                next: "when it is back, remove its `outOfService` key and run `pulumi up`",
+                next: editAdvice("when it is back, remove its `outOfService` key", inventory.installer),
             }),
         ),
 };

@@ -17,9 +17,6 @@ export interface HealthReadings {
     results(): Promise<readonly HealthResult[]>;
 }
 
-/** What to do about a failing check. */
-export const HEALTH_ADVICE = "wait until it has recovered, or change the check in `healthChecks` and run `pulumi up`";
-
 /** A line for each failure. */
 export function healthFailures(results: readonly HealthResult[]): string[] {
     return results.flatMap(({ check, object, failure }) =>

@@ -5,7 +5,7 @@ import { inService } from "../../model/inventory";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Diagnosis, isIgnored, kubectl, POD_SECURITY_REFUSAL, subjectOf } from "./diagnosis";
+import { allowPrivileged, type Diagnosis, isIgnored, kubectl, POD_SECURITY_REFUSAL, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
 import { nodeShutdownCause } from "./nodeShutdown";
@@ -58,7 +58,7 @@ export async function diagnose(
     );
     const isSystem = ({ subject }: Diagnosis) => subject.startsWith("pod kube-system/");
     const found = [
-        ...hosts.filter(({ subject, rule }) => scope?.includes(subject) ?? rule !== OUT_OF_SERVICE.rule),
+        ...hosts.filter(({ subject, rule }) => scope?.includes(subject) ?? rule !== OUT_OF_SERVICE),
         ...platform,
         ...pods.filter(isSystem),
         ...(dns ? [{ subject: dnsSubject(cluster), ...dns, affects: [] }] : []),
@@ -130,6 +130,7 @@ async function podDiagnoses(
     hostOf: (name: string | undefined) => Growing | undefined,
 ): Promise<Diagnosis[]> {
     const { pods, events, now } = cluster;
+    const { installer } = cluster.inventory;
     const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const ofClaims = events.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const claimEventsByNamespace = groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
@@ -139,7 +140,8 @@ async function podDiagnoses(
         const shutdown = nodeShutdownCause(pod, cluster);
         const claimEvents = claimEventsByNamespace.get(pod.metadata?.namespace ?? "") ?? [];
         const cause: PodCause | undefined =
-            shutdown ?? podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], claimEvents, now });
+            shutdown ??
+            podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], claimEvents, now, installer });
         if (!cause || (!scope && isIgnored(pod, cause))) return [];
         // One taint releases all pods of a node.
         if (shutdown) return [{ pod, subject, cause, group: pod.spec?.nodeName }];
@@ -162,7 +164,7 @@ async function podDiagnoses(
 }
 
 /** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller's event tells. */
-function uncreatedPods({ events, workloads }: Examination): Diagnosis[] {
+function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis[] {
     return workloads.flatMap((workload) => {
         const { kind, metadata, wanted, created } = workload;
         if (created >= wanted) return [];
@@ -175,7 +177,7 @@ function uncreatedPods({ events, workloads }: Examination): Diagnosis[] {
             cause: "the API refuses its pods",
             evidence: [event.message ?? ""],
             next: POD_SECURITY_REFUSAL.test(event.message ?? "")
-                ? `correct the pods; if they need these privileges, add ${metadata.namespace} to \`security.privilegedNamespaces\`, and run \`pulumi up\``
+                ? `correct the pods; if they need these privileges, ${allowPrivileged(`${metadata.namespace}`, inventory.installer)}`
                 : `run ${kubectl(workload, `describe ${kind} ${metadata.name}`)}`,
             affects: [],
         };

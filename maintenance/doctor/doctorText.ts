@@ -1,15 +1,24 @@
 import { cutTo, printable } from "../base/textWidth";
+import type { AvailabilityGap } from "../cluster/gaps";
 import { plural } from "../report/availability/words";
+import { gapsText } from "../report/gapsText";
 import type { Paint } from "../report/paint";
 import type { Diagnosis } from "./diagnosis";
 
 const MAX_COLUMNS = 400;
 const MAX_AFFECTED = 5;
 
-/** The findings for a terminal, without a final newline. */
-export function doctorText(findings: readonly Diagnosis[], paint: Paint, outOfService: readonly string[] = []): string {
+/** The findings and then the gaps, for a terminal, without a final newline. */
+export function doctorText(
+    findings: readonly Diagnosis[],
+    paint: Paint,
+    outOfService: readonly string[] = [],
+    gaps: readonly AvailabilityGap[] = [],
+): string {
     const skipped = outOfService.length === 0 ? "" : `Skipped, out of service: ${outOfService.join(", ")}\n\n`;
-    if (findings.length === 0) return `${skipped}No problem found.`;
+    const warning = gaps.length === 0 ? "" : `\n\nWarning: requests can fail during maintenance.\n\n${gapsText(gaps)}`;
+    if (findings.length === 0)
+        return skipped + (warning === "" ? "No problem found." : `Nothing is failing now.${warning}`);
     const quoted = (text: string) => cutTo(printable(text.replace(/\s+/g, " ")), MAX_COLUMNS);
     const field = (name: string, lines: readonly string[]) =>
         lines.map((line, index) => `   ${paint.faint((index === 0 ? `${name}:` : "").padEnd(9))} ${quoted(line)}`);
@@ -23,5 +32,5 @@ export function doctorText(findings: readonly Diagnosis[], paint: Paint, outOfSe
             ...field("Next", [next]),
         ].join("\n");
     });
-    return skipped + [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n");
+    return skipped + [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n") + warning;
 }

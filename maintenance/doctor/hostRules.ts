@@ -4,6 +4,7 @@ import { hasOwnCni } from "../../model/cluster/network";
 import { UNINITIALIZED_TAINT } from "../../model/cluster/nodeSettings";
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
+import { editAdvice } from "../../model/installers";
 import type { InventoryHost } from "../../model/inventory";
 import { runtimeQuery } from "../../steps/doctor/doctorScripts";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
@@ -272,18 +273,21 @@ const RULES: readonly Rule[] = [
     uninitialized,
 ];
 
-/** Accounts for the pods of a worker that is known to be down. */
-export const OUT_OF_SERVICE: Cause = {
-    rule: "out-of-service",
+/** The rule that accounts for the pods of a worker that is known to be down. */
+export const OUT_OF_SERVICE = "out-of-service";
+
+const outOfService = ({ inventory }: Examination): Cause => ({
+    rule: OUT_OF_SERVICE,
     cause: "the worker is out of service",
-    evidence: ["the stack declares it out of service, so it was not examined"],
-    next: "repair the host, return it to service in the stack, and run `pulumi up`",
-};
+    evidence: ["it is declared out of service, so it was not examined"],
+    next: editAdvice("repair the host, then remove its `outOfService` key", inventory.installer),
+});
 
 /** The first cause that a rule finds on a host. Pure. */
 export function hostCause(host: InventoryHost, cluster: Examination): Cause | undefined {
     const node = cluster.nodes.find(({ metadata }) => metadata?.name === host.name);
-    if (cluster.inventory.outOfService?.includes(host.name)) return node && isReady(node) ? undefined : OUT_OF_SERVICE;
+    if (cluster.inventory.outOfService?.includes(host.name))
+        return node && isReady(node) ? undefined : outOfService(cluster);
     const state = cluster.hosts[host.name] ?? "it was not examined";
     if (typeof state === "string") {
         const next = `check its power, its console and the network to ${dialAddress(host)}`;

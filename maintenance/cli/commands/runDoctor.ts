@@ -12,7 +12,6 @@ import { doctorText } from "../../doctor/doctorText";
 import { examine, openProbes } from "../../doctor/examination";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
-import { gapsText } from "../../report/gapsText";
 import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
@@ -49,10 +48,8 @@ export async function runDoctor(
         io.stdout.write(
             format
                 ? dataText(data, format)
-                : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService)}\n`,
+                : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService, gaps)}\n`,
         );
-        if (!format && gaps.length > 0)
-            io.stdout.write(`\nWarning: requests can fail during maintenance.\n\n${gapsText(gaps)}\n`);
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));
             io.stderr.write(`quorate: wrote ${options.bundle}; it names hosts, addresses and workloads\n`);

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { commands } from "../../../docs/generate/commandLine";
+import { refuseMissingHook } from "../../../maintenance/adapters/ownBalancer/refuseMissingHook";
+import { healthChecks } from "../../../maintenance/checks/healthChecks";
+import { judge } from "../../../maintenance/checks/judge";
+import { outOfService } from "../../../maintenance/checks/outOfService";
 import { LIMITS, reworded, SUPPORTED_COMMANDS } from "../../../model/installers";
+import { sampleInventory } from "../../fakes/sampleCluster";
 import { read, sources } from "../docs/manualText";
 
 const REFUSED = LIMITS.flatMap((limit) => limit.commands);
@@ -38,6 +43,25 @@ describe("advice on another installer's cluster", () => {
                 texts.map((text) => reworded(text, installer)).filter((text) => wrong.test(text)),
                 [],
             );
+    });
+
+    it("names the cluster file for the keys that it shares with a stack", () => {
+        const advice = (installer) => {
+            const balancerHook = { program: "/nonexistent/hook", backends: [] };
+            const inventory = { ...sampleInventory(), installer, outOfService: ["w1"], balancerHook };
+            const health = [{ check: { name: "ceph" }, object: "CephCluster a", failure: "is degraded" }];
+            return {
+                findings: judge([outOfService, healthChecks], { inventory, health, going: [] }).map(({ next }) => next),
+                refuse: () => refuseMissingHook("reboot", inventory),
+            };
+        };
+        assert.deepEqual(advice("kubeadm").findings, [
+            "when it is back, remove its `outOfService` key in the cluster file",
+            "wait until it has recovered, or change the check's entry of `healthChecks` in the cluster file",
+        ]);
+        assert.throws(advice("kubeadm").refuse, /remove balancers\.balancerHook in the cluster file/);
+        for (const next of advice(undefined).findings) assert.match(next, / and run `pulumi up`$/);
+        assert.throws(advice(undefined).refuse, /remove endpoint\.balancerHook and run `pulumi up`/);
     });
 
     for (const [before, after] of [

@@ -317,6 +317,53 @@ describe("quorate doctor, with a worker that has lost power", () => {
     });
 });
 
+describe("quorate doctor on another installer's cluster", () => {
+    async function advice(examined, focus?) {
+        const inventory = { ...examined.inventory, installer: "kubeadm", outOfService: ["w2"] };
+        const [{ evidence, next }] = await diagnose({ ...examined, inventory }, [], probes, focus);
+        assert.doesNotMatch([...evidence, next].join("\n"), /stack|pulumi|`security\.|`registries`/i);
+        return next;
+    }
+    const message = 'pods "a" is forbidden: violates PodSecurity "baseline:latest": hostPath';
+    const pending = (status = {}) => pod("shop", "db", {}, { phase: "Pending", conditions: [], ...status });
+
+    it("names the cluster file for a worker that is out of service", async () => {
+        assert.match(await advice(cluster(), { kind: "node", name: "w2" }), /`outOfService` key in the cluster file$/);
+    });
+
+    it("names the container runtime for an image that cannot be pulled", async () => {
+        const containerStatuses = [{ name: "app", state: { waiting: { reason: "ErrImagePull" } } }];
+        assert.match(await advice(cluster({ pods: [pending({ containerStatuses })] })), /container runtime/);
+    });
+
+    it("names the namespace's label for pods that Pod Security refuses", async () => {
+        const metadata = { namespace: "rook", name: "osd", uid: "osd" };
+        const refused = cluster({ events: [{ reason: "FailedCreate", message, involvedObject: metadata }] });
+        const workloads = [{ kind: "daemonset", metadata, podLabels: {}, wanted: 1, created: 0 }];
+        assert.match(await advice({ ...refused, workloads }), /label rook with `pod-security.*enforce=privileged`$/);
+        const involvedObject = { kind: "PersistentVolumeClaim", namespace: "shop", name: "data" };
+        const pods = [
+            { ...pending(), spec: { volumes: [{ name: "a", persistentVolumeClaim: { claimName: "data" } }] } },
+        ];
+        const unprovisioned = cluster({ pods, events: [{ reason: "ProvisioningFailed", message, involvedObject }] });
+        assert.match(await advice(unprovisioned), /^label the provisioner's namespace .*enforce=privileged`$/);
+    });
+
+    it("names the API server's flag for Multus's expired token", async () => {
+        const message = "Multus: [shop/db/1]: error waiting for pod: Unauthorized";
+        const events = [{ reason: "FailedCreatePodSandBox", message, involvedObject: { uid: "db" } }];
+        assert.match(await advice(cluster({ pods: [pending()], events })), /--service-account-extend-token-expiration/);
+    });
+
+    it("does not report that there is no problem above a gap", () => {
+        const gap = { id: "nftables", hosts: ["lb1"], affects: [], problem: "nft is missing", edits: [], next: "fix" };
+        assert.match(
+            doctorText([], noColours, [], [gap]),
+            /^Nothing is failing now\.\n\nWarning: requests can fail during maintenance\.\n\nGap nftables on lb1\n/,
+        );
+    });
+});
+
 describe("the annotation quorate.dev/doctor-ignore", () => {
     function annotated(value) {
         const annotations = { "quorate.dev/doctor-ignore": value };
