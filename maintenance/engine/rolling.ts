@@ -202,7 +202,8 @@ export function leaseJob(
                 ports: excused.length === 0 ? ports : rest.ports(settings.route, warn),
                 settings,
             };
-            const planned = await makePlan(context, runId, (line) => io.stderr.write(`quorate: waiting: ${line}\n`));
+            const report = (line: string) => io.stderr.write(`quorate: waiting: ${line}\n`);
+            const planned = await makePlan(context, runId, report);
             skipWarnings(rest.inventory, excused).forEach((warning) => warn(warning));
             const next = "nothing was changed; fix this and run again";
             if (planned.kind === "refused") {
@@ -210,7 +211,12 @@ export function leaseJob(
                 throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
             const { plan, text, baseline, probed = [] } = planned;
-            const { reachable, objections, warnings } = await gatherReachable(rest.inventory, context.ports, probed);
+            const { reachable, objections, warnings } = await gatherReachable(
+                rest.inventory,
+                context.ports,
+                probed,
+                report,
+            );
             if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
             [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
             const { outOfService } = rest.inventory;

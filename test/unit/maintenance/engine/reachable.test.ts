@@ -42,6 +42,17 @@ describe("what hosts reach on the network of the operator's CNI plugin", () => {
         assert.deepEqual(settings.reachable?.cp1, reached("cp1"));
     });
 
+    it("is probed again only from a node whose probe has failed", async () => {
+        const probed: string[] = [];
+        const { settings, err } = await plan(rebootJob, "none", { host: ["w1", "w2"] }, async (host) => {
+            if (probed.push(host) === 1) throw new Error("connection reset");
+            return reached(host);
+        });
+        assert.deepEqual(settings.reachable, { w1: reached("w1"), w2: reached("w2") });
+        assert.deepEqual(probed, ["w1", "w2", "w1"]);
+        assert.match(err, /waiting: the pod network of w1 cannot be probed: connection reset/);
+    });
+
     it("refuses the run if a node cannot be probed", async () => {
         const planning = plan(rebootJob, "none", {}, () => Promise.reject(new Error("no SSH")));
         await assert.rejects(planning, /the pod network of w1 cannot be probed: no SSH/);

@@ -58,7 +58,7 @@ function cluster(mode, silent) {
 }
 
 async function recordReachable(scope) {
-    scope.settings.reachable = (await gatherReachable(scope.inventory, scope.ports, ["w1"])).reachable;
+    scope.settings.reachable = (await gatherReachable(scope.inventory, scope.ports, ["w1"], assert.fail)).reachable;
 }
 
 describe("the network check with the operator's CNI plugin", () => {
