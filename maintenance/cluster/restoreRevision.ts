@@ -1,3 +1,5 @@
+import type { RestoreTraces } from "./restore";
+
 /** More than any cluster writes on average. */
 const REVISIONS_PER_SECOND = 10_000;
 /** Where the clock is wrong; more than is written until the restore. */
@@ -9,6 +11,11 @@ interface Earlier {
     readonly ids: readonly string[];
     /** The greatest that is known. */
     readonly revision: number;
+}
+
+/** The IDs of the restores and recoveries that have left data on a host. */
+export function restoreIdsOf({ made, kept }: Pick<RestoreTraces, "made" | "kept">): string[] {
+    return [...made, ...kept];
 }
 
 /**

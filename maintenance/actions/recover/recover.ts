@@ -5,7 +5,7 @@ import { RefusedError } from "../../base/refusedError";
 import { readMemberLog } from "../../checks/memberWords";
 import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
-import { restoreId } from "../../cluster/restoreRevision";
+import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job, type Proposal } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
@@ -36,7 +36,7 @@ export function recoverJob(
         const all = remnants.map(({ host }) => host);
         const servers = [...traces.keys()].filter((host) => !all.includes(host));
         const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
-        const ids = [...traces.values()].flatMap(({ made, kept }) => [...made, ...kept]);
+        const ids = [...traces.values()].flatMap(restoreIdsOf);
         const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
         // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
         const [swapping, swapTraces] = [...traces].find(([, { kept }]) => kept.includes(id)) ?? [];

@@ -7,7 +7,7 @@ import { RefusedError } from "../../base/refusedError";
 import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
 import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim, type RestoreTraces } from "../../cluster/restore";
-import { restoreId } from "../../cluster/restoreRevision";
+import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
 import type { LockState } from "../../engine/lock/hostLock";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type HostProposal, type Job } from "../../engine/run";
@@ -74,7 +74,7 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
         const resumed =
             found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
         if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd);
-        const ids = (host: string) => [...tracesOf(found, host).made, ...tracesOf(found, host).kept];
+        const ids = (host: string) => restoreIdsOf(tracesOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
         if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
         if (identities !== undefined) {
