@@ -11,7 +11,7 @@ import type { Progress } from "../../../lab/progress";
 import { recipeHash } from "../../../lab/settings";
 import type { Locate } from "./software";
 
-/** What the conformance tests use of an image. All have a shell, BusyBox, curl, dig and nginx. Keys are paths in the image. */
+/** What the conformance tests use of an image. All have a shell, BusyBox, curl, dig, getent and nginx. Keys are paths in the image. */
 interface Substitute extends Partial<Pick<ImageRecipe, "programs" | "entrypoint" | "command">> {
     readonly files?: Readonly<Record<string, string>>;
     readonly links?: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ interface Substitute extends Partial<Pick<ImageRecipe, "programs" | "entrypoint"
     readonly certificate?: boolean;
 }
 
-const PACKAGES = ["bash", "busybox-static", "curl", "bind9-dnsutils", "netcat-openbsd", "nginx"];
+const PACKAGES = ["bash", "busybox-static", "curl", "bind9-dnsutils", "libc-bin", "netcat-openbsd", "nginx"];
 
 const NGINX_CONFIG = `daemon off;
 user nobody nogroup;
@@ -34,11 +34,19 @@ ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `    ${kind
 }
 `;
 
-const agnhost = { "/agnhost": "agnhost/agnhost" };
+/** One test expects BusyBox's own error message. Others need variables such as `data-1`, which Debian's BusyBox drops. */
+const BUSYBOX_SHELL = `#!/bin/bash
+if env | grep -q '^[^=]*[^A-Za-z0-9_=][^=]*='; then exec bash "$@"; fi
+exec -a "$0" busybox "$@"
+`;
 
+/** Tests recognize these images by the content of the two files. */
 const webServer = (picture: string): Substitute => ({
-    programs: agnhost,
-    files: { "/data.json": JSON.stringify({ image: picture }) },
+    programs: { "/agnhost": "agnhost/agnhost" },
+    files: {
+        "/data.json": JSON.stringify({ image: picture }),
+        "/etc/os-release": 'NAME="Substitute for Alpine Linux"\n',
+    },
     entrypoint: ["/agnhost", "test-webserver"],
 });
 
@@ -54,7 +62,7 @@ const SUBSTITUTES: Readonly<Record<string, Substitute>> = {
         links: { "/agnhost-2": "agnhost", "/usr/local/bin/nc": "/usr/bin/nc.openbsd" },
         certificate: true,
     },
-    busybox: { command: ["sh"] },
+    busybox: { files: { "/usr/bin/sh": BUSYBOX_SHELL }, command: ["sh"] },
     etcd: ofTheLab("etcd"),
     "glibc-dns-testing": { command: ["sh"] },
     kitten: webServer("kitten.jpg"),
@@ -106,7 +114,7 @@ export async function ensureImage(reference: string, locate: Locate, progress: P
     return { reference, archive: built, isUpstream: false };
 }
 
-/** `sh` is bash, because Debian's BusyBox drops environment variables such as `data-1`. */
+/** `sh` is bash, because BusyBox's shell prefers its own `nc` to OpenBSD's. */
 async function toolsLayer(progress: Progress): Promise<string> {
     const packages = await ensureDebianFiles("conformance-tools", PACKAGES, progress);
     return ensureLayer("conformance-tools", [packages], async (stage) => {
@@ -137,7 +145,8 @@ function ownLayer(substitute: Substitute, locate: Locate): Promise<string> {
             await copyFile(source, await at(file));
             await chmod(await at(file), substitute.setuid ? 0o4755 : 0o755);
         }
-        for (const [file, text] of Object.entries(substitute.files ?? {})) await writeFile(await at(file), text);
+        for (const [file, text] of Object.entries(substitute.files ?? {}))
+            await writeFile(await at(file), text, { mode: 0o755 });
         for (const [file, target] of Object.entries(substitute.links ?? {})) await symlink(target, await at(file));
         if (!substitute.certificate) return;
         const [key, certificate] = [await at("localhost.key"), await at("localhost.crt")];
