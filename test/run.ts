@@ -9,7 +9,7 @@ const SLOW = ["simulation", "integration", "engine"] as const;
 const PARTS = [...QUICK, ...SLOW, "lab"] as const;
 type Part = (typeof PARTS)[number];
 
-/** In the title of a unit test that kills its subject at many points, and keeps a CPU busy for seconds. */
+/** In the title of a unit test that is exhaustive: it kills its subject at many points, or tries thousands of inputs. */
 const SIMULATION_TAG = "@simulation";
 
 const script = (name: string, title: string): Job => ({ title, run: (output) => runScript(name, title, output) });

@@ -118,7 +118,7 @@ class Previews {
 }
 
 describe("hostile text in a cluster's configuration", function () {
-    // Some seconds of work, which a busy machine may stretch to minutes.
+    // Two minutes of CPU time.
     this.timeout(10 * 60_000);
 
     before(function () {
@@ -134,7 +134,7 @@ describe("hostile text in a cluster's configuration", function () {
         );
     });
 
-    it("is refused, or is a text like any other in every step", () => {
+    it("is refused, or is a text like any other in every step @simulation", () => {
         const texts = new Set<string>();
         const previews = rightClusters.map((right, index) => {
             const here = keys.filter((key) => homeOf(key) === index);
