@@ -27,21 +27,20 @@ export async function suiteImages(locate: Locate): Promise<string[]> {
 }
 
 /**
- * Runs the conformance tests that match a Ginkgo label filter, without retries.
+ * Runs the conformance tests that Ginkgo's options select, without retries.
  *
  * @param directory gets `suite.log` and `report.json`
  */
 export async function runSuite(
     lab: ClusterLab,
     locate: Locate,
-    filter: string,
-    processes: number,
+    options: readonly string[],
     directory: string,
 ): Promise<SuiteResult> {
     const suite = lab.startProgram(
         locate("ginkgo/ginkgo"),
-        ...["--no-color", "--silence-skips", "--timeout=2h", `--procs=${processes}`],
-        ...[`--label-filter=Conformance && (${filter})`, `--output-dir=${directory}`, "--json-report=report.json"],
+        ...["--no-color", "--silence-skips", "--timeout=2h", ...options],
+        ...["--label-filter=Conformance", `--output-dir=${directory}`, "--json-report=report.json"],
         locate("e2e.test/e2e.test"),
         ...["--", "--provider=skeleton", `--kubeconfig=${lab.kubeconfig}`, "--disable-log-dump"],
     );

@@ -16,10 +16,13 @@ import { applied } from "../preparedCluster";
 const UPSTREAM = "registry.k8s.io";
 const MIRROR = `${labNetwork.gateway}:5000`;
 
+/** The Aggregator test's API server fails its readiness probe when other tests take the CPU. */
+const SERIAL = String.raw`\[Serial\]|\[Disruptive\]|\] Aggregator `;
+
 /** Kubernetes 1.36 has 446 conformance tests. */
 const GROUPS = [
-    { title: "parallel", filter: "!Serial && !Disruptive", processes: 8, count: 417 },
-    { title: "serial", filter: "Serial || Disruptive", processes: 1, count: 29 },
+    { title: "parallel", options: ["--procs=8", `--skip=${SERIAL}`], count: 416 },
+    { title: "serial", options: [`--focus=${SERIAL}`], count: 30 },
 ];
 
 describe("Kubernetes' conformance suite", function () {
@@ -62,10 +65,10 @@ describe("Kubernetes' conformance suite", function () {
         await applied(lab);
     });
 
-    for (const { title, filter, processes, count } of GROUPS) {
+    for (const { title, options, count } of GROUPS) {
         it(`passes all ${count} ${title} tests`, async () => {
             const directory = mkdtempSync(path.join(os.tmpdir(), "quorate-conformance-"));
-            const { passed, problems } = await runSuite(lab, locate, filter, processes, directory);
+            const { passed, problems } = await runSuite(lab, locate, options, directory);
             assert.deepEqual(problems, [], `${passed.length} passed; see ${directory}\n${problems.join("\n")}`);
             assert.equal(passed.length, count);
             rmSync(directory, { recursive: true });
