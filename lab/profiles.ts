@@ -83,6 +83,7 @@ export const profiles = {
         about: "the default hosts, with CloudNativePG on local volumes, MetalLB and two broken workloads",
         hosts: defaultHostNames,
         stateful: true,
+        configure: (cluster) => ({ ...cluster, kubelet: { ...cluster.kubelet, extraConfig: ON_A_FULL_DISK } }),
     },
     cilium: {
         about: "the compact hosts, with Cilium in place of flannel and kube-proxy",
