@@ -22,15 +22,6 @@ export interface Profile {
     readonly installer?: "kubeadm" | "kubespray";
 }
 
-/**
- * For profiles that need much disk space. Every kubelet sees the machine's disk. By default it evicts pods and deletes images, which
- * the lab cannot pull again, when less than 15% is free.
- */
-const ON_A_FULL_DISK = {
-    evictionHard: { "nodefs.available": "1Gi", "imagefs.available": "1Gi" },
-    imageGCHighThresholdPercent: 100,
-};
-
 const EXISTING_CLUSTER_HOSTS = defaultHostNames.filter((name) => name !== "w3");
 
 const compact = {
@@ -72,18 +63,12 @@ export const profiles = {
         hosts: labHosts.filter(({ role, spare }) => role === "worker" || !spare).map(({ name }) => name),
         maxUnavailable: 3,
         workerCpu: { weight: 0.25, timerSlackNs: 40_000_000 },
-        configure: (cluster) => ({
-            ...cluster,
-            metricsServer: false,
-            security: { networkPolicy: false },
-            kubelet: { ...cluster.kubelet, extraConfig: ON_A_FULL_DISK },
-        }),
+        configure: (cluster) => ({ ...cluster, metricsServer: false, security: { networkPolicy: false } }),
     },
     stateful: {
         about: "the default hosts, with CloudNativePG on local volumes, MetalLB and two broken workloads",
         hosts: defaultHostNames,
         stateful: true,
-        configure: (cluster) => ({ ...cluster, kubelet: { ...cluster.kubelet, extraConfig: ON_A_FULL_DISK } }),
     },
     cilium: {
         about: "the compact hosts, with Cilium in place of flannel and kube-proxy",
@@ -93,7 +78,6 @@ export const profiles = {
             ...compact.configure(cluster),
             network: { ...cluster.network, mode: "none" },
             kubeProxy: { enabled: false },
-            kubelet: { ...cluster.kubelet, extraConfig: ON_A_FULL_DISK },
         }),
     },
     kubeadm: {

@@ -19,6 +19,15 @@ export const ROLES: Readonly<Record<Exclude<LabRole, "bastion">, Role>> = {
 };
 
 /**
+ * Every kubelet sees the machine's disk. By default it evicts pods and deletes images, which the lab cannot pull again,
+ * when less than 15% is free.
+ */
+const ON_A_FULL_DISK = {
+    evictionHard: { "nodefs.available": "1Gi", "imagefs.available": "1Gi" },
+    imageGCHighThresholdPercent: 100,
+};
+
+/**
  * The lab's cluster as a stack's configuration, the value of `quorate:cluster`.
  *
  * @param cgroupV1 whether the lab's machine, and so its hosts, run cgroup v1
@@ -47,7 +56,7 @@ export function labClusterConfig(
         },
         network: { hosts: labNetwork.cidr },
         artifacts,
-        kubelet: { allowCgroupV1: cgroupV1 },
+        kubelet: { allowCgroupV1: cgroupV1, extraConfig: ON_A_FULL_DISK },
         protect: false,
         allowDrills: true,
     });

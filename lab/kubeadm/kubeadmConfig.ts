@@ -67,6 +67,7 @@ export function renderInit(
             apiVersion: "kubelet.config.k8s.io/v1beta1",
             kind: "KubeletConfiguration",
             ...(kubelet.allowCgroupV1 && { failCgroupV1: false }),
+            ...kubelet.extraConfig,
             ...changes.kubelet,
         },
         {

@@ -24,7 +24,7 @@ const withNewSettings = (cluster) => ({
     controllerManager: { extraArgs: { "terminated-pod-gc-threshold": 777 } },
     failureDetection: { evictAfter: "240s" },
     security: { ...cluster.security, podPidsLimit: 8192 },
-    kubelet: { ...cluster.kubelet, extraConfig: { containerLogMaxFiles: 7 } },
+    kubelet: { ...cluster.kubelet, extraConfig: { ...cluster.kubelet.extraConfig, containerLogMaxFiles: 7 } },
     endpoint: { ...cluster.endpoint, connectTimeout: "2s", certificateNames: ["api.lab.test"] },
     registries: [{ host: "registry.lab.test", mirrors: ["https://mirror.lab.test"] }],
     dns: {
