@@ -1,3 +1,4 @@
+import path from "node:path";
 import { ensureCached } from "../cache";
 import type { Progress } from "../progress";
 import { ensurePrograms } from "../programs";
@@ -21,6 +22,29 @@ export async function ensureArtifact(artifact: Artifact, progress: Progress): Pr
             );
         }
     });
+}
+
+/** The file of a program, which is named `artifact/program`. */
+export type Locate = (program: string) => string;
+
+/**
+ * Ensures each of the artifacts.
+ *
+ * @param others directories of programs that come from elsewhere, by the name that stands for the artifact's
+ */
+export async function ensureArtifacts(
+    artifacts: readonly Artifact[],
+    progress: Progress,
+    others: Readonly<Record<string, string>> = {},
+): Promise<Locate> {
+    const directories = new Map(Object.entries(others));
+    for (const artifact of artifacts) directories.set(artifact.name, await ensureArtifact(artifact, progress));
+    return (program) => {
+        const [name = "", ...rest] = program.split("/");
+        const directory = directories.get(name);
+        if (directory === undefined) throw new Error(`no artifact has the program ${program}`);
+        return path.join(directory, ...rest);
+    };
 }
 
 /** Name of an artifact's cache entry. */

@@ -6,8 +6,8 @@ import { ensureCached } from "../cache";
 import type { Progress } from "../progress";
 import { formatSeconds } from "../progress";
 import { cachePath, recipeHash } from "../settings";
-import { artifactEntry, ensureArtifact } from "./artifact";
-import { pulumiArtifact, releaseArtifacts } from "./catalogue";
+import { type Locate, artifactEntry, ensureArtifact, ensureArtifacts } from "./artifact";
+import { type Artifact, pulumiArtifact, releaseArtifacts } from "./catalogue";
 import { ensureDebianFiles } from "./debian";
 import { sha256OfFile, writeImageArchive } from "./imageArchive";
 import { type ImageRecipe, releaseImages } from "./imageCatalogue";
@@ -71,15 +71,13 @@ export async function ensurePulumi(progress: Progress): Promise<string> {
     return tool;
 }
 
+/** Ensures the artifacts, and the program of the `pause` image. */
+export async function ensureClusterPrograms(artifacts: readonly Artifact[], progress: Progress): Promise<Locate> {
+    return ensureArtifacts(artifacts, progress, { pause: await ensureDebianFiles("pause", ["catatonit"], progress) });
+}
+
 async function makeBundle(directory: string, release: ReleaseName, progress: Progress): Promise<void> {
-    const sources = new Map<string, string>();
-    for (const artifact of releaseArtifacts(release))
-        sources.set(artifact.name, await ensureArtifact(artifact, progress));
-    sources.set("pause", await ensureDebianFiles("pause", ["catatonit"], progress));
-    const locate = (program: string): string => {
-        const [artifact = "", ...rest] = program.split("/");
-        return path.join(sources.get(artifact) ?? artifact, ...rest);
-    };
+    const locate = await ensureClusterPrograms(releaseArtifacts(release), progress);
     for (const [folder, files] of Object.entries(bundlePrograms)) {
         await mkdir(path.join(directory, folder));
         for (const file of files) await link(locate(file), path.join(directory, folder, path.basename(file)));
@@ -95,12 +93,8 @@ async function makeBundle(directory: string, release: ReleaseName, progress: Pro
     await progress.during("checksums", () => writeChecksums(directory));
 }
 
-/** The layers of an image, the lowest first. @param locate the file of a program, named as in the recipe */
-export async function imageLayers(
-    recipe: ImageRecipe,
-    locate: (program: string) => string,
-    progress: Progress,
-): Promise<string[]> {
+/** The layers of an image, the lowest first. */
+export async function imageLayers(recipe: ImageRecipe, locate: Locate, progress: Progress): Promise<string[]> {
     const located = Object.entries(recipe.programs).map(([inImage, program]) => [inImage, locate(program)] as const);
     return [
         await ensureSkeletonLayer(),

@@ -1,6 +1,6 @@
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
-import { ensureArtifact } from "../artifacts/artifact";
+import { ensureArtifacts } from "../artifacts/artifact";
 import { imageLayers } from "../artifacts/bundle";
 import type { Artifact } from "../artifacts/catalogue";
 import { dependencyDirectory } from "../artifacts/goBuild";
@@ -111,10 +111,7 @@ export async function ensureStatefulSoftware(progress: Progress): Promise<Statef
 }
 
 async function layersByImage(progress: Progress): Promise<Map<ImageRecipe, string[]>> {
-    const built = new Map<string, string>();
-    for (const artifact of statefulArtifacts) built.set(artifact.name, await ensureArtifact(artifact, progress));
-    const locate = (program: string): string =>
-        path.join(built.get(path.dirname(program)) ?? "", path.basename(program));
+    const locate = await ensureArtifacts(statefulArtifacts, progress);
     const skeleton = await ensureSkeletonLayer();
     const images = new Map([
         [busybox, [skeleton, await ensureNetworkLayer(progress)]],

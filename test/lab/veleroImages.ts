@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
+import { ensureArtifacts } from "../../lab/artifacts/artifact";
 import { imageLayers } from "../../lab/artifacts/bundle";
 import type { Artifact } from "../../lab/artifacts/catalogue";
 import { writeImageArchive } from "../../lab/artifacts/imageArchive";
@@ -68,11 +68,10 @@ export interface BuiltVelero {
 /** Builds Velero where the cache has none. */
 export async function ensureVelero(): Promise<BuiltVelero> {
     const progress = new Progress();
-    const folders = new Map<string, string>();
-    for (const artifact of veleroArtifacts) folders.set(artifact.name, await ensureArtifact(artifact, progress));
-    const locate = (program: string) => path.join(folders.get(path.dirname(program)) ?? "", path.basename(program));
+    const locate = await ensureArtifacts(veleroArtifacts, progress);
+    const programs = veleroImages.flatMap((recipe) => Object.values(recipe.programs).map(locate));
     const archives = await ensureCached(
-        `artifacts/velero-images-${recipeHash([...folders], veleroImages)}`,
+        `artifacts/velero-images-${recipeHash(programs, veleroImages)}`,
         async (folder) => {
             for (const recipe of veleroImages) {
                 const layers = await imageLayers(recipe, locate, progress);

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, copyFile, mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import type { Locate } from "../../../lab/artifacts/artifact";
 import { ensureDebianFiles } from "../../../lab/artifacts/debian";
 import { writeImageArchive } from "../../../lab/artifacts/imageArchive";
 import { type ImageRecipe, imageRecipes } from "../../../lab/artifacts/imageCatalogue";
@@ -9,7 +10,6 @@ import { ensureCached } from "../../../lab/cache";
 import { run } from "../../../lab/process";
 import type { Progress } from "../../../lab/progress";
 import { recipeHash } from "../../../lab/settings";
-import type { Locate } from "./software";
 
 /** What the conformance tests use of an image. All have a shell, BusyBox, curl, dig, getent and nginx. Keys are paths in the image. */
 interface Substitute extends Partial<Pick<ImageRecipe, "programs" | "entrypoint" | "command">> {
@@ -114,17 +114,18 @@ export async function ensureImage(reference: string, locate: Locate, progress: P
     return { reference, archive: built, isUpstream: false };
 }
 
+const UNUSED = ["usr/share/doc", "usr/share/man", "usr/share/locale"];
+
 /** `sh` is bash, because BusyBox's shell prefers its own `nc` to OpenBSD's. */
+const LINKS = { bin: "usr/bin", sbin: "usr/sbin", lib: "usr/lib", lib64: "usr/lib64", "usr/bin/sh": "bash" };
+
 async function toolsLayer(progress: Progress): Promise<string> {
     const packages = await ensureDebianFiles("conformance-tools", PACKAGES, progress);
-    return ensureLayer("conformance-tools", [packages], async (stage) => {
+    return ensureLayer("conformance-tools", [packages, UNUSED, LINKS], async (stage) => {
         await run("cp", ["--archive", "--link", path.join(packages, "usr"), stage]);
-        for (const unused of ["doc", "man", "locale"])
-            await rm(path.join(stage, "usr/share", unused), { recursive: true, force: true });
-        for (const directory of ["bin", "sbin", "lib", "lib64"])
-            await symlink(`usr/${directory}`, path.join(stage, directory));
+        for (const unused of UNUSED) await rm(path.join(stage, unused), { recursive: true, force: true });
+        for (const [file, target] of Object.entries(LINKS)) await symlink(target, path.join(stage, file));
         const bin = path.join(stage, "usr/bin");
-        await symlink("bash", path.join(bin, "sh"));
         const applets = (await run(path.join(bin, "busybox"), ["--list"])).trim().split("\n");
         for (const applet of applets.filter((name) => !existsSync(path.join(bin, name))))
             await symlink("busybox", path.join(bin, applet));

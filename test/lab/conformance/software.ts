@@ -1,7 +1,6 @@
-import path from "node:path";
-import { ensureArtifact } from "../../../lab/artifacts/artifact";
+import type { Locate } from "../../../lab/artifacts/artifact";
+import { ensureClusterPrograms } from "../../../lab/artifacts/bundle";
 import { type Artifact, clusterArtifacts } from "../../../lab/artifacts/catalogue";
-import { ensureDebianFiles } from "../../../lab/artifacts/debian";
 import { artifactVersions } from "../../../lab/artifacts/versions";
 import type { Progress } from "../../../lab/progress";
 
@@ -22,16 +21,7 @@ export const conformanceArtifacts: readonly Artifact[] = [
     artifact("sample-apiserver", kubernetes.replace(/^1/, "0"), "k8s.io/sample-apiserver"),
 ];
 
-/** The file of a program, which is named `artifact/program`. */
-export type Locate = (program: string) => string;
-
 /** Builds the suite and the programs in its images, if the cache lacks them. */
-export async function ensureSoftware(progress: Progress): Promise<Locate> {
-    const directories = new Map([["pause", await ensureDebianFiles("pause", ["catatonit"], progress)]]);
-    for (const wanted of [...clusterArtifacts, ...conformanceArtifacts])
-        directories.set(wanted.name, await ensureArtifact(wanted, progress));
-    return (program) => {
-        const [name = "", ...rest] = program.split("/");
-        return path.join(directories.get(name)!, ...rest);
-    };
+export function ensureSoftware(progress: Progress): Promise<Locate> {
+    return ensureClusterPrograms([...clusterArtifacts, ...conformanceArtifacts], progress);
 }

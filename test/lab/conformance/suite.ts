@@ -3,7 +3,7 @@ import { createWriteStream, readFileSync } from "node:fs";
 import path from "node:path";
 import { run } from "../../../lab/process";
 import type { ClusterLab } from "../clusterLab";
-import type { Locate } from "./software";
+import type { Locate } from "../../../lab/artifacts/artifact";
 
 /** The fields of a test in Ginkgo's JSON report that are read here. */
 interface SpecReport {

@@ -8,9 +8,10 @@ import { TYPESCRIPT } from "../../runner/typescript";
 import { succeeds } from "../cluster/hardened";
 import { PROCESSES } from "../cluster/upgraded";
 import { ClusterLab, orSkip, untilPrinted } from "../clusterLab";
+import { LOGIN, REGISTRY } from "../labRegistry";
 import { applied, preparedCluster } from "../preparedCluster";
 import { whileProbing } from "../probing";
-import { ensureMirrorPrograms, LOGIN, REGISTRY, SiteMirror, VERSIONS } from "../siteMirror";
+import { ensureMirrorPrograms, SiteMirror, VERSIONS } from "../siteMirror";
 
 const HOSTS = ["cp1", "cp2", "cp3"];
 const INGRESS = [{ name: "ingress-http", port: 80, protocol: "http" as const, checkPath: "/kube-system/healthz" }];
@@ -24,7 +25,8 @@ describe("a site with a mirror and a private registry", function () {
     const lab = new ClusterLab();
     const mirror = new SiteMirror(lab);
     const onAll = (command) => Promise.all(HOSTS.map((host) => lab.on(host, command)));
-    const quorate = (...words) => lab.program(...mirror.environment, "node", "dist/maintenance/cli/main.js", ...words);
+    const quorate = (...words) =>
+        lab.program(...mirror.registry.environment, "node", "dist/maintenance/cli/main.js", ...words);
     /** The binaries report their real versions, not those under which the mirror has them. */
     const healthy = () =>
         until({
@@ -56,7 +58,7 @@ describe("a site with a mirror and a private registry", function () {
             versions: VERSIONS,
             artifacts,
             registries: [
-                { host: REGISTRY, ca: mirror.ca, username: LOGIN.username },
+                { host: REGISTRY, ca: mirror.registry.ca, username: LOGIN.username },
                 { host: imageReference("skipper").split("/")[0], mirrors: [`https://${REGISTRY}/k8s`] },
             ],
         }));
@@ -100,7 +102,7 @@ describe("a site with a mirror and a private registry", function () {
     });
 
     it("starts a private image on a node that has never seen it", async () => {
-        await mirror.push(`docker://${REGISTRY}/k8s/pause:3.10.2`, "team/private:1");
+        await mirror.registry.push(`docker://${REGISTRY}/k8s/pause:3.10.2`, "team/private:1");
         // Without the header, only kubelet's answer to the registry's challenge can succeed.
         await onAll(`sed -i '/^header/d' /etc/containerd/certs.d/${REGISTRY}/hosts.toml`);
         await runs("private", `${REGISTRY}/team/private:1`);
