@@ -41,7 +41,18 @@ export const AFTER_SLEEP = Duration.seconds(10);
  * nobody looked: one whose deadline has passed in between goes on for a few looks.
  * @throws DeadlineError with the last observation
  */
-export async function until<T>(wait: Wait<T>): Promise<T> {
+export function until<T>(wait: Wait<T>): Promise<T> {
+    return poll(wait, (_, description) => {
+        throw new DeadlineError(wait.what, description, wait.deadline);
+    });
+}
+
+/** Like {@link until}, but returns the last observation when the deadline passes. */
+export function untilOrLast<T>(wait: Omit<Wait<T>, "what">): Promise<T> {
+    return poll(wait, (value) => value);
+}
+
+async function poll<T>(wait: Omit<Wait<T>, "what">, atDeadline: (value: T, description: string) => T): Promise<T> {
     const interval = wait.interval ?? Duration.seconds(1);
     const deadline = wait.clock.monotonic() + wait.deadline.milliseconds;
     let end = deadline;
@@ -54,9 +65,7 @@ export async function until<T>(wait: Wait<T>): Promise<T> {
         last = description;
         const now = wait.clock.monotonic();
         if (now > deadline && end === deadline) end = now + AFTER_SLEEP.milliseconds;
-        if (now + interval.milliseconds > end) {
-            throw new DeadlineError(wait.what, description, wait.deadline);
-        }
+        if (now + interval.milliseconds > end) return atDeadline(value, description);
         await wait.clock.pause(interval.milliseconds);
     }
 }

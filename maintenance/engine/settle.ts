@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { type ClusterInventory, inventoryBalancers } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
-import { DeadlineError, until } from "../base/until";
+import { DeadlineError, until, untilOrLast } from "../base/until";
 import { HEALTH } from "../checks/checks";
 import { reasons } from "../checks/judge";
 import type { ClusterPorts } from "../cluster/clusterPorts";
@@ -73,20 +73,15 @@ export async function settleBefore<Facts extends TakeOutFacts>(
     const first = await gather();
     const { inventory, unreachable } = first;
     if (Object.keys(unreachable).length > 0 || unwellBy(first).length === 0) return first;
-    try {
-        await until({
-            what: "the cluster to be healthy",
-            deadline: PASSING,
-            interval: LOOK_INTERVAL,
-            clock: ports.clock,
-            observe: () => unwellNow(inventory, ports),
-            satisfied: (found) => found.length === 0,
-            describe: (found) => found.join("; "),
-            report,
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-    }
+    await untilOrLast({
+        deadline: PASSING,
+        interval: LOOK_INTERVAL,
+        clock: ports.clock,
+        observe: () => unwellNow(inventory, ports),
+        satisfied: (found) => found.length === 0,
+        describe: (found) => found.join("; "),
+        report,
+    });
     return gather();
 }
 

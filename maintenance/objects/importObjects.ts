@@ -3,7 +3,7 @@ import { ApiError, NOT_FOUND, NoAnswerError, type ApiCaller } from "../adapters/
 import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources";
 import { readEach } from "../adapters/kubernetes/clusterReads";
 import type { Clock } from "../base/clock";
-import { DeadlineError, until } from "../base/until";
+import { untilOrLast } from "../base/until";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
 import { applyObject, type Applied, type ApplyOptions } from "./applyObject";
 import { inStages } from "./importOrder";
@@ -112,28 +112,17 @@ class Coming {
 }
 
 /** All kinds, once the defined ones are among them. One that does not come is told by its objects. */
-async function servedWith(
-    api: ApiCaller,
-    definitions: readonly ApiObject[],
-    clock: Clock,
-): Promise<readonly ApiResource[]> {
+function servedWith(api: ApiCaller, definitions: readonly ApiObject[], clock: Clock): Promise<readonly ApiResource[]> {
     const wanted = definedBy(definitions);
-    let resources: readonly ApiResource[] = [];
-    const missing = () => {
+    const missing = (resources: readonly ApiResource[]): string[] => {
         const served = new Set(resources.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`));
         return wanted.filter((kind) => !served.has(kind));
     };
-    try {
-        await until({
-            what: "the cluster to serve the new kinds",
-            deadline: SERVED_DEADLINE,
-            clock,
-            observe: async () => ({ resources } = await readApis(api)),
-            satisfied: () => missing().length === 0,
-            describe: () => `not served: ${missing().join(", ")}`,
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-    }
-    return resources;
+    return untilOrLast({
+        deadline: SERVED_DEADLINE,
+        clock,
+        observe: async () => (await readApis(api)).resources,
+        satisfied: (resources) => missing(resources).length === 0,
+        describe: (resources) => `not served: ${missing(resources).join(", ")}`,
+    });
 }

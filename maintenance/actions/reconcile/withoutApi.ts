@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import { CLUSTER_STEPS, type Drift } from "../../cluster/drift";
 import { servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
@@ -28,17 +28,13 @@ const DOWN = "no control plane reaches the API at the cluster's endpoint";
 /** Whether any control plane reaches the API within this time. */
 async function awaitApi({ inventory, recovery }: SshCluster, deadline: Duration): Promise<boolean> {
     const hosts = inventoryHosts(inventory, "control-plane");
-    return until({
-        what: "the API",
+    return untilOrLast({
         deadline,
         clock: recovery.clock,
         observe: async () =>
             (await Promise.all(hosts.map(({ name }) => recovery.drift.reachesApi(name)))).includes(true),
         satisfied: (isUp) => isUp,
         describe: () => DOWN,
-    }).catch((error: unknown) => {
-        if (error instanceof DeadlineError) return false;
-        throw error;
     });
 }
 

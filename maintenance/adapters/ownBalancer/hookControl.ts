@@ -5,7 +5,7 @@ import { OWN_BALANCER, type BalancerControl, type ServerView } from "../../clust
 import { systemClock, type Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { lookFirst } from "../../base/fence";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import { serverViews } from "../haproxy/serverViews";
 import { label, parseStates, serversOf, type Server } from "./hookOutput";
 import { callHook, type CallHook } from "./hookProgram";
@@ -57,26 +57,19 @@ export function openHookControl(
         ingressServers: (host) => states(of("ingress", host)),
         setIngress: (host, state) => set(of("ingress", host), state === "ready" ? "ready" : "drain"),
         setApi: (host, state) => set(of("api", host), state),
-        endApiConnections: (host) => awaitEnd(() => states(of("api", host)), host, clock),
+        endApiConnections: (host) => awaitEnd(() => states(of("api", host)), clock),
     };
 }
 
 /** @returns how many connections are left when the time is over */
-async function awaitEnd(look: () => Promise<ServerView[]>, host: string, clock: Clock): Promise<number> {
-    let left = 0;
-    try {
-        return await until({
-            what: `the API connections to ${host} to close`,
-            deadline: API_CONNECTIONS,
-            clock,
-            observe: async () => (left = (await look()).reduce((sum, { sessions }) => sum + sessions, 0)),
-            satisfied: (count) => count === 0,
-            describe: (count) => `${count} still open`,
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        return left;
-    }
+function awaitEnd(look: () => Promise<ServerView[]>, clock: Clock): Promise<number> {
+    return untilOrLast({
+        deadline: API_CONNECTIONS,
+        clock,
+        observe: async () => (await look()).reduce((sum, { sessions }) => sum + sessions, 0),
+        satisfied: (count) => count === 0,
+        describe: (count) => `${count} still open`,
+    });
 }
 
 function notTaken({ program }: InventoryBalancerHook, others: readonly ServerView[], state: string): string {

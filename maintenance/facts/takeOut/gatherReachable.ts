@@ -2,7 +2,7 @@ import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Reachable } from "../../cluster/hosts";
 import type { Report } from "../../cluster/report";
@@ -29,9 +29,7 @@ export async function gatherReachable(
 ): Promise<ReachableFacts> {
     if (!hasOwnCni(inventory)) return { objections: [], warnings: [] };
     const answers: Record<string, Reachable> = {};
-    let objections: string[] = [];
-    await until({
-        what: "every node to be probed",
+    const objections = await untilOrLast({
         deadline: RETRY_FOR,
         interval: Duration.seconds(3),
         clock,
@@ -39,15 +37,11 @@ export async function gatherReachable(
             const left = [...new Set(nodes)].filter((name) => !Object.hasOwn(answers, name));
             const { answers: found, failed } = await askEach(left, (name) => hosts.reachable(name));
             Object.assign(answers, found);
-            objections = Object.entries(failed).map(
-                ([name, why]) => `the pod network of ${name} cannot be probed: ${why}`,
-            );
+            return Object.entries(failed).map(([name, why]) => `the pod network of ${name} cannot be probed: ${why}`);
         },
-        satisfied: () => objections.length === 0,
-        describe: () => objections.join("; "),
+        satisfied: (failed) => failed.length === 0,
+        describe: (failed) => failed.join("; "),
         report,
-    }).catch((error: unknown) => {
-        if (!(error instanceof DeadlineError)) throw error;
     });
     const withoutDns = Object.keys(answers).filter((name) => answers[name]?.dns === false);
     const warning = `cluster DNS does not respond to ${shortList(withoutDns.sort())}, so it is not required afterwards`;

@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import type { TakeOutFacts } from "./takeOutFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { ownerKey } from "../../cluster/ownerTurns";
@@ -175,24 +175,18 @@ export async function askEach<T>(hosts: readonly string[], ask: (host: string) =
 }
 
 /** The faults that remain after pods that are starting have had half a minute. */
-export async function settledFaults(
+export function settledFaults(
     observe: () => Promise<readonly PodFault[]>,
     { clock }: Pick<ClusterPorts, "clock">,
     report: Report,
 ): Promise<readonly PodFault[]> {
-    let found: readonly PodFault[] = [];
-    try {
-        await until({
-            what: "all pods to be ready",
-            deadline: SETTLING,
-            clock,
-            observe: async () => (found = await observe()).filter(({ isRecent }) => isRecent),
-            satisfied: (recent) => recent.length === 0,
-            describe: (recent) => [...new Set(recent.map(({ text }) => text))].join("; "),
-            report,
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-    }
-    return found;
+    const recent = (faults: readonly PodFault[]): PodFault[] => faults.filter(({ isRecent }) => isRecent);
+    return untilOrLast({
+        deadline: SETTLING,
+        clock,
+        observe,
+        satisfied: (faults) => recent(faults).length === 0,
+        describe: (faults) => [...new Set(recent(faults).map(({ text }) => text))].join("; "),
+        report,
+    });
 }

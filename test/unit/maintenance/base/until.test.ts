@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { DeadlineError, until } from "../../../../maintenance/base/until";
+import { DeadlineError, until, untilOrLast } from "../../../../maintenance/base/until";
 import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
 
 describe("waiting", () => {
-    const wait = (values: readonly number[], lines: string[] = []) => {
+    const wait = (values: readonly number[], lines: string[] = [], waitWith = until) => {
         let index = 0;
-        return until({
+        return waitWith({
             what: "three",
             deadline: Duration.seconds(5),
             clock: fakeClock(),
@@ -29,6 +29,11 @@ describe("waiting", () => {
             assert.equal(error.message, "timed out after 5s waiting for three; last seen: seen 2");
             return true;
         });
+    });
+
+    it("can return the last observation at the deadline instead", async () => {
+        assert.equal(await wait([1, 2], [], untilOrLast), 2);
+        assert.equal(await wait([1, 3, 2], [], untilOrLast), 3);
     });
 
     it("looks again after its process was stopped beyond the deadline, and ends soon when that does not help", async () => {
