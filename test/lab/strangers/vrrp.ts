@@ -18,15 +18,18 @@ const SENDER = `
 import socket, struct, sys, time
 source, virtual, router, seconds, *targets = sys.argv[1:]
 probe = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+probe.connect((targets[0], 9))
+own = socket.inet_aton(probe.getsockname()[0])
 raw = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
 raw.setsockopt(socket.IPPROTO_IP, socket.IP_HDRINCL, 1)
+# The lab's network namespace has no route for multicast.
+raw.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, own)
 def checksum(data):
     total = sum(struct.unpack("!%dH" % (len(data) // 2), data))
     while total >> 16: total = (total & 0xffff) + (total >> 16)
     return ~total & 0xffff
 def packet(target):
-    probe.connect((target, 9))
-    sender = socket.inet_aton(probe.getsockname()[0] if source == "-" else source)
+    sender = own if source == "-" else socket.inet_aton(source)
     receiver = socket.inet_aton(target)
     def vrrp(check): return struct.pack("!BBBBHH4s", 0x31, int(router), 255, 1, 5, check, socket.inet_aton(virtual))
     pseudo = struct.pack("!4s4sBBH", sender, receiver, 0, 112, len(vrrp(0)))
