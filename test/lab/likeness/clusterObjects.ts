@@ -49,6 +49,9 @@ function declared(object: KubernetesObject): string {
     if (kind === "Secret") content["data"] = Object.keys(object.data ?? {});
     if (kind === "ConfigMap" && object.data) content["data"] = withoutSignatures(object.data);
     if (kind === "Node") content["spec"] = without(object.spec ?? {}, ["podCIDR", "podCIDRs"]);
+    // The API server picks its address at random.
+    if (named === "Service kube-system/metrics-server")
+        content["spec"] = without(object.spec ?? {}, ["clusterIP", "clusterIPs"]);
     return `${named} ${withoutNew(canonicalJson(content))}`;
 }
 

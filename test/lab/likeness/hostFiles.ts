@@ -16,6 +16,8 @@ const ONLY_PRESENT = [
     /^\/etc\/kubernetes\/quorate\/(token|encryption\.yaml)$/,
     /^\/var\/lib\/quorate\/owner$/,
 ];
+/** Its lines are in the order in which steps got the host's lock, and Pulumi starts some of them concurrently. */
+const UNORDERED = "/var/lib/quorate/files";
 /** A file's name in which the time stands at which it was made. */
 const DATED = /-\d{4}-\d\d-\d\d-\d\d-\d\d-\d\d/;
 
@@ -48,6 +50,7 @@ function says(name: string, file: string, stats: Stats): string {
     if (!stats.isFile()) return "special";
     if (ONLY_PRESENT.some((pattern) => pattern.test(name))) return "(new each time)";
     const content = readFileSync(file);
-    const compared = content.includes(0) ? content : withoutNew(content.toString("latin1"));
+    const ordered = (text: string) => (name === UNORDERED ? text.split("\n").sort().join("\n") : text);
+    const compared = content.includes(0) ? content : withoutNew(ordered(content.toString("latin1")));
     return createHash("sha256").update(compared).digest("hex").slice(0, 16);
 }
