@@ -4,6 +4,8 @@ const NEW_EACH_TIME: readonly (readonly [RegExp, string])[] = [
     [/[A-Za-z0-9+/]{80,}={0,2}/g, "(base64)"],
     // Another one for each creation, so that no member of an earlier one is taken for its own (TRAPS 5).
     [/--initial-cluster-token=\S+/g, "(etcd's token)"],
+    // In the inventory, which is JSON in a file and in a ConfigMap.
+    [/\b(caHash|foundingId)\\?": \\?"[\w:]+/g, "($1)"],
     // Nodes get their pod networks in the order in which they come.
     [/\b10\.244\.\d+\.\d+/g, "(pod network)"],
 ];
