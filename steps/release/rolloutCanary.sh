@@ -1,16 +1,17 @@
 # Runs a DaemonSet's new image in one pod, on this host's node, before the DaemonSet gets it. Needs inSystem.sh.
 #
 # A pod's image can be changed in place, and the controller does not revert that. So an interruption leaves the DaemonSet as it was,
-# and deleting the pod restores its image. The label's value is the restart count from which the pod has the new image.
+# and deleting the pod restores its image. The label's value is the time of the change, by this host's clock. The restart
+# count cannot identify the new container: after an etcd restore, kubelet may count from 0 again.
 canary_label=quorate.dev/canary
 
 # advance_canary DAEMONSET IMAGE NODE [DELETED_POD]: prints what is lacking; nothing when the new image works, or the DaemonSet skips
 # this node. A node that had a pod is not skipped, whatever the DaemonSet's status says.
 advance_canary() {
-    local found pod uid container image first restarts started ready deleted desired scheduled
+    local found pod uid container image since restarts started ready deleted desired scheduled
     local status=':.status.containerStatuses[0]'
     found=$(in_system get pods -l pod-template-generation --field-selector "spec.nodeName=$3" --no-headers -o "custom-columns=:.metadata.ownerReferences[0].name,:.metadata.name,:.metadata.uid,:.spec.containers[0].name,:.spec.containers[0].image,:.metadata.labels.${canary_label//./\\.},$status.restartCount,$status.state.running.startedAt,$status.ready,:.metadata.deletionTimestamp") || return
-    read -r _ pod uid container image first restarts started ready deleted <<<"$(awk -v name="$1" '$1 == name' <<<"$found")"
+    read -r _ pod uid container image since restarts started ready deleted <<<"$(awk -v name="$1" '$1 == name' <<<"$found")"
     if [ -z "$pod" ]; then
         found=$(in_system get "daemonset/$1" --no-headers -o 'custom-columns=:.status.desiredNumberScheduled,:.status.currentNumberScheduled') || return
         read -r desired scheduled <<<"$found"
@@ -18,10 +19,10 @@ advance_canary() {
     elif [[ $deleted != "<none>" || $restarts == "<none>" ]]; then
         echo "$pod on $3 is being replaced"
     elif [ "$image" != "$2" ]; then
-        [[ $started == "<none>" && $restarts == 0 ]] && first=0 || first=$((restarts + 1))
-        in_system patch pod "$pod" -p "{\"metadata\":{\"labels\":{\"$canary_label\":\"$first\"}},\"spec\":{\"containers\":[{\"name\":\"$container\",\"image\":\"$2\"}]}}" >/dev/null || return
+        since=$(date +%s)
+        in_system patch pod "$pod" -p "{\"metadata\":{\"labels\":{\"$canary_label\":\"$since\"}},\"spec\":{\"containers\":[{\"name\":\"$container\",\"image\":\"$2\"}]}}" >/dev/null || return
         echo "$pod on $3 restarts with $2"
-    elif [[ $ready != true || $started == "<none>" ]] || ((restarts < ${first/<none>/0})); then
+    elif [[ $ready != true || $started == "<none>" ]] || (($(date -d "$started" +%s) < ${since/<none>/0})); then
         echo "$pod on $3 does not run $2"
     elif (($(date +%s) - $(date -d "$started" +%s) < 5)); then
         echo "$pod on $3 has run $2 for less than 5 s"

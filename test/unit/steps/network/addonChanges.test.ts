@@ -8,12 +8,13 @@ import { type BashHost, bashHost } from "../bashHost";
 
 const SUBNET = "/run/flannel/subnet.env";
 const STARTED = "2020-01-01T00:00:00Z";
+const STARTED_AT = Date.parse(STARTED) / 1000;
 const callsOf = (host: BashHost, pattern: RegExp) => host.calls().filter((call) => pattern.test(call));
 
 describe("the canary of a DaemonSet", () => {
     const host = bashHost();
 
-    /** @param pod its image, the label's restart count, the restart count, start time, readiness and deletion time */
+    /** @param pod its image, the label's time, the restart count, start time, readiness and deletion time */
     function poll(addon, pod, { curl = 0, written = "2020-01-01T00:00:01Z", scheduled = "3 3" } = {}): string {
         host().write("/calls", "");
         host().write(SUBNET, "");
@@ -31,20 +32,21 @@ describe("the canary of a DaemonSet", () => {
         assert.equal(code, 0, stderr);
         return stdout;
     }
-    const RUNNING = `new 3 3 ${STARTED} true <none>`;
+    const RUNNING = `new ${STARTED_AT} 3 ${STARTED} true <none>`;
 
     it("changes the image of one pod, marks it in the same request, and leaves the DaemonSet alone", () => {
+        host().fake("date", "echo 2000000000");
         assert.notEqual(poll("flannel", `old <none> 2 ${STARTED} true <none>`), "");
         const [change, ...others] = callsOf(host(), /^kubectl (?!.* get )/);
         assert.deepEqual(others, []);
         assert.deepEqual(JSON.parse(/patch pod p1 -p (.*)/.exec(change)[1]), {
-            metadata: { labels: { "quorate.dev/canary": "3" } },
+            metadata: { labels: { "quorate.dev/canary": "2000000000" } },
             spec: { containers: [{ name: "c", image: "new" }] },
         });
     });
 
     for (const [when, pod] of [
-        ["the previous container still runs", `new 3 2 ${STARTED} true <none>`],
+        ["the previous container still runs", `new ${STARTED_AT + 1} 2 ${STARTED} true <none>`],
         ["the new container does not run", "new 3 3 <none> false <none>"],
         ["the new container has just started", "new 3 3 NOW true <none>"],
         ["the pod terminates", `old <none> 0 ${STARTED} true now`],
@@ -59,6 +61,10 @@ describe("the canary of a DaemonSet", () => {
         assert.equal(poll("kube-proxy", RUNNING), "");
         assert.equal(callsOf(host(), /^curl .*10\.96\.7\.7/).length, 1);
         assert.match(host().read("/service"), /ownerReferences: .*kind: Pod, name: p1, uid: "uid1"/);
+    });
+
+    it("passes a new container whatever its restart count, which kubelet resets after an etcd restore", () => {
+        assert.equal(poll("flannel", `new ${STARTED_AT} 0 ${STARTED} true <none>`), "");
     });
 
     it("passes flannel only if the new container has written its subnet", () => {
@@ -107,12 +113,12 @@ describe("pulumi up on a cluster whose add-ons run", () => {
         host().write("/live/Corefile", corefile(configWith()));
         host().write("/live/log", "SHA512 = 00\n");
         host().fake("ctr", "echo image");
-        // Each reading of the clock takes a minute.
+        // Each reading of the clock takes half a minute.
         host().fake("sleep");
         host().fake(
             "date",
             `[ "$*" = +%s ] || exec /bin/date "$@"
-            echo >>${host().at("/clock")}; echo $((2000000000 + 60 * $(wc -l <${host().at("/clock")})))`,
+            echo >>${host().at("/clock")}; echo $((2000000000 + 30 * $(wc -l <${host().at("/clock")})))`,
         );
         host().fake(
             "kubectl",
