@@ -13,7 +13,7 @@ import { untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { profileCluster } from "../profileCluster";
 
-describe("a cluster with etcd on hosts of its own", function () {
+describe("a cluster with external etcd", function () {
     this.timeout(40 * 60_000);
     const lab = profileCluster("external-etcd");
 
@@ -53,7 +53,7 @@ describe("a cluster with etcd on hosts of its own", function () {
             await lab.on("cp1", "systemctl is-active quorate-etcd-watchdog");
         });
 
-        it("goes back to a snapshot that was proved to be whole", async () => {
+        it("restores a verified snapshot, and undoes the restore", async () => {
             const keyFile = path.join(lab.state, "snapshots.key");
             await ensurePrograms(["age"], new Progress());
             const { identity, recipient } = ageKeys();
@@ -73,7 +73,7 @@ describe("a cluster with etcd on hosts of its own", function () {
             await kubectlOk(lab, "get", "configmap", "later");
         });
 
-        it("gives a member that has lost its data everything again", async () => {
+        it("replaces a member that has lost its data", async () => {
             const unit = "quorate-etcd";
             await lab.on(
                 "e2",
@@ -84,7 +84,7 @@ describe("a cluster with etcd on hosts of its own", function () {
             await hasThreeMembers();
         });
 
-        it("goes on with the one host of etcd that is left, takes one back that boots again, and a new one", async () => {
+        it("recovers from one remaining member, then adds a host that boots again and a new one", async () => {
             await kubectlOk(lab, "create", "configmap", "before-loss");
             for (const host of ["e2", "e3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
             await heals(lab, "recover");

@@ -2,50 +2,12 @@ import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
 import { doctorText } from "../../../../maintenance/doctor/doctorText";
 import { examine } from "../../../../maintenance/doctor/examination";
-import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
 import { noColours } from "../../../../maintenance/report/paint";
 import { FakeRemote } from "../../../fakes/fakeRemote";
-import { sampleInventory } from "../../../fakes/sampleCluster";
+import { cluster, crashed, pod, probes, READY, service } from "./sampleExamination";
 
-const NOW = Date.parse("2026-11-21T12:00:00Z");
-const READY = [{ type: "Ready", status: "True" }];
 const FLANNEL = { "flannel.alpha.coreos.com/kube-subnet-manager": "true" };
-const probes = { log: async () => ["the last line"], refuses: async () => false };
-
-function pod(namespace, name, labels, status = {}, metadata = {}) {
-    return {
-        metadata: { namespace, name, uid: name, labels, ...metadata },
-        spec: { nodeName: "w1", containers: [{ name: "app", ports: [{ name: "http", containerPort: 80 }] }] },
-        status: { phase: "Running", conditions: READY, ...status },
-    };
-}
-
-const service = (namespace, name, selector, targetPort = "http") => ({
-    metadata: { namespace, name },
-    spec: { selector, ports: [{ port: 80, targetPort }] },
-});
-
-/** A healthy cluster; `lines` are added to w1's state. */
-function cluster({ lines = {}, pods = [], services = [], events = [], offset = 0 } = {}) {
-    const inventory = sampleInventory();
-    const state = (name) => ({
-        lines: { cni: ["10-flannel.conflist"], unit: ["kubelet active"], ...(name === "w1" && lines) },
-        clock: { offset: name === "w1" ? offset : 0, error: 0.1 },
-    });
-    return {
-        ...{ inventory, now: NOW, apiError: "", events, workloads: [], networkPolicies: [] },
-        hosts: Object.fromEntries(inventory.hosts.map(({ name }) => [name, state(name)])),
-        nodes: [{ metadata: { name: "w1" }, status: { conditions: READY } }],
-        pods: [pod("kube-system", "coredns", { dns: "yes" }), ...pods],
-        services: [service("kube-system", "kube-dns", { dns: "yes" }), ...services],
-    };
-}
-
 const rules = async (examined, focus?) => (await diagnose(examined, [], probes, focus)).map(({ rule }) => rule);
-const crashed = (terminated, name = "web-0", metadata = {}) => {
-    const containerStatuses = [{ name: "app", ready: false, restartCount: 3, lastState: { terminated } }];
-    return pod("shop", name, {}, { containerStatuses }, metadata);
-};
 
 describe("quorate doctor", () => {
     it("finds nothing in a healthy cluster, or in a pod that its host's reboot has stopped", async () => {
@@ -387,33 +349,4 @@ describe("the annotation quorate.dev/doctor-ignore", () => {
         const [, { next }] = await diagnose(annotated(""), [], probes);
         assert.match(next, /`kubectl -n shop annotate service db-ro quorate.dev\/doctor-ignore=selector`/);
     });
-});
-
-describe("a support bundle", () => {
-    it("has no environment, arguments, annotations, logs or termination messages", async () => {
-        const leaky = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
-        Object.assign(leaky.spec.containers[0], { env: [{ name: "A", value: "hunter2" }], args: ["hunter2"] });
-        const examined = cluster({ pods: [leaky] });
-        const findings = await diagnose(examined, [], { ...probes, log: async () => ["hunter2"] });
-        const files = supportFiles(examined, {}, findings);
-        assert.match(files["findings.json"], /exits with code 1/);
-        assert.doesNotMatch(Object.values(files).join(), /hunter2/);
-    });
-
-    for (const line of [
-        "pulling https://ann:hunter2@registry.example.org/app",
-        "Authorization: Bearer hunter2hunter2",
-        'level=error password="a hunter2" user=ann',
-        "GET /a?X-Amz-Signature=hunter2&b=1",
-        "joined with abcdef.hunter2hunter2ab",
-        "eyJhbGciOiJSUzI1NiJ9.hunter2hunter2.abc",
-        "mount -o user=a,pass=hunter2 --password hunter2",
-        "redis://u:p@hunter2@db postgres://u:a/hunter2@db",
-        "client-key-data: LS0thunter2; AccountKey=hunter2; Authorization: token ghp_hunter2",
-        "MHcCAQEEIhunter2hunter2hunter2hunter2hunter2hunter2hunter2oAoGCC",
-        "Readiness probe failed: cannot log in with hunter2",
-        "-----BEGIN EC PRIVATE KEY-----\nhunter2",
-    ]) {
-        it(`redacts ${JSON.stringify(line)}`, () => assert.doesNotMatch(redact(line), /hunter2/));
-    }
 });

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { diagnose } from "../../../../maintenance/doctor/diagnose";
+import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
+import { cluster, crashed, probes } from "./sampleExamination";
+
+describe("a support bundle", () => {
+    it("has no environment, arguments, annotations, logs or termination messages", async () => {
+        const leaky = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
+        Object.assign(leaky.spec.containers[0], { env: [{ name: "A", value: "hunter2" }], args: ["hunter2"] });
+        const examined = cluster({ pods: [leaky] });
+        const findings = await diagnose(examined, [], { ...probes, log: async () => ["hunter2"] });
+        const files = supportFiles(examined, {}, findings);
+        assert.match(files["findings.json"], /exits with code 1/);
+        assert.doesNotMatch(Object.values(files).join(), /hunter2/);
+    });
+
+    for (const line of [
+        "pulling https://ann:hunter2@registry.example.org/app",
+        "Authorization: Bearer hunter2hunter2",
+        'level=error password="a hunter2" user=ann',
+        "GET /a?X-Amz-Signature=hunter2&b=1",
+        "joined with abcdef.hunter2hunter2ab",
+        "eyJhbGciOiJSUzI1NiJ9.hunter2hunter2.abc",
+        "mount -o user=a,pass=hunter2 --password hunter2",
+        "redis://u:p@hunter2@db postgres://u:a/hunter2@db",
+        "client-key-data: LS0thunter2; AccountKey=hunter2; Authorization: token ghp_hunter2",
+        "MHcCAQEEIhunter2hunter2hunter2hunter2hunter2hunter2hunter2oAoGCC",
+        "Readiness probe failed: cannot log in with hunter2",
+        "-----BEGIN EC PRIVATE KEY-----\nhunter2",
+    ]) {
+        it(`redacts ${JSON.stringify(line)}`, () => assert.doesNotMatch(redact(line), /hunter2/));
+    }
+});
