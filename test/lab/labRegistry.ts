@@ -61,7 +61,7 @@ export class LabRegistry {
     }
 
     private at(...names: string[]): string {
-        return path.join(path.dirname(this.lab.state), "registry", ...names);
+        return path.join(this.lab.state, "registry", ...names);
     }
 
     /** Creates the certificate and the password files. */
