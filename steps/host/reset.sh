@@ -37,16 +37,18 @@ stop_services() {
     timeout 30 systemctl stop quorate-cni.service quorate-snapshot.service
 } 2>/dev/null
 
-# Containers first by runtime, then whatever outlived it.
+# By cgroup, because containerd may not respond. A flannel that survives adds its routes again, which breaks the host's next cluster.
 stop_containers() {
-    local task
+    local pid tasks
+    timeout 30 systemctl kill --signal=KILL kubepods.slice
+    # With cgroup v1, systemd does not manage the cgroups of pods.
+    for pid in $(find /sys/fs/cgroup/memory/kubepods -name cgroup.procs -exec cat {} +); do kill -KILL "$pid"; done
     if command -v ctr >/dev/null && timeout 20 systemctl is-active --quiet containerd; then
-        for task in $(timeout 10 ctr -n k8s.io tasks ls -q); do timeout 10 ctr -n k8s.io tasks kill -s KILL -a "$task"; done
-        for task in $(timeout 10 ctr -n k8s.io tasks ls -q); do timeout 10 ctr -n k8s.io tasks delete --force "$task"; done
+        mapfile -t tasks < <(timeout 10 ctr -n k8s.io tasks ls -q)
+        [ ${#tasks[@]} = 0 ] || timeout 30 ctr -n k8s.io tasks delete --force "${tasks[@]}"
     fi
     timeout 60 systemctl disable --now containerd
     pkill -KILL -f '^/usr/local/bin/containerd-shim-runc-v2'
-    timeout 30 systemctl kill --signal=KILL kubepods.slice
 } 2>/dev/null
 
 # mounts_below PREFIX: mounts whose paths begin so, deepest first, and odd characters as \xNN. Fails when nobody can tell.

@@ -189,6 +189,7 @@ describe("a site with a mirror and a private registry", function () {
         const left =
             "ls -d /etc/containerd /etc/needrestart /etc/systemd/networkd.conf.d /etc/systemd/network/*.d 2>/dev/null || :";
         assert.deepEqual(await onAll(left), ["", "", ""]);
+        assert.deepEqual(await onAll("pgrep -l 'pause|flanneld|kube|etcd' || :"), ["", "", ""]);
         await succeeds(lab.program("tar", "-cf", `${bundle}.tar`, "-C", bundle, "."));
         for (const host of HOSTS) await succeeds(lab.copy(`${bundle}.tar`, host, "/root/bundle.tar"));
         await onAll("mkdir /opt/bundle && tar -xf /root/bundle.tar -C /opt/bundle && rm /root/bundle.tar");

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { MARK, OURS, PROGRAMS, resettable, script } from "./resettableHost";
@@ -40,6 +42,24 @@ describe("the reset of a host", () => {
         host().changes(file("ours"));
         restore();
         assert.equal(restore().code, 0);
+    });
+
+    it("kills the processes of pods on cgroup v1 although containerd does not respond, and asks it only twice", async () => {
+        const pod = spawn("sleep", ["20"]);
+        const ended = once(pod, "exit");
+        resettable(host());
+        host().fake("systemctl");
+        host().fake("ctr", '[[ $* == *"tasks ls"* ]] || exit 124; printf "%s\\n" a b c');
+        host().write("/sys/fs/cgroup/memory/kubepods/burstable/pod1/a/cgroup.procs", `${pod.pid}\n`);
+        host().run(`${functions}\nstop_containers`);
+        pod.kill("SIGTERM");
+        assert.deepEqual(await ended, [null, "SIGKILL"]);
+        assert.deepEqual(
+            host()
+                .calls()
+                .filter((call) => call.startsWith("ctr ")),
+            ["ctr -n k8s.io tasks ls -q", "ctr -n k8s.io tasks delete --force a b c"],
+        );
     });
 
     it("empties a folder but keeps it, as it may be a mount point", () => {
