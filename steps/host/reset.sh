@@ -41,8 +41,8 @@ stop_services() {
 stop_containers() {
     local pid tasks
     timeout 30 systemctl kill --signal=KILL kubepods.slice
-    # With cgroup v1, systemd does not manage the cgroups of pods.
-    for pid in $(find /sys/fs/cgroup/memory/kubepods -name cgroup.procs -exec cat {} +); do kill -KILL "$pid"; done
+    # With cgroup v1, systemd does not manage the cgroups of pods. It can move their processes out of some controllers, so read all.
+    for pid in $(find /sys/fs/cgroup/*/kubepods -name cgroup.procs -exec cat {} + | sort -u); do kill -KILL "$pid"; done
     if command -v ctr >/dev/null && timeout 20 systemctl is-active --quiet containerd; then
         mapfile -t tasks < <(timeout 10 ctr -n k8s.io tasks ls -q)
         [ ${#tasks[@]} = 0 ] || timeout 30 ctr -n k8s.io tasks delete --force "${tasks[@]}"

@@ -18,7 +18,7 @@ import path from "node:path";
 import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 
 /** Absolute paths of a host that a step writes to; in tests they lie in a folder of their own. */
-const HOST_PATHS = /(?<![\w./}])\/(etc|opt|root|run|sys\/fs\/cgroup\/memory|usr\/local|var)(?=\/)/g;
+const HOST_PATHS = /(?<![\w./}])\/(etc|opt|root|run|sys\/fs\/cgroup(?=\/\*)|usr\/local|var)(?=\/)/g;
 
 /** Links stay what they are. */
 const COPIED = { recursive: true, verbatimSymlinks: true } as const;

@@ -50,7 +50,7 @@ describe("the reset of a host", () => {
         resettable(host());
         host().fake("systemctl");
         host().fake("ctr", '[[ $* == *"tasks ls"* ]] || exit 124; printf "%s\\n" a b c');
-        host().write("/sys/fs/cgroup/memory/kubepods/burstable/pod1/a/cgroup.procs", `${pod.pid}\n`);
+        host().write("/sys/fs/cgroup/freezer/kubepods/burstable/pod1/a/cgroup.procs", `${pod.pid}\n`);
         host().run(`${functions}\nstop_containers`);
         pod.kill("SIGTERM");
         assert.deepEqual(await ended, [null, "SIGKILL"]);
