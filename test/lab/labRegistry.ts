@@ -41,7 +41,8 @@ export class LabRegistry {
         writeFileSync(this.at("config.json"), JSON.stringify(config));
         this.server = this.lab.startProgram("docker-registry", "serve", this.at("config.json"));
         for (const stream of [this.server.stdout!, this.server.stderr!]) stream.resume();
-        const ask = () => this.lab.program("curl", "-sk", `${this.scheme}://${REGISTRY}/v2/`);
+        const trust = isSecure ? ["--cacert", this.at("ca.crt")] : [];
+        const ask = () => this.lab.program("curl", "-s", ...trust, `${this.scheme}://${REGISTRY}/v2/`);
         await untilPrinted("the registry to answer", 60_000, ask, isSecure ? /UNAUTHORIZED/ : /\{\}/);
     }
 
