@@ -113,7 +113,7 @@ export async function assertPatched(lab: ClusterLab, hosts: readonly string[]): 
         const versions = await lab.on(host, "dpkg-query -W patched $(apt-mark showhold)");
         assert.match(versions, /^patched\t2$/m);
         assert.match(versions, /^kept\t1$/m);
-        if (host.startsWith("lb") || /^haproxy\t/m.test(versions))
+        if (host.startsWith("lb") || /^keepalived\t/m.test(versions))
             assert.match(versions, /^haproxy\t.*\+test1\nkeepalived\t.*\+test1$/m);
         const count = (phase) => started.filter((entry) => entry.host === host && entry.phase === phase).length;
         assert.equal(count("restart"), 1, host);
