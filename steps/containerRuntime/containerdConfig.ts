@@ -61,13 +61,13 @@ Description=kubelet: the Kubernetes node agent
 Documentation=https://kubernetes.io/docs/
 After=containerd.service network-online.target
 Wants=containerd.service network-online.target
+StartLimitIntervalSec=0
 
 [Service]
 UnsetEnvironment=${PROXY_VARIABLES.join(" ")}
 ExecStart=/usr/local/bin/kubelet
 Restart=always
 RestartSec=2
-StartLimitIntervalSec=0
 
 [Install]
 WantedBy=multi-user.target

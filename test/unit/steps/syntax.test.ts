@@ -44,3 +44,17 @@ describe("shell scripts", function () {
         assert.deepEqual(sorted(SENT.map(nameOf).filter(Boolean)), named(/\bmaintenanceScript\(\s*"([a-z-]+)"/g));
     });
 });
+
+describe("systemd units", () => {
+    it("set their start limit in [Unit], because systemd ignores it in other sections", () => {
+        const sections = steps()
+            .flatMap(({ files = [] }) => files)
+            .flatMap(({ path, content }) => content.split(/^(?=\[)/m).map((text) => ({ path, text })))
+            .filter(({ text }) => text.includes("StartLimitIntervalSec="));
+        assert.ok(sections.some(({ path }) => path.endsWith("/kubelet.service")));
+        assert.deepEqual(
+            sections.filter(({ text }) => !text.startsWith("[Unit]")).map(({ path }) => path),
+            [],
+        );
+    });
+});
