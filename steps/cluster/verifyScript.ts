@@ -36,7 +36,8 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
             out_of_service: outOfService,
             // Their rollouts stall unless this step runs again.
             ...(outOfService.length > 0 && { daemon_sets: daemonSetsDigest(config) }),
-            // Reruns the step, which waits for them.
+            // These rerun the step, which waits for the new pods.
+            ...(config.endpoint.localBalancer && { local_balancer: true }),
             ...(config.dns?.replicas !== undefined && { dns_replicas: config.dns.replicas }),
             kube_proxy_digest: hasKubeProxyFields(config) ? kubeProxyDigest(config) : "",
             inventory_record: INVENTORY_RECORD.name,

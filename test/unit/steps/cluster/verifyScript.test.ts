@@ -38,6 +38,11 @@ describe("the verification", () => {
         assert.equal(settings["dns_address"], "10.96.0.10");
     });
 
+    it("runs again when node-local load balancers are switched on or off, which replaces the pods of kube-proxy and flannel", () => {
+        const switched = configWith((input) => (input.endpoint.localBalancer = true));
+        assert.notDeepEqual(renderVerify(switched).settings, renderVerify(configWith()).settings);
+    });
+
     it("does not wait for pods when the user brings the network", () => {
         const { settings } = renderVerify(configWith((input) => (input.network.mode = "none")));
         assert.equal(settings?.["pod_network"], false);
