@@ -1,6 +1,6 @@
 import { cp } from "node:fs/promises";
 import path from "node:path";
-import { ensureArtifact } from "../artifacts/artifact";
+import { ensureArtifacts } from "../artifacts/artifact";
 import { imageLayers } from "../artifacts/bundle";
 import type { Artifact } from "../artifacts/catalogue";
 import { dependencyDirectory } from "../artifacts/goBuild";
@@ -85,9 +85,7 @@ export interface CiliumSoftware {
 
 /** Builds or downloads whatever the profile needs and the cache lacks. Later calls need no network. */
 export async function ensureCiliumSoftware(progress: Progress): Promise<CiliumSoftware> {
-    const helm = path.join(await ensureArtifact(helmArtifact, progress), "helm");
-    const built = await ensureArtifact(ciliumArtifact, progress);
-    const locate = (program: string): string => path.join(built, path.basename(program));
+    const locate = await ensureArtifacts([helmArtifact, ciliumArtifact], progress);
     const source = (): Promise<string> => dependencyDirectory(MODULE, SOURCE);
     const tools = await ensureAgentLayer(VERSION, source, progress);
     const images = new Map([
@@ -101,5 +99,5 @@ export async function ensureCiliumSoftware(progress: Progress): Promise<CiliumSo
         await cp(chart, path.join(directory, "chart"), { recursive: true });
     });
     const imageArchives = ciliumImages.map((recipe) => archive(cached, recipe));
-    return { imageArchives, chart: path.join(cached, "chart"), helm };
+    return { imageArchives, chart: path.join(cached, "chart"), helm: locate("helm/helm") };
 }

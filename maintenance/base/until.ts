@@ -47,9 +47,9 @@ export function until<T>(wait: Wait<T>): Promise<T> {
     });
 }
 
-/** Like {@link until}, but returns the last observation when the deadline passes. */
-export function untilOrLast<T>(wait: Omit<Wait<T>, "what">): Promise<T> {
-    return poll(wait, (value) => value);
+/** Like {@link until}, but returns the last observation when the deadline passes. Only `report` needs `describe`. */
+export function untilOrLast<T>(wait: Omit<Wait<T>, "what" | "describe"> & Partial<Wait<T>>): Promise<T> {
+    return poll({ describe: () => "", ...wait }, (value) => value);
 }
 
 async function poll<T>(wait: Omit<Wait<T>, "what">, atDeadline: (value: T, description: string) => T): Promise<T> {

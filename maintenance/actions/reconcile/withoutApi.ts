@@ -34,7 +34,6 @@ async function awaitApi({ inventory, recovery }: SshCluster, deadline: Duration)
         observe: async () =>
             (await Promise.all(hosts.map(({ name }) => recovery.drift.reachesApi(name)))).includes(true),
         satisfied: (isUp) => isUp,
-        describe: () => DOWN,
     });
 }
 

@@ -68,7 +68,6 @@ function awaitEnd(look: () => Promise<ServerView[]>, clock: Clock): Promise<numb
         clock,
         observe: async () => (await look()).reduce((sum, { sessions }) => sum + sessions, 0),
         satisfied: (count) => count === 0,
-        describe: (count) => `${count} still open`,
     });
 }
 

@@ -1,6 +1,6 @@
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
-export const NOW = Date.parse("2026-11-21T12:00:00Z");
+const NOW = Date.parse("2026-11-21T12:00:00Z");
 export const READY = [{ type: "Ready", status: "True" }];
 export const probes = { log: async () => ["the last line"], refuses: async () => false };
 
