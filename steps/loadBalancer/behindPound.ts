@@ -38,6 +38,9 @@ const RESENDING = `    mode http
 /** The backend beside one of the API for requests with a client certificate. */
 export const certifiedName = (backend: string): string => `${backend}-certified`;
 
+/** The backend with the same servers and no health checks, which gets the requests while no server passes them. */
+export const uncheckedName = (backend: string): string => `${backend}-unchecked`;
+
 /** Health and metrics, which Pound passes on: an answer says that both run. */
 export function statusBehindPound(): string {
     return bindFor(SOCKETS.status);
@@ -53,10 +56,21 @@ export function statusBehindPound(): string {
  *
  * Pound keeps a connection to HAProxy for each client. After a reload, the previous process keeps it until it can respond with
  * `Connection: close`, which Pound forwards. That is how keep-alive clients leave when the VIP moves.
+ *
+ * endSessions.lua ends the sessions of the unchecked backend for certificates when a server's host is silent, but not when only
+ * the server hangs. A change of that file would reload every HAProxy, also one whose reload is deferred (loadBalancer.sh).
  */
 export function apiBehindPound({ name, servers }: Backend, check: HealthCheck): readonly string[] {
     const certified = certifiedName(name);
     const verified = `ssl verify required ca-file ${CERTIFICATE_FILES.authority} verifyhost kubernetes`;
+    const asFrontProxy = `${verified} crt ${CERTIFICATE_FILES.frontProxyClient}`;
+    const backend = (title: string, options: string, more: (server: string) => string = () => ""): string =>
+        [
+            `backend ${title}`,
+            RESENDING,
+            options,
+            ...servers.map((one) => `    server ${one.name} ${one.address}:${one.port}${more(one.name)}`),
+        ].join("\n");
     return [
         `frontend ${name}
     mode http
@@ -70,17 +84,19 @@ ${bindFor(SOCKETS.api)}
     http-request lua.certificate_user if { var(txn.certified) -m bool }
     http-request deny deny_status 401 if { var(txn.certified) -m bool } !{ req.hdr(X-Remote-User) -m found }
     http-request del-header X-SSL- -m beg
+    acl none_ready nbsrv(${name}) eq 0
+    use_backend ${uncheckedName(certified)} if none_ready { var(txn.certified) -m bool }
+    use_backend ${uncheckedName(name)} if none_ready
     use_backend ${certified} if { var(txn.certified) -m bool }
     default_backend ${name}`,
-        `backend ${name}
-${RESENDING}
-    option httpchk GET /readyz
+        backend(
+            name,
+            `    option httpchk GET /readyz
     http-check expect status 200
-    default-server ${verified} check ${checkTimes(check)}
-${servers.map((server) => `    server ${server.name} ${server.address}:${server.port}`).join("\n")}`,
-        `backend ${certified}
-${RESENDING}
-    default-server ${verified} crt ${CERTIFICATE_FILES.frontProxyClient}
-${servers.map((server) => `    server ${server.name} ${server.address}:${server.port} track ${name}/${server.name}`).join("\n")}`,
+    default-server ${verified} check ${checkTimes(check)}`,
+        ),
+        backend(certified, `    default-server ${asFrontProxy}`, (server) => ` track ${name}/${server}`),
+        backend(uncheckedName(name), `    default-server ${verified}`),
+        backend(uncheckedName(certified), `    default-server ${asFrontProxy}`),
     ];
 }

@@ -8,7 +8,7 @@ import {
 } from "../../model/clusterConfig";
 import type { Duration } from "../../model/duration";
 import { PORTS, STATUS_PORT } from "../../model/ports";
-import { apiBehindPound, CERTIFICATE_USER, certifiedName, statusBehindPound } from "./behindPound";
+import { apiBehindPound, CERTIFICATE_USER, certifiedName, statusBehindPound, uncheckedName } from "./behindPound";
 import { renderHosts } from "./aliveHosts";
 import { checkTimes } from "./checkTimes";
 import { END_SESSIONS, endSessionsLines } from "./endSessions";
@@ -195,7 +195,6 @@ export function renderProxy(frontend: Frontend, check: HealthCheck): string {
     ].join("\n\n");
 }
 
-const uncheckedName = (backend: string) => `${backend}-unchecked`;
 const readsName = (backend: string) => `${backend}-reads`;
 
 /** Names of a backend and of those beside it with the same servers: a server's sessions are those in all of them. */

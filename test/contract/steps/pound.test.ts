@@ -123,22 +123,30 @@ describe("Pound before the API", function () {
         assert.match(text, /use kubectl 1\.31 or newer/);
     });
 
-    const answering = async (client?: Certificate) => {
+    /** The servers that respond to requests with this certificate, or without one. */
+    async function answering(client?: Certificate) {
         const answers = await Promise.all(Array.from({ length: 12 }, () => balancer.ask({}, client)));
+        for (const { user, certificate } of answers)
+            assert.deepEqual(
+                [user, certificate],
+                client ? ["system:node:w1", "front-proxy-client"] : [undefined, undefined],
+            );
         return [...new Set(answers.map(({ server }) => server))].sort();
-    };
+    }
 
-    /** Its checks take a moment, on a busy machine a longer one. */
-    const answeredBy = (...servers: readonly string[]) =>
-        until({
-            what: `requests to be answered by ${servers.join(" and ")} alone`,
-            deadlineMs: 30_000,
-            intervalMs: 250,
-            // Whoever asks before the checks have seen it may be refused.
-            observe: () => answering(node).catch((error: unknown) => [String(error)]),
-            satisfied: (found) => found.join() === servers.join(),
-            describe: (found) => found.join(" and "),
-        });
+    /** Health checks take a moment. The API servers are this process, so on a busy machine a healthy one fails some, too. */
+    async function answeredBy(...servers: readonly string[]) {
+        for (const client of [node, undefined]) {
+            await until({
+                what: `requests to be answered by ${servers.join(" and ")} alone`,
+                deadlineMs: 20_000,
+                intervalMs: 250,
+                observe: () => answering(client),
+                satisfied: (found) => found.join() === servers.join(),
+                describe: (found) => found.join(" and "),
+            });
+        }
+    }
 
     it("sends nothing to an API server that says it leaves, nor to one that is drained", async () => {
         await answeredBy("cp1", "cp2", "cp3");
@@ -146,9 +154,16 @@ describe("Pound before the API", function () {
         await control.setApi("cp2", "drain");
         balancer.leaving.add("cp1");
         await answeredBy("cp3");
-        assert.deepEqual(await answering(undefined), ["cp3"]);
         balancer.leaving.clear();
         await control.setApi("cp2", "ready");
+    });
+
+    it("sends requests to all API servers while none passes its health checks", async () => {
+        balancer.leaving.add("cp1").add("cp2");
+        await answeredBy("cp3");
+        balancer.leaving.add("cp3");
+        await answeredBy("cp1", "cp2", "cp3");
+        balancer.leaving.clear();
     });
 
     it("keeps no connection of ingress, but those that have become WebSockets", async () => {

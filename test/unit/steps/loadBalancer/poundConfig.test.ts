@@ -62,14 +62,14 @@ describe("HAProxy behind Pound", () => {
     it("verifies API servers, and shows its own certificate only where a client had one", () => {
         const text = renderHaproxyConfig(config());
         const backend = (name: string) => new RegExp(`^backend ${name}\\n[^]*?(?=\\n\\n)`, "m").exec(text)?.[0] ?? "";
-        for (const name of ["k8s-api", "k8s-api-certified"]) {
+        for (const name of ["k8s-api", "k8s-api-certified", "k8s-api-unchecked", "k8s-api-certified-unchecked"]) {
             assert.match(
                 backend(name),
-                /default-server ssl verify required ca-file \S+\/ca\.crt verifyhost kubernetes /,
+                /default-server ssl verify required ca-file \S+\/ca\.crt verifyhost kubernetes\b/,
             );
+            const certificate = / crt \S+\/(.*)$/m.exec(backend(name))?.[1];
+            assert.equal(certificate, name.includes("certified") ? "front-proxy-client.pem" : undefined);
         }
-        assert.doesNotMatch(backend("k8s-api"), / crt /);
-        assert.match(backend("k8s-api-certified"), / crt \S+\/front-proxy-client\.pem$/m);
         assert.match(backend("k8s-api-certified"), /server cp1 10\.89\.0\.21:6443 track k8s-api\/cp1$/m);
     });
 });
