@@ -65,7 +65,10 @@ function isTracking({ lines }: Section): boolean {
 /** Whether requests reach it only while another backend has no server that passes its checks. */
 function isLastResort(section: Section, all: readonly Section[]): boolean {
     const own = all.flatMap((other) => usesOf(section, other));
-    return own.length > 0 && own.every((line) => /\sif\s+\{\s*nbsrv\([^)]+\)\s+eq\s+0\s*\}$/.test(line));
+    // Further terms only narrow a condition, unless they are alternatives.
+    const needsNoServer = (line: string): boolean =>
+        /\sif\s+\{\s*nbsrv\([^)]+\)\s+eq\s+0\s*\}/.test(line) && !/\s(\|\||or)\s/i.test(line);
+    return own.length > 0 && own.every(needsNoServer);
 }
 
 /** Lines of a section by which requests go on to a backend. */

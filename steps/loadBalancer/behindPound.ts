@@ -84,9 +84,8 @@ ${bindFor(SOCKETS.api)}
     http-request lua.certificate_user if { var(txn.certified) -m bool }
     http-request deny deny_status 401 if { var(txn.certified) -m bool } !{ req.hdr(X-Remote-User) -m found }
     http-request del-header X-SSL- -m beg
-    acl none_ready nbsrv(${name}) eq 0
-    use_backend ${uncheckedName(certified)} if none_ready { var(txn.certified) -m bool }
-    use_backend ${uncheckedName(name)} if none_ready
+    use_backend ${uncheckedName(certified)} if { nbsrv(${name}) eq 0 } { var(txn.certified) -m bool }
+    use_backend ${uncheckedName(name)} if { nbsrv(${name}) eq 0 }
     use_backend ${certified} if { var(txn.certified) -m bool }
     default_backend ${name}`,
         backend(

@@ -47,6 +47,9 @@ backend spare
     server cp1 192.0.2.21:6443`).map(({ name }) => name);
         assert.deepEqual(names("default_backend api"), ["api"]);
         assert.deepEqual(names("default_backend spare"), ["api", "spare"]);
+        assert.deepEqual(names("use_backend spare if { nbsrv(api) eq 0 } { ssl_c_used }"), ["api"]);
+        for (const or of ["||", "or"])
+            assert.deepEqual(names(`use_backend spare if { nbsrv(api) eq 0 } ${or} { ssl_c_used }`), ["api", "spare"]);
     });
 
     it("are not quorate's own looks at hosts", () => {
