@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { hasKubeProxyFields } from "../../model/cluster/kubeProxy";
+import { hasKubeProxy, hasKubeProxyFields } from "../../model/cluster/kubeProxy";
 import { hasOwnCni } from "../../model/cluster/network";
 import { optionalAddons, securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
@@ -21,6 +21,7 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
     const controlPlanes = hostsWithRole(config, "control-plane");
     const members = etcdHosts(config);
     const outOfService = outOfServiceNames(config);
+    const changesKubeProxy = hasKubeProxyFields(config) || (config.endpoint.localBalancer && hasKubeProxy(config));
     return {
         step: "verify",
         settings: {
@@ -39,7 +40,7 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
             // These rerun the step, which waits for the new pods.
             ...(config.endpoint.localBalancer && { local_balancer: true }),
             ...(config.dns?.replicas !== undefined && { dns_replicas: config.dns.replicas }),
-            kube_proxy_digest: hasKubeProxyFields(config) ? kubeProxyDigest(config) : "",
+            kube_proxy_digest: changesKubeProxy ? kubeProxyDigest(config) : "",
             inventory_record: INVENTORY_RECORD.name,
             ...dnsSettings(config),
             addons: optionalAddons(config).flatMap(({ name, isEnabled }) => (isEnabled ? [name] : [])),

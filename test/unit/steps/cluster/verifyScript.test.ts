@@ -38,9 +38,21 @@ describe("the verification", () => {
         assert.equal(settings["dns_address"], "10.96.0.10");
     });
 
-    it("runs again when node-local load balancers are switched on or off, which replaces the pods of kube-proxy and flannel", () => {
+    it("runs again when node-local load balancers are enabled, which replaces the pods of kube-proxy and flannel", () => {
         const switched = configWith((input) => (input.endpoint.localBalancer = true));
         assert.notDeepEqual(renderVerify(switched).settings, renderVerify(configWith()).settings);
+    });
+
+    it("waits for kube-proxy to use node-local load balancers with the user's CNI plugin, unless that replaces it", () => {
+        const waits = (enabled: boolean) =>
+            renderVerify(
+                configWith((input) => {
+                    input.network.mode = "none";
+                    input.endpoint.localBalancer = true;
+                    input.kubeProxy = { enabled };
+                }),
+            ).settings?.["kube_proxy_digest"] !== "";
+        assert.deepEqual([waits(true), waits(false)], [true, false]);
     });
 
     it("does not wait for pods when the user brings the network", () => {
