@@ -57,9 +57,10 @@ export interface BalancerChanges {
     setIngress(host: string, state: ServerAdminState): Promise<void>;
     /**
      * Same for its API server. It leaves by `/readyz` in any case; `drain` keeps new connections away before that, so that the
-     * old ones can be ended first.
+     * old ones can be ended first. quorate's HAProxy still uses a drained server while no other is ready, unless it `isLost`: that one
+     * may come back with another etcd cluster.
      */
-    setApi(host: string, state: "ready" | "drain"): Promise<void>;
+    setApi(host: string, state: "ready" | "drain", options?: { readonly isLost?: boolean }): Promise<void>;
     /** Ends each API connection to the host at a moment when nothing is under way on it. @returns how many are left */
     endApiConnections(host: string): Promise<number>;
 }

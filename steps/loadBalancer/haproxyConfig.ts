@@ -202,6 +202,11 @@ export function backendNames(backend: string): readonly string[] {
     return [backend, readsName(backend), certifiedName(backend)];
 }
 
+/** Names of the backends that get its requests while none of its servers is ready. */
+export function uncheckedNames(backend: string): readonly string[] {
+    return [backend, certifiedName(backend)].map(uncheckedName);
+}
+
 /**
  * For requests that only read, and have no body. A server that acknowledges nothing for 1.5 s has lost its power, and the request
  * goes to another one. Others have no such limit, which would also end them where a server merely reads slowly; nor has a connection

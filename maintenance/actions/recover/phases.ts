@@ -56,7 +56,7 @@ const drainLost: RecoverPhase = {
     shouldRun: ({ settings }) => settings.stopping.length > 0,
     async run({ inventory, settings, ports, progress }) {
         for (const host of settings.gone.filter((name) => hasApiServer(inventory, name))) {
-            await ports.balancers.setApi(host, "drain").catch((error: unknown) => {
+            await ports.balancers.setApi(host, "drain", { isLost: true }).catch((error: unknown) => {
                 progress.warn(`${errorLine(error)}; make sure that ${host} never comes back with its disk`);
             });
         }

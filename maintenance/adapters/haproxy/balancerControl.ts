@@ -3,10 +3,12 @@ import { Duration } from "../../../model/duration";
 import type { BalancerControl, BalancerView, ServerAdminState, ServerView } from "../../cluster/balancers";
 import { errorLine } from "../../base/errorLine";
 import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
+import type { BalancerServer } from "./haproxyOutput";
 import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { serverViews } from "./serverViews";
 import { type ApiRoute, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { uncheckedNames } from "../../../steps/loadBalancer/haproxyConfig";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 
 /** For API connections to have a moment without a request under way. */
@@ -15,6 +17,7 @@ const QUIET_SECONDS = 15;
 export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
 
 type Balancer = InventoryLoadBalancer & { readonly on: InventoryHost };
+type Route = Pick<ApiRoute, "backend" | "server">;
 
 /** A HAProxy's socket, and what it calls the servers of the inventory. */
 interface Control {
@@ -39,24 +42,31 @@ export function openBalancerControl(remote: Remote, inventory: ClusterInventory)
         const listed = await list(balancer.on, balancer);
         return listed && { adminSocket: listed.adminSocket, names: listed.servers };
     };
-    const send = async (balancer: Balancer, adminSocket: string, commands: readonly string[]) => {
-        const found = await haproxyServers(remote, { host: balancer.on, adminSocket }, commands);
-        return serverViews(balancer.kind === "hand-written" ? nodeServers(found, balancer) : found, balancer);
-    };
+    const send = (balancer: Balancer, adminSocket: string, commands: readonly string[]) =>
+        haproxyServers(remote, { host: balancer.on, adminSocket }, commands);
     const servers = async (balancer: Balancer): Promise<ServerView[]> =>
         balancer.kind === "hand-written"
             ? serverViews((await list(balancer.on, balancer))?.servers ?? [], balancer)
-            : send(balancer, balancer.adminSocket, []);
-    const setState = async (wanted: Servers, state: ServerAdminState): Promise<void> => {
+            : serverViews(await send(balancer, balancer.adminSocket, []), balancer);
+    const setState = async (wanted: Servers, state: ServerAdminState, inFallback = false): Promise<void> => {
         await Promise.all(
             balancers.map(async (balancer) => {
                 const found = await control(balancer);
                 if (found === undefined) return;
-                const commands = routesTo(wanted, balancer, found).map(
-                    ({ backend, server }) => `set server ${backend}/${server} state ${state}`,
-                );
-                if (commands.length === 0) return;
-                assertTaken(balancer.host, wanted, state, await send(balancer, found.adminSocket, commands));
+                const set = (routes: readonly Route[]) =>
+                    send(
+                        balancer,
+                        found.adminSocket,
+                        routes.map(({ backend, server }) => `set server ${backend}/${server} state ${state}`),
+                    );
+                const routes = routesTo(wanted, balancer, found);
+                if (routes.length === 0) return;
+                const after = await set(routes);
+                const isHandWritten = balancer.kind === "hand-written";
+                const views = serverViews(isHandWritten ? nodeServers(after, balancer) : after, balancer);
+                assertTaken(balancer.host, wanted, state, views);
+                const fallback = inFallback && !isHandWritten ? fallbackRoutes(routes, after, state) : [];
+                if (fallback.length > 0) await set(fallback);
             }),
         );
     };
@@ -67,7 +77,8 @@ export function openBalancerControl(remote: Remote, inventory: ClusterInventory)
             return all.flat().filter((server) => isOneOf({ purpose: "ingress", host }, server));
         },
         setIngress: (host, state) => setState({ purpose: "ingress", host }, state),
-        setApi: (host, state) => setState({ purpose: "api", host }, state),
+        setApi: (host, state, { isLost = false } = {}) =>
+            setState({ purpose: "api", host }, state, isLost || state === "ready"),
         async endApiConnections(host) {
             const left = await Promise.all(
                 balancers.map(async (balancer) => {
@@ -118,6 +129,19 @@ function routesTo({ purpose, host }: Servers, { frontends, backends }: Balancer,
             server: label,
             ports: frontends.filter((frontend) => frontend.backend === backend).map(({ port }) => port),
         }));
+}
+
+/** The same servers in the unchecked backends, where they have another state. An older configuration may lack those backends. */
+function fallbackRoutes(
+    routes: readonly Route[],
+    servers: readonly BalancerServer[],
+    state: ServerAdminState,
+): Route[] {
+    const isFallback = ({ backend, name }: BalancerServer): boolean =>
+        routes.some((route) => route.server === name && uncheckedNames(route.backend).includes(backend));
+    return servers
+        .filter((server) => isFallback(server) && server.administrative !== state)
+        .map(({ backend, name }) => ({ backend, server: name }));
 }
 
 function isOneOf({ purpose, host }: Servers, server: ServerView): boolean {

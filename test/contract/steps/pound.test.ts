@@ -166,6 +166,29 @@ describe("Pound before the API", function () {
         balancer.leaving.clear();
     });
 
+    it("sends none to a lost control plane even then, until it is returned to rotation", async () => {
+        const control = balancer.control();
+        await control.setApi("cp1", "drain", { isLost: true });
+        balancer.leaving.add("cp2").add("cp3");
+        try {
+            await until({
+                what: "no API server to be in rotation",
+                deadlineMs: 20_000,
+                intervalMs: 250,
+                observe: async () => (await control.observe()).flatMap(({ servers }) => servers),
+                satisfied: (servers) =>
+                    !servers.some(({ purpose, host, up }) => purpose === "api" && host !== "cp1" && up),
+                describe: (servers) => JSON.stringify(servers),
+            });
+            await answeredBy("cp2", "cp3");
+            balancer.leaving.add("cp1");
+            await control.setApi("cp1", "ready");
+            await answeredBy("cp1", "cp2", "cp3");
+        } finally {
+            balancer.leaving.clear();
+        }
+    });
+
     it("keeps no connection of ingress, but those that have become WebSockets", async () => {
         const where = { host: BALANCER, port: INGRESS_PORT, agent: false as const };
         const headers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {

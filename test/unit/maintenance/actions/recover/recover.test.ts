@@ -60,6 +60,7 @@ describe("quorate recover", () => {
         assert.deepEqual([changed.code, changed.questions, changed.world.changes], [130, 2, []]);
         const same = await confirmedAfter(600, () => undefined);
         assert.deepEqual([same.code, same.questions, [...same.world.apiDrained]], [0, 1, ["cp2", "cp3"]]);
+        assert.deepEqual(same.world.apiLost, same.world.apiDrained);
     });
 
     it("is resumed with the hosts that --gone has named", async () => {

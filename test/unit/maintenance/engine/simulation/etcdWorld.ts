@@ -83,6 +83,7 @@ export class EtcdWorld {
     readonly members: readonly string[];
     readonly clock = fakeClock();
     readonly apiDrained = new Set<string>();
+    readonly apiLost = new Set<string>();
     /** What must never happen, and did. */
     readonly violations: string[] = [];
     /** Of all processes so far, without those of the lock. */
@@ -338,7 +339,10 @@ export class EtcdWorld {
                 }),
                 setApi: change(
                     "setApi",
-                    ({ name }, state) => this.apiDrained[state === "drain" ? "add" : "delete"](name),
+                    ({ name }, state, options) => {
+                        this.apiDrained[state === "drain" ? "add" : "delete"](name);
+                        if (options?.isLost) this.apiLost.add(name);
+                    },
                     false,
                 ),
                 endApiConnections: change("endApiConnections"),
