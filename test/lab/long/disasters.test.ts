@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { findHost } from "../../../lab/topology";
 import { ClusterLab, untilPrinted } from "../clusterLab";
 import { HeldRun } from "../cluster/beside";
 import {
@@ -154,6 +155,11 @@ describe("each recovery command in each state of a cluster", function () {
         "no quorum": {
             async cause() {
                 for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
+                // For a few seconds the member still names a leader, and /readyz repeats its last check of etcd.
+                const signs = `curl -s http://127.0.0.1:2381/metrics | grep '^etcd_server_has_leader'
+curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
+                const observe = () => lab.login("root", "cp1", signs);
+                await untilPrinted("cp1 to notice", 60_000, observe, /has_leader 0[^]*\[-\]etcd/);
             },
             advice: "quorate recover",
             refused: { repair: "quorate recover", replace: "quorate recover", restore: "quorate recover" },
