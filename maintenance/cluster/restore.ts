@@ -86,6 +86,8 @@ export interface AdoptionChanges {
     adoptOwn(host: string, id: string, revision: number): Promise<void>;
     /** Has Secrets and tokens written anew that keys of the other cluster have made. */
     renewSecrets(host: string, revision: number): Promise<void>;
+    /** Waits for the new service account tokens. @returns the Secrets that still have none, as `namespace/name` */
+    waitForTokens(host: string): Promise<readonly string[]>;
     /** Ends the host's API server, and not its etcd member. */
     stopServer(host: string, report: Report): Promise<void>;
     /** Takes the other cluster's keys away from an API server that is stopped. */

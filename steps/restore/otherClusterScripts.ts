@@ -21,6 +21,8 @@ const load = (name: string) => loadScript(__dirname, name);
 const MEMBER_SECONDS = 120;
 /** Until controllers and webhooks of the restored cluster let Secrets be written. */
 const RENEW_SECONDS = 600;
+/** Until a controller manager is the leader and has issued all tokens. */
+const TOKEN_SECONDS = 120;
 
 const kubeSystem = (...kinds: readonly string[]) => kinds.map((kind) => `/registry/${kind}/kube-system/`);
 
@@ -111,6 +113,15 @@ export function renewSecretsScript(topology: EtcdTopology, revision: number): st
 
 /** Until the last of them is written, or given up. */
 export const RENEW_DEADLINE = Duration.seconds(RENEW_SECONDS).times(3).plus(Duration.parse("1m"));
+
+/** Prints the Secrets that have not received a new token in time, as `namespace/name`, separated by spaces. */
+export const WAIT_FOR_TOKENS = maintenanceScript(
+    "wait-for-tokens",
+    { seconds: TOKEN_SECONDS },
+    RETRY,
+    CLIENTS,
+    load("waitForTokens.sh"),
+);
 
 /** Takes the other cluster's key away from the API server, which must begin again after that. */
 export const FORGET_KEYS = maintenanceScript("forget-keys", KEYS, load("forgetKeys.sh"));

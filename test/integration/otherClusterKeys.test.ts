@@ -6,7 +6,7 @@ import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
 import { until } from "../../lab/wait";
-import { renewSecretsScript } from "../../steps/restore/otherClusterScripts";
+import { renewSecretsScript, WAIT_FOR_TOKENS } from "../../steps/restore/otherClusterScripts";
 import { sampleInventory } from "../fakes/sampleCluster";
 import { bashHost } from "../unit/steps/bashHost";
 import { freePort } from "../contract/steps/freePort";
@@ -122,16 +122,22 @@ describe("Secrets that another cluster's API servers have written", function () 
         const revision = Number(/"revision":(\d+)/.exec(status)?.[1]);
 
         await serveWith(NOW, THEN);
-        const here = renewSecretsScript(sampleInventory(), revision).replaceAll(
-            "https://127.0.0.1:6443 --tls-server-name kubernetes",
-            () => `https://127.0.0.1:${port}`,
-        );
-        const { code, stderr } = member().maintain(here);
+        const run = (script: string) =>
+            member().maintain(
+                script.replaceAll(
+                    "https://127.0.0.1:6443 --tls-server-name kubernetes",
+                    () => `https://127.0.0.1:${port}`,
+                ),
+            );
+        const withoutToken = () => run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=0")).stdout;
+        assert.equal(withoutToken(), "");
+        const { code, stderr } = run(renewSecretsScript(sampleInventory(), revision));
         assert.equal(code, 0, stderr);
 
         await serveWith(NOW);
         const data = (name: string) => kubectl("-n", "team", "get", "secret", name, "-o", "jsonpath={.data}");
         assert.deepEqual(JSON.parse(data("kept")), { word: Buffer.from("of-then").toString("base64") });
         assert.equal(data("robot"), "");
+        assert.equal(withoutToken(), "team/robot ");
     });
 });

@@ -177,6 +177,11 @@ const dropOtherKeys: Phase<RestoreScope> = {
             await restore.forgetKeys(host);
             await restore.start(host, reportFor(scope, host));
         }
+        const empty = await restore.waitForTokens(adoptOn);
+        if (empty.length > 0)
+            scope.progress.warn(
+                `these Secrets have no new token yet: ${empty.join(", ")}; check the logs of kube-controller-manager`,
+            );
     },
 };
 

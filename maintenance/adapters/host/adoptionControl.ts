@@ -12,6 +12,7 @@ import {
     keepOwnScript,
     RENEW_DEADLINE,
     renewSecretsScript,
+    WAIT_FOR_TOKENS,
 } from "../../../steps/restore/otherClusterScripts";
 import type { AdoptionChanges } from "../../cluster/restore";
 import type { HostScripts } from "./hostScripts";
@@ -44,6 +45,10 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
                 what: "re-encrypting Secrets",
                 deadline: RENEW_DEADLINE,
             });
+        },
+        async waitForTokens(host) {
+            const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", PATIENT);
+            return empty.match(/\S+/g) ?? [];
         },
         async stopServer(host, report) {
             await change(

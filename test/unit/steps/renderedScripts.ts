@@ -257,6 +257,7 @@ export const SENT: readonly string[] = [
     fromOther.startControlPlaneScript(),
     fromOther.adoptOwnScript(sampleInventory(), "0a", 7),
     fromOther.renewSecretsScript(sampleInventory(), 7),
+    fromOther.WAIT_FOR_TOKENS,
     fromOther.FORGET_KEYS,
     restore.recreateNodesScript("0a"),
     restore.podNetworkScript("10.244.3.0/24"),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { renewSecretsScript } from "../../../../steps/restore/otherClusterScripts";
+import { renewSecretsScript, WAIT_FOR_TOKENS } from "../../../../steps/restore/otherClusterScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
 
@@ -42,5 +42,30 @@ describe("Secrets that another cluster's key has encrypted", () => {
             stderr,
             /202 Secrets could not be re-encrypted, such as \/registry\/secrets\/a\/s1: a webhook is away/,
         );
+    });
+});
+
+describe("waiting for new service account tokens", () => {
+    const host = bashHost();
+    const waited = () => host().run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=4"));
+
+    it("ends when the controller has issued them, also after a failed request", () => {
+        const count = host().at("/count");
+        host().fake("kubectl", `echo >>"${count}"; case $(wc -l <"${count}") in 1) echo "a/b " ;; 2) exit 1 ;; esac`);
+        const { code, stdout, stderr } = waited();
+        assert.deepEqual([code, stdout, host().read("/count")], [0, "", "\n\n\n"], stderr);
+    });
+
+    it("names the Secrets that stay empty", () => {
+        host().fake("kubectl", 'printf "a/b c/d "');
+        const { code, stdout } = waited();
+        assert.deepEqual([code, stdout], [0, "a/b c/d "]);
+    });
+
+    it("fails when the Secrets cannot be listed", () => {
+        host().fake("kubectl", "exit 1");
+        const { code, stderr } = waited();
+        assert.notEqual(code, 0);
+        assert.match(stderr, /could not be listed/);
     });
 });
