@@ -5,6 +5,7 @@ import { LockLostError } from "../../base/lockErrors";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
+import { shortList } from "../../base/shortList";
 import { servingHosts } from "../../cluster/recoveryPorts";
 import type { RestoreSource } from "../../cluster/restore";
 import { revisionBefore } from "../../cluster/restoreRevision";
@@ -177,13 +178,21 @@ const dropOtherKeys: Phase<RestoreScope> = {
             await restore.forgetKeys(host);
             await restore.start(host, reportFor(scope, host));
         }
-        const empty = await restore.waitForTokens(adoptOn);
-        if (empty.length > 0)
-            scope.progress.warn(
-                `these Secrets have no new token yet: ${empty.join(", ")}; check the logs of kube-controller-manager`,
-            );
+        await waitForTokens(scope, adoptOn);
     },
 };
+
+/** Only warns: the restore is complete, and a second attempt would restart every API server again. */
+async function waitForTokens({ ports, progress }: RestoreScope, host: string): Promise<void> {
+    try {
+        const empty = await ports.restore.waitForTokens(host);
+        if (empty.length > 0)
+            progress.warn(`no new token yet in the Secrets ${shortList(empty)}; check kube-controller-manager's logs`);
+    } catch (error) {
+        if (!(error instanceof RemoteError)) throw error;
+        progress.warn(`Secrets may have no new token yet: ${errorLine(error)}`);
+    }
+}
 
 /** `quorate restore`. Until etcd starts on the new data, a failure rolls everything back. */
 export const RESTORE: Action<RecoveryContext<RestoreSettings>> = {

@@ -104,14 +104,18 @@ describe("a restore", () => {
         assert.deepEqual(world.changes.slice(-10), ["renewSecrets cp1", ...restarts]);
     });
 
-    it("from another cluster warns about Secrets that got no new token, and succeeds", async () => {
-        Object.assign(world, { founding: "another", secretsWithoutToken: ["team/robot"] });
-        const { code, err } = await world.run((cluster) =>
-            restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }),
-        );
-        assert.deepEqual([code, world.locks], [0, []]);
-        assert.match(err, /warning: .*no new token.*team\/robot.*kube-controller-manager/);
-    });
+    for (const [when, secretsWithoutToken, warning] of [
+        ["a Secret gets no new token", () => Promise.resolve(["team/robot"]), /team\/robot.*kube-controller-manager/],
+        ["the tokens cannot be checked", () => Promise.reject(new RemoteError("cp1", "no SSH")), /token.*no SSH/],
+    ] as const)
+        it(`from another cluster succeeds with a warning when ${when}`, async () => {
+            Object.assign(world, { founding: "another", secretsWithoutToken });
+            const { code, err } = await world.run((cluster) =>
+                restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }),
+            );
+            assert.deepEqual([code, world.locks], [0, []]);
+            assert.match(err, warning);
+        });
 
     describe("with v1.36.3 declared", () => {
         const all = (version: string) => ({ cp1: version, cp2: version, cp3: version });

@@ -98,7 +98,7 @@ export class EtcdWorld {
     /** The version on each control plane that reports one. */
     kubernetes: Record<string, string> = {};
     watchResponse = '{"code":410}';
-    secretsWithoutToken: readonly string[] = [];
+    secretsWithoutToken = (): Promise<readonly string[]> => Promise.resolve([]);
     isReconciled = false;
     /** Of any host; a repair removes it, and starts the host's API server. */
     drift: Drift[] = [];
@@ -498,7 +498,7 @@ export class EtcdWorld {
                     this.forbid(host.adopting !== id, `${host.name} has nothing to adopt`),
                 ),
                 renewSecrets: change("renewSecrets", () => (this.hasRenewedSecrets = true)),
-                waitForTokens: () => Promise.resolve(this.secretsWithoutToken),
+                waitForTokens: () => this.secretsWithoutToken(),
                 forgetKeys: change("forgetKeys", (host) => (host.hasOtherKeys = false)),
                 settle: change("settle", () => ({
                     nodes: inventoryNodes(this.inventory).map(({ name }) => name),
