@@ -40,21 +40,53 @@ $4 in session {
 }
 END { print left + 0; print commands }'
 
-# end_quiet_ones SOCKETS SESSIONS CHOOSY: those of this moment. Succeeds when there is nothing more to do.
-end_quiet_ones() {
-    local lines plan
-    left=0
-    lines=$(echo "show sess" | admin | grep -E -- " $2") || return 0
-    plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$1"; } | awk -v choosy="$3" "$quiet_ones")
-    left=${plan%%[!0-9]*}
-    [ "$left" != 0 ] || return 0
-    ! printf '%s\n' "${plan#*[!0-9]}" | admin >/dev/null
+# Prints the socket of HAProxy's master process. Debian's unit opens one, Red Hat's does not.
+master_socket() {
+    local worker master
+    worker=$(echo "show info" | admin | sed -n 's/^Pid: //p')
+    master=$(awk '$1 == "PPid:" { print $2 }' "/proc/${worker:-none}/status")
+    # In a container, HAProxy reports another PID than it has on the host.
+    tr '\0' '\n' <"/proc/${master:-none}/cmdline" |
+        awk '/haproxy$/ { own = 1 } own && last == "-S" { sub(/^unix@/, ""); sub(/,.*/, ""); print; exit } { last = $0 }'
+} 2>/dev/null
+
+# find_old_workers: sets `old_workers` to the PIDs of those that kept their connections at a reload. They run no health checks, and
+# only the master process reaches them.
+find_old_workers() {
+    old_workers=
+    master_at=$(master_socket) && [ -n "$master_at" ] || return 0
+    old_workers=$(echo "show proc" | admin_socket=$master_at admin | awk '/^#/ { old = /old workers/; next } old { print $1 }') || true
 }
 
-# end_quietly SECONDS SOCKETS SESSIONS: for so long at most, those whose clients' sockets pass this filter of `ss`, and whose lines
-# of `show sess` match this expression. `left` is how many there still are. In the last third of the time a fair moment is
+# ask_worker WORKER COMMANDS: WORKER is `current` or one of `old_workers`.
+ask_worker() {
+    if [ "$1" = current ]; then echo "$2" | admin; else echo "@!$1; $2" | admin_socket=$master_at admin; fi
+}
+
+# end_quiet_ones WORKERS SOCKETS SESSIONS CHOOSY: those of this moment. Succeeds when there is nothing more to do.
+end_quiet_ones() {
+    local worker lines plan is_done=true
+    left=0
+    for worker in $1; do
+        lines=$(ask_worker "$worker" "show sess" | grep -E -- " $3") || continue
+        plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$2"; } | awk -v choosy="$4" "$quiet_ones")
+        [ "${plan%%[!0-9]*}" != 0 ] || continue
+        left=$((left + ${plan%%[!0-9]*}))
+        ! ask_worker "$worker" "${plan#*[!0-9]}" >/dev/null || is_done=false
+    done
+    $is_done
+}
+
+# end_quietly_in WORKERS SECONDS SOCKETS SESSIONS: for so long at most, those whose clients' sockets pass this filter of `ss`, and whose
+# lines of `show sess` match this expression. `left` is how many there still are. In the last third of the time a fair moment is
 # better than none.
+end_quietly_in() {
+    local last=$(($2 / 3))
+    retry $(($2 - last)) 0.1 end_quiet_ones "$1" "$3" "$4" 1 || retry "$last" 0.1 end_quiet_ones "$1" "$3" "$4" 0 || true
+}
+
+# end_quietly SECONDS SOCKETS SESSIONS: in all workers.
 end_quietly() {
-    local last=$(($1 / 3))
-    retry $(($1 - last)) 0.1 end_quiet_ones "$2" "$3" 1 || retry "$last" 0.1 end_quiet_ones "$2" "$3" 0 || true
+    find_old_workers
+    end_quietly_in "current $old_workers" "$@"
 }

@@ -1,7 +1,7 @@
 # On the old owner of the VIP, when new connections go to the new one. Prints how many connections were cut. Needs endQuietly.sh.
 # Programs of this host still connect to itself until it releases the VIP: their connections do not count.
 
-# First: after a reload, the socket belongs to a process that does not know these connections.
+# First: without a master socket, a reload puts these connections out of reach.
 [[ -z $admin_socket || -z $tcp_sockets ]] || end_quietly "$tcp_seconds" "$tcp_sockets" ""
 
 has_ended() { [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }

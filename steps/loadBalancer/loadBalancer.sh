@@ -1,4 +1,5 @@
-# Puts HAProxy and keepalived into service; a wrong configuration never reaches a running one. Needs steps.sh and ensureHaproxy.sh.
+# Puts HAProxy and keepalived into service; a wrong configuration never reaches a running one. Needs steps.sh, ensureHaproxy.sh
+# and endQuietly.sh.
 interface=$(limited 10 ip -o -4 addr show to "$address" | awk '{ print $2; exit }')
 [ -n "$interface" ] || refuse "no interface has $address; correct the host's address in the configuration"
 # A balancer that hears nobody takes the address, whoever has it. So those that the configuration names no more are told on who
@@ -30,6 +31,8 @@ if ! is_changed /etc/haproxy/haproxy.cfg && ! cmp -s /etc/haproxy/{quorate/,}hap
     deferred=$(serving_process)
     [ -z "$deferred" ] || echo "$deferred" >"$reload_deferred"
 fi
+api_servers() { awk '/^[a-z]/ { api = $0 == "backend k8s-api" } api && $1 == "server" { count++ } END { print count + 0 }' "$1" 2>/dev/null || true; }
+api_servers_before=$(api_servers /etc/haproxy/haproxy.cfg)
 put_haproxy_file 0644 /etc/haproxy/haproxy.cfg </etc/haproxy/quorate/haproxy.cfg
 put_file 0640 /etc/keepalived/keepalived.conf </etc/haproxy/quorate/keepalived.filled.conf
 
@@ -39,6 +42,11 @@ action=
 if { [ -z "$deferred" ] && is_changed /etc/haproxy/haproxy.cfg; } || is_changed "$end_sessions"; then action=reload; fi
 ensure_haproxy haproxy.service "$action"
 wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-time 1 --output /dev/null "http://127.0.0.1:$status_port/healthz"
+# The only API server restarts when it gets peers (componentArgs.ts), and an old worker would keep its clients there until the end.
+if [[ $api_servers_before = 1 && $(api_servers /etc/haproxy/haproxy.cfg) -gt 1 ]]; then
+    find_old_workers
+    end_quietly_in "$old_workers" 15 "src $vip" "fe=k8s-api "
+fi
 # keepalived reads all of it anew, and an owner of the address keeps it meanwhile.
 action=
 is_changed /etc/keepalived/keepalived.conf && action=reload

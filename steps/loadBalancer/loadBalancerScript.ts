@@ -2,6 +2,7 @@ import { type ClusterConfig, type HostConfig, balancerHosts } from "../../model/
 import { isNode } from "../../model/hosts";
 import { STATUS_PORT } from "../../model/ports";
 import { PREFERENCE_FILE } from "../../model/preferenceFile";
+import { END_QUIETLY } from "../connections/connectionScripts";
 import { type HostFile, type HostScript, loadScript } from "../hostScript";
 import { balancerRules, balancingNodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { CERTIFICATE_USER } from "./behindPound";
@@ -65,6 +66,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             packetFilterBody(),
             ...(hasPound ? ["stepAside.sh", "pound.sh"].map((name) => loadScript(__dirname, name)) : []),
             ENSURE_HAPROXY,
+            END_QUIETLY,
             loadScript(__dirname, "loadBalancer.sh"),
         ].join(""),
     };

@@ -3,7 +3,7 @@
 set -e
 
 # The API passes through as bytes, so HAProxy cannot tell its clients to leave. They open their connections anew, at the new owner.
-# First: the socket that knows them belongs to the new process after a reload.
+# First: without a master socket, a reload puts them out of reach.
 [ -n "$behind_pound" ] || end_quietly "$api_seconds" "$api_sockets" ""
 
 has_ended() { [ -z "$1" ] || [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }

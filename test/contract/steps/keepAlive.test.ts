@@ -11,6 +11,7 @@ import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
 import { NaiveClient } from "../../../maintenance/probe/naiveClient";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
+import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { RELOAD_HAPROXY } from "../../../steps/loadBalancer/reloadHaproxy";
@@ -209,5 +210,25 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
             assert.notEqual((await clients[0]!.send({ ...POST, path }, 30_000)).status, 200);
         }
         assert.equal(received, 2);
+    });
+
+    describe("to the API, after reloads", () => {
+        const config = current.replaceAll(" check-ssl verify none", "").replace(/(server cp\d \S+):6443/g, "$1:80");
+        const send = (client: NaiveClient) => client.send({ ...POST, port: 6443 }, 30_000);
+        const open = async () => (await run(`ss -Htn state established src ${VIP}:6443 | wc -l`)).stdout;
+
+        it("are closed in every worker process, for one server and no other", async () => {
+            for (const group of [clients.slice(0, 3), clients.slice(3)]) {
+                await load(config);
+                for (const client of group) await send(client);
+            }
+            await load(config);
+            const route = { backend: "k8s-api", server: "cp2", ports: [6443] };
+            const { stdout } = await run(endApiConnectionsScript(ADMIN_SOCKET, [route], 15));
+            assert.deepEqual([stdout, await open()], ["0\n", "4\n"]);
+            const answers = await Promise.all(clients.map(send));
+            const kept = answers.filter(({ status, reused }) => status === 200 && reused).map(({ body }) => body);
+            assert.deepEqual(kept.sort(), ["21", "21", "23", "23"]);
+        });
     });
 });

@@ -44,6 +44,27 @@ describe("the step of a load balancer", () => {
         assert.match(loaded(host(), "keepalived.service"), /unicast_peer \{\n\s+10\.89\.0\.13\n/);
     });
 
+    it("closes the old worker's API connections when the only API server gets peers, and at no other reload", () => {
+        const closed = (script: ReturnType<typeof step>) => {
+            host().write("/closed", "");
+            host().changes({ ...script, body: script.body.replace("$(master_socket)", "/master") });
+            return host().read("/closed");
+        };
+        host().fake("ss", "echo '0 0 10.89.0.10:6443 10.89.0.1:1001 lastsnd:9000 lastrcv:9000'");
+        host().fake(
+            "socat",
+            `read -r command
+case "$command" in
+"show proc") printf '%s\\n' '# workers' '8 worker' '# old workers' '7 worker' ;;
+*"show sess") [ -s ${host().at("/closed")} ] || echo '0x1: proto=tcpv4 src=10.89.0.1:1001 fe=k8s-api be=k8s-api age=1m2s ' ;;
+*shutdown*) echo "$command" >>${host().at("/closed")} ;;
+*) echo "Pid: $$" ;;
+esac`,
+        );
+        const single = step((input) => (input.hosts = input.hosts.filter(({ name }) => !/^cp[23]$/.test(name))));
+        assert.deepEqual([single, step(), slower].map(closed), ["", "@!7; shutdown session 0x1;\n", ""]);
+    });
+
     it("has both started again after a crash, and restarts neither for that", () => {
         host().changes({
             ...step(),
