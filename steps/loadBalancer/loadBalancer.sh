@@ -32,7 +32,7 @@ if ! is_changed /etc/haproxy/haproxy.cfg && ! cmp -s /etc/haproxy/{quorate/,}hap
     [ -z "$deferred" ] || echo "$deferred" >"$reload_deferred"
 fi
 api_servers() { awk '/^[a-z]/ { api = $0 == "backend k8s-api" } api && $1 == "server" { count++ } END { print count + 0 }' "$1" 2>/dev/null || true; }
-api_servers_before=$(api_servers /etc/haproxy/haproxy.cfg)
+if [[ $(api_servers /etc/haproxy/haproxy.cfg) = 1 && $(api_servers /etc/haproxy/quorate/haproxy.cfg) -gt 1 ]]; then changed "API server peers"; fi
 put_haproxy_file 0644 /etc/haproxy/haproxy.cfg </etc/haproxy/quorate/haproxy.cfg
 put_file 0640 /etc/keepalived/keepalived.conf </etc/haproxy/quorate/keepalived.filled.conf
 
@@ -43,7 +43,7 @@ if { [ -z "$deferred" ] && is_changed /etc/haproxy/haproxy.cfg; } || is_changed 
 ensure_haproxy haproxy.service "$action"
 wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-time 1 --output /dev/null "http://127.0.0.1:$status_port/healthz"
 # The only API server restarts when it gets peers (componentArgs.ts), and an old worker would keep its clients there until the end.
-if [[ $api_servers_before = 1 && $(api_servers /etc/haproxy/haproxy.cfg) -gt 1 ]]; then
+if is_pending "API server peers"; then
     find_old_workers
     end_quietly_in "$old_workers" 15 "src $vip" "fe=k8s-api "
 fi

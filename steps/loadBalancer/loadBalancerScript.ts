@@ -29,7 +29,7 @@ TasksMax=infinity
 Restart=always
 `;
 
-/** The step that brings both configurations, checks them and puts them into service without cutting a connection. */
+/** The step that brings both configurations, checks them and puts them into service by a reload. */
 export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     const loadBalancers = balancerHosts(config);
     const keepalived = renderKeepalivedConfig({

@@ -217,18 +217,20 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
         const send = (client: NaiveClient) => client.send({ ...POST, port: 6443 }, 30_000);
         const open = async () => (await run(`ss -Htn state established src ${VIP}:6443 | wc -l`)).stdout;
 
-        it("are closed in every worker process, for one server and no other", async () => {
-            for (const group of [clients.slice(0, 3), clients.slice(3)]) {
+        for (const program of ["socat", "perl", "python3"])
+            it(`are closed in every worker process through ${program}, for one server and no other`, async () => {
+                for (const group of [clients.slice(0, 3), clients.slice(3)]) {
+                    await load(config);
+                    for (const client of group) await send(client);
+                }
                 await load(config);
-                for (const client of group) await send(client);
-            }
-            await load(config);
-            const route = { backend: "k8s-api", server: "cp2", ports: [6443] };
-            const { stdout } = await run(endApiConnectionsScript(ADMIN_SOCKET, [route], 15));
-            assert.deepEqual([stdout, await open()], ["0\n", "4\n"]);
-            const answers = await Promise.all(clients.map(send));
-            const kept = answers.filter(({ status, reused }) => status === 200 && reused).map(({ body }) => body);
-            assert.deepEqual(kept.sort(), ["21", "21", "23", "23"]);
-        });
+                const only = `type() { [ "$2" = ${program} ]; }\n`;
+                const route = { backend: "k8s-api", server: "cp2", ports: [6443] };
+                const { stdout } = await run(only + endApiConnectionsScript(ADMIN_SOCKET, [route], 15));
+                assert.deepEqual([stdout, await open()], ["0\n", "4\n"]);
+                const answers = await Promise.all(clients.map(send));
+                const kept = answers.filter(({ status, reused }) => status === 200 && reused).map(({ body }) => body);
+                assert.deepEqual(kept.sort(), ["21", "21", "23", "23"]);
+            });
     });
 });

@@ -63,6 +63,9 @@ esac`,
         );
         const single = step((input) => (input.hosts = input.hosts.filter(({ name }) => !/^cp[23]$/.test(name))));
         assert.deepEqual([single, step(), slower].map(closed), ["", "@!7; shutdown session 0x1;\n", ""]);
+        closed(single);
+        host().step({ ...step(), body: step().body.replace(/^ensure_haproxy haproxy.*/m, "exit 9") });
+        assert.match(closed(step()), /shutdown session/);
     });
 
     it("has both started again after a crash, and restarts neither for that", () => {
