@@ -27,17 +27,22 @@ succeeds() {
 # A member that begins tells nobody but other members anything before there is quorum.
 list_members() { curl --silent --show-error --fail --http1.1 --max-time 5 --cacert peer.crt --cert peer.crt --key peer.key --output members "$url/members"; }
 ask() { env -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY timeout 3600 etcdctl --endpoints "unix://$work/own.client" "$@"; }
+refuse_learner() {
+    echo "this member is a learner, which cannot be elected; bring a voting member back, or reinstall the hosts and restore a snapshot" >&2
+    exit 1
+}
 
 timeout 5 ip link set lo up
 begin own "$url"
 succeeds 600 list_members || exit 1
+# A new member knows no members until it has received the data.
+grep -q peerURLs members || refuse_learner
 all=own=$url
 voters=()
 while read -r peer learner; do
     if [ "$peer" = "$url" ]; then
-        [ -n "$learner" ] || continue
-        echo "this member is a learner, which cannot be elected; bring a voting member back, or reinstall the hosts and restore a snapshot" >&2
-        exit 1
+        [ -z "$learner" ] || refuse_learner
+        continue
     fi
     name=other$((count += 1))
     all+=,$name=$peer
