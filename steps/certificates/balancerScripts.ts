@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
+import { ADMIN } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
 import { CERTIFICATE_FOLDER } from "../loadBalancer/behindPound";
 import { ADMIN_SOCKET } from "../loadBalancer/haproxyConfig";
@@ -73,6 +74,7 @@ export function installBalancerScript({ address, port }: ClusterInventory["endpo
         settings,
         HOST_LOCK,
         RETRY,
+        ADMIN,
         RELOAD_HAPROXY,
         load("installForBalancer.sh"),
     );

@@ -1,7 +1,7 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 
-/** The function `admin`, which talks to the HAProxy at `admin_socket`. */
+/** Functions that talk to the HAProxy at `admin_socket`. */
 export const ADMIN = loadScript(__dirname, "admin.sh");
 
 /** Sends its standard input to HAProxy, and prints the response. */
@@ -9,8 +9,8 @@ export function adminScript(adminSocket: string): string {
     return maintenanceScript("haproxy-admin", { admin_socket: adminSocket }, ADMIN, "admin");
 }
 
-/** Functions that end connections at quiet moments. */
-export const END_QUIETLY = `${RETRY}\n${ADMIN}\n${loadScript(__dirname, "endQuietly.sh")}`;
+/** Functions that end connections at quiet moments; they need `RETRY` and `ADMIN`. */
+export const END_QUIETLY = loadScript(__dirname, "endQuietly.sh");
 
 /** Filter of `ss` for the sockets of clients at any of these ports. */
 export function atPorts(ports: readonly number[]): string {
@@ -39,6 +39,8 @@ export function endApiConnectionsScript(adminSocket: string, routes: readonly Ap
     return maintenanceScript(
         "end-api-connections",
         settings,
+        RETRY,
+        ADMIN,
         END_QUIETLY,
         loadScript(__dirname, "endApiConnections.sh"),
     );

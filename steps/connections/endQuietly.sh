@@ -43,7 +43,7 @@ END { print left + 0; print commands }'
 # Prints the socket of HAProxy's master process. Debian's unit opens one, Red Hat's does not.
 master_socket() {
     local worker master
-    worker=$(echo "show info" | admin | sed -n 's/^Pid: //p')
+    worker=$(serving_process)
     master=$(awk '$1 == "PPid:" { print $2 }' "/proc/${worker:-none}/status")
     # In a container, HAProxy reports another PID than it has on the host.
     tr '\0' '\n' <"/proc/${master:-none}/cmdline" |

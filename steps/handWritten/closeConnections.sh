@@ -5,8 +5,6 @@
 [[ -z $admin_socket || -z $tcp_sockets ]] || end_quietly "$tcp_seconds" "$tcp_sockets" ""
 
 has_ended() { [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
-serving_process() { admin <<<"show info" 2>/dev/null | sed -n 's/^Pid: //p'; }
-is_replaced() { [[ $(serving_process) =~ ^[0-9]+$ && ${BASH_REMATCH[0]} != "$1" ]]; }
 
 # After a reload, the old worker closes each HTTP connection: with its next response if `option idle-close-on-response` is set. It
 # keeps serving if the configuration does not load.
@@ -14,7 +12,7 @@ if [[ -n $master && -n $http_sockets ]] && ! has_ended "$http_sockets"; then
     before=$(serving_process)
     kill -USR2 "$master"
     # Server states that are set next must reach the new worker.
-    [ -z "$before" ] || retry 10 0.2 is_replaced "$before"
+    [ -z "$before" ] || retry 10 0.2 serves_other_than "$before"
     retry "$http_seconds" 0.2 has_ended "$http_sockets"
 fi
 

@@ -1,6 +1,6 @@
-import { atPorts, END_QUIETLY } from "../connections/connectionScripts";
+import { ADMIN, atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
 /** Scripts for load balancers that others have configured. None writes a file. */
 
@@ -71,5 +71,5 @@ export function closeConnectionsScript(haproxy: ClosingHaproxy, tcpSeconds: numb
         // An empty filter would match every connection of the host.
         all_sockets: from([...tcpPorts, ...httpPorts]) || "sport = :0",
     };
-    return maintenanceScript("close-connections", settings, END_QUIETLY, load("closeConnections.sh"));
+    return maintenanceScript("close-connections", settings, RETRY, ADMIN, END_QUIETLY, load("closeConnections.sh"));
 }

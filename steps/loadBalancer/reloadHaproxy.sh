@@ -1,12 +1,4 @@
-# The only way to reload HAProxy. Needs retry.sh and admin_socket.
-serving_process() { timeout 5 socat -t 3 - "UNIX-CONNECT:$admin_socket" <<<"show info" 2>/dev/null | sed -n 's/^Pid: //p' || true; }
-
-# is_replaced PID
-is_replaced() {
-    local pid
-    pid=$(serving_process)
-    [[ -n $pid && $pid != "$1" ]]
-}
+# The only way to reload HAProxy. Needs retry.sh and admin.sh.
 
 # reload_haproxy UNIT: succeeds once a new process serves, and otherwise prints the cause on standard error. systemctl reports success
 # even if the new process cannot bind a port, and the old one keeps serving with the old configuration.
@@ -14,7 +6,7 @@ reload_haproxy() {
     local before since cause alerts
     before=$(serving_process) since=$(date +%s)
     if cause=$(timeout 120 systemctl reload "$1" 2>&1); then
-        ! retry 30 0.2 is_replaced "$before" || return 0
+        ! retry 30 0.2 serves_other_than "$before" || return 0
         cause="no new process serves after 30 s"
     fi
     # A running process logs a backend without servers as an alert, too.

@@ -3,7 +3,7 @@ import { ADMIN, atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
 import { RELOAD_DEFERRED } from "../loadBalancer/haproxyConfig";
 import { RELOAD_HAPROXY } from "../loadBalancer/reloadHaproxy";
-import { maintenanceScript } from "../maintenanceScript";
+import { maintenanceScript, RETRY } from "../maintenanceScript";
 
 /**
  * What a move of the virtual address needs on its two balancers. keepalived moves it by priority, so the new owner announces it
@@ -88,5 +88,13 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         ingress_sockets: from(ingressPorts),
         reload_deferred: RELOAD_DEFERRED,
     };
-    return maintenanceScript("end-connections", settings, END_QUIETLY, RELOAD_HAPROXY, load("endConnections.sh"));
+    return maintenanceScript(
+        "end-connections",
+        settings,
+        RETRY,
+        ADMIN,
+        END_QUIETLY,
+        RELOAD_HAPROXY,
+        load("endConnections.sh"),
+    );
 }

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
 import { NaiveClient } from "../../../maintenance/probe/naiveClient";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
-import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { ADMIN, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { RELOAD_HAPROXY } from "../../../steps/loadBalancer/reloadHaproxy";
@@ -185,7 +185,7 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
             `#!/bin/sh\ntimeout 9 sh -c 'until grep -q "cannot bind" ${folder}/journal; do sleep 0.1; done'\ncat ${folder}/journal\n`,
         );
         const reload = (functions: string) =>
-            run(`admin_socket=${ADMIN_SOCKET}\n${RETRY}${functions}reload_haproxy haproxy && serving_process`);
+            run(`admin_socket=${ADMIN_SOCKET}\n${RETRY}${ADMIN}${functions}reload_haproxy haproxy && serving_process`);
         write(CONFIG, local(`${current}\nfrontend taken\n    bind ${NETWORK}21:80\n`));
         const failed = await reload(RELOAD_HAPROXY.replace("retry 30", "retry 3")).catch(({ stderr }) => stderr);
         assert.match(failed, /^HAProxy did not load its new configuration .*cannot bind socket/);
