@@ -49,11 +49,11 @@ export function faultScript({ kind, servers = [], units = [], fillsSharedDisk }:
 export function injectScript(fault: Fault, address: string, lifetime: Duration): string {
     const seconds = lifetime.plus(FAULT_DELAY).wholeSeconds;
     const settings = { ...PLACE, lifetime: seconds, program: faultScript(fault, address) };
-    return maintenanceScript("inject-fault", settings, load("inject.sh"));
+    return maintenanceScript("inject-fault", settings, RETRY, load("unload.sh"), load("inject.sh"));
 }
 
 /** Reverts the fault, and prints what became of it. Idempotent. */
-export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, RETRY, load("clear.sh"));
+export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, RETRY, load("unload.sh"), load("clear.sh"));
 
 /** Prints the host's state if a fault is still active there. */
 export const ACTIVE_FAULT = `timeout 10 systemctl is-active ${PLACE.unit} | grep -xE '(de)?activ(e|ating)' || true`;

@@ -1,6 +1,8 @@
 # Starts $program, a fault, as a transient unit. systemd reverts it after $lifetime seconds, whatever happens to quorate.
+# Needs unload.sh.
 set -euo pipefail
 ! timeout 10 systemctl is-active --quiet "$unit" || { echo "another fault is still active; wait, or run: systemctl stop $unit" >&2; exit 1; }
+unload
 rm -rf "$state"
 mkdir -m 0700 "$state"
 printf '%s' "$program" >"$state/program"

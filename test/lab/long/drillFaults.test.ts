@@ -18,14 +18,14 @@ describe("quorate drill", function () {
     const onAll = (hosts, command) => Promise.all(hosts.map((host) => lab.on(host, command)));
 
     /** Kills quorate as soon as a host has the fault's unit, and waits for the host to revert the fault. */
-    async function abandon(name): Promise<void> {
+    async function abandon(name, ...flags): Promise<string> {
         const [{ lifetimeSeconds }] = JSON.parse(
             await succeeds(lab.quorate("drill", name, "--dry-run", "-o", "json")),
         ).drills;
         await onAll(HOSTS, "rm -rf /run/quorate-drill");
         const appears = `until [ -e /run/quorate-drill ]; do sleep 0.1; done; for i in 1 2 3 4 5; do ${ACTIVE} && exit; sleep 0.1; done; false`;
         const watchers = HOSTS.map((host) => lab.on(host, `timeout 120 sh -c '${appears}'`).then(() => host));
-        const quorate = lab.startQuorate("drill", name, "--yes");
+        const quorate = lab.startQuorate("drill", name, "--yes", ...flags);
         const host = await Promise.any(watchers).finally(() => crash(quorate));
         const started = Date.now();
         await onAll(
@@ -46,6 +46,7 @@ describe("quorate drill", function () {
         console.log(
             `      ${name} on ${host}: healthy after ${seconds} s; the fault's lifetime is ${lifetimeSeconds} s`,
         );
+        return host;
     }
 
     for (const name of [
@@ -58,9 +59,13 @@ describe("quorate drill", function () {
         "worker-reset",
         "disk-full",
         "cpu-pressure",
-        "memory-pressure",
     ])
         it(`leaves a cluster that heals itself when it is killed during ${name}`, () => abandon(name));
+
+    it("does the same during memory-pressure, whose expired unit does not block the next fault", async () => {
+        const first = await abandon("memory-pressure", "--seed", "1");
+        assert.equal(await abandon("memory-pressure", "--seed", "1"), first);
+    });
 
     it("fails with one replica, and names it", async () => {
         const scale = (replicas) => kubectlOk(lab, "scale", "deployment/web", `--replicas=${replicas}`);
