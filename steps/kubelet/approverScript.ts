@@ -17,6 +17,7 @@ Description=Approves the serving certificates of this cluster's kubelets
 StartLimitIntervalSec=0
 
 [Service]
+Environment=HOME=/root
 UnsetEnvironment=HTTPS_PROXY https_proxy
 ExecStart=${PROGRAM} https://${host.address}:${PORTS.apiServer} ${NODES}
 Restart=always
