@@ -40,6 +40,9 @@ $4 in session {
 }
 END { print left + 0; print commands }'
 
+# has_ended SOCKETS: succeeds if no connection passes this filter of `ss`, or if the filter is empty.
+has_ended() { [ -z "$1" ] || [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
+
 # Prints the socket of HAProxy's master process. Debian's unit opens one, Red Hat's does not.
 master_socket() {
     local worker master

@@ -4,11 +4,9 @@
 # First: without a master socket, a reload puts these connections out of reach.
 [[ -z $admin_socket || -z $tcp_sockets ]] || end_quietly "$tcp_seconds" "$tcp_sockets" ""
 
-has_ended() { [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
-
 # After a reload, the old worker closes each HTTP connection: with its next response if `option idle-close-on-response` is set. It
 # keeps serving if the configuration does not load.
-if [[ -n $master && -n $http_sockets ]] && ! has_ended "$http_sockets"; then
+if [ -n "$master" ] && ! has_ended "$http_sockets"; then
     before=$(serving_process)
     kill -USR2 "$master"
     # Server states that are set next must reach the new worker.

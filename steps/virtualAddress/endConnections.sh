@@ -6,8 +6,6 @@ set -e
 # First: without a master socket, a reload puts them out of reach.
 [ -n "$behind_pound" ] || end_quietly "$api_seconds" "$api_sockets" ""
 
-has_ended() { [ -z "$1" ] || [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
-
 # This process would close idle connections at a reload (loadBalancer.sh). A frontend that is shut down keeps them until their next
 # response or their idle timeout of 10 s, and keeps its listening socket for the reload.
 if [ -s "$reload_deferred" ] && [ "$(serving_process)" = "$(<"$reload_deferred")" ]; then
