@@ -56,15 +56,28 @@ nodes_ready() {
     [ -z "$waiting" ] || { echo "$waiting"; return 1; }
 }
 
+# replace_pods_on NODES: failed nodes may have had all replicas, whose eviction takes longer than this step waits.
+replace_pods_on() {
+    local node
+    for node in $1; do
+        kubectl --request-timeout=10s -n kube-system delete pod -l 'k8s-app in (kube-dns,metrics-server)' --field-selector "spec.nodeName=$node" --wait=false >/dev/null
+    done
+}
+
+# or_replace_pods CHECK: a node that has just failed stays Ready, and its pods available, for the node grace period. After
+# `quorate recover`, that period starts again.
+or_replace_pods() {
+    "$1" && return
+    replace_pods_on "$(excused_nodes)"
+    return 1
+}
+
 # Of the newest generation as many as wanted are there and available, and one at least; a field that is not yet there makes
 # a line too short.
 deployed() {
-    local fields dead node optional skipped object lacking=
+    local fields dead optional skipped object lacking=
     dead=$(excused_nodes) || { echo "the API did not list the nodes"; return 1; }
-    # They may have had all replicas, whose eviction takes longer than this step waits.
-    for node in $dead; do
-        kubectl --request-timeout=10s -n kube-system delete pod -l 'k8s-app in (kube-dns,metrics-server)' --field-selector "spec.nodeName=$node" --wait=false >/dev/null
-    done
+    replace_pods_on "$dead"
     fields='{.metadata.name} {.metadata.generation} {.status.observedGeneration} {.spec.replicas}{.status.desiredNumberScheduled}'
     fields+=' {.status.updatedReplicas}{.status.updatedNumberScheduled} {.status.availableReplicas}{.status.numberAvailable}'
     optional=$(kubectl --request-timeout=10s -n kube-system get deployments,daemonsets -l "$addon_label" -o name) || return
@@ -119,8 +132,8 @@ wait_for 60 "every API server to be up behind every load balancer" balanced
 if [ "$pod_network" = true ]; then
     wait_for 240 "all nodes to be Ready" nodes_ready
     await_rollouts "CoreDNS and the DaemonSets" deployed
-    wait_for 60 "cluster DNS at $dns_address to answer" dns_answers
-    [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 120 "the metrics API to respond" serves_metrics
+    wait_for 180 "cluster DNS at $dns_address to answer" or_replace_pods dns_answers
+    [[ " ${addons[*]} " != *" metrics-server "* ]] || wait_for 180 "the metrics API to respond" or_replace_pods serves_metrics
     for node in $(excused_nodes); do
         [[ " ${names[*]} " != *" $node "* ]] || warn "$node is not Ready; repair it, or set outOfService: true on its host"
     done

@@ -154,6 +154,15 @@ describe("each recovery command in each state of a cluster", function () {
         },
         "no quorum": {
             async cause() {
+                // Cluster DNS is lost with them.
+                await lab.on(
+                    "cp1",
+                    `set -e
+${KUBECTL} cordon cp1 w1
+${KUBECTL} -n kube-system delete pod -l k8s-app=kube-dns
+${KUBECTL} -n kube-system wait --for=condition=Ready --timeout=60s pod -l k8s-app=kube-dns
+${KUBECTL} uncordon cp1 w1`,
+                );
                 for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
                 // For a few seconds the member still names a leader, and /readyz repeats its last check of etcd.
                 const signs = `curl -s http://127.0.0.1:2381/metrics | grep '^etcd_server_has_leader'

@@ -77,6 +77,19 @@ describe("the verification of what is rolled out", () => {
         );
     });
 
+    for (const check of ["dns_answers", "serves_metrics"])
+        it(`deletes them too if their node is still Ready until ${check} is checked`, () => {
+            cluster([], [...NODES, "cp9"], 2, 7);
+            const [failed, calls] = [host().at("/failed"), host().at("/calls")];
+            const stubs = `
+                wait_for() { shift 2; "$@" || "$@"; }
+                voters_in_sync() { :; }; balanced() { :; }; dns_answers() { :; }; serves_metrics() { :; }
+                unready_nodes() { [ ! -e ${failed} ] || echo cp9; }
+                ${check}() { touch ${failed}; grep -q 'delete pod.*nodeName=cp9' ${calls}; }`;
+            const body = whole.body.replace("\nwait_for 120 ", (rest) => stubs + rest);
+            assert.equal(host().step({ ...step, body }).code, 0);
+        });
+
     it("wants one CoreDNS at least", () => {
         cluster(["w8", "w9"], [...NODES, "w8", "w9"], 0, 6);
         assert.notEqual(host().step(step).code, 0);
