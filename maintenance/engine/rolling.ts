@@ -67,8 +67,10 @@ export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): 
         verify: settleAfter,
         summary(outcome) {
             const { finished, left } = action.words;
-            if (outcome.kind !== "finished")
-                return `${outcome.why}; nothing is left half done; ${left}: ${shortList([...new Set(outcome.left.map(subjectOf))])}; \`${RESUME}\` continues`;
+            if (outcome.kind !== "finished") {
+                const hosts = shortList([...new Set(outcome.left.map(subjectOf))]);
+                return `${outcome.why}; nothing is left half done; ${hosts && `${left}: ${hosts}; `}\`${RESUME}\` continues`;
+            }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
             return `${finished}${skipped}${outcome.unwell && unhealthy}`;

@@ -54,6 +54,12 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
         }
     }
     const unwell = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
+    if (unwell !== "" && run.stop.reason !== undefined) {
+        // The cluster may only have needed more time, so this is no verdict on it.
+        const why = `${run.stop.reason} ended the wait for a healthy cluster (${unwell})`;
+        await leaveNothing(run, "stopped", why);
+        return { kind: "interrupted", why, cause: new InterruptedError(why), left: [] };
+    }
     await leaveNothing(run, "finished");
     return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unwell };
 }

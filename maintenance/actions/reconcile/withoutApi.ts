@@ -74,8 +74,10 @@ export const RECONCILE_WITHOUT_API: Action<Context> = {
     },
     verify: async ({ inventory, ports }) => ((await awaitApi({ inventory, recovery: ports }, SETTLE)) ? "" : DOWN),
     summary(outcome) {
-        if (outcome.kind !== "finished")
-            return `${outcome.why}; not repaired: ${outcome.left.map(subjectOf).join(", ")}`;
+        if (outcome.kind !== "finished") {
+            const hosts = outcome.left.map(subjectOf).join(", ");
+            return `${outcome.why}${hosts && `; not repaired: ${hosts}`}`;
+        }
         return outcome.unwell === ""
             ? `the API responds; run \`${COMMAND}\` again for any drift that is left`
             : `the planned drift is repaired, but ${outcome.unwell}; see \`quorate status\``;

@@ -84,6 +84,32 @@ describe("a run with everything around it", () => {
         assert.equal(world.lease?.holder, "");
     });
 
+    it("exits with 130 when a signal ends the wait after the last host, and waits again when resumed", async () => {
+        const world = quietWorld(sampleInventory());
+        const { execution, printed } = await start(world);
+        const { hosts } = execution.ports;
+        const order = hosts.reboot.bind(hosts);
+        hosts.reboot = async (name) => {
+            const isTaken = await order(name);
+            if (name !== plannedHosts(PLAN).at(-1)) return isTaken;
+            world.hosts.get("w2")!.readyAt = Infinity;
+            execution.session.stop.ask("a signal");
+            return isTaken;
+        };
+        assert.equal(await carryOut(execution), 130);
+        assert.match(
+            printed().err,
+            /a signal ended the wait for a healthy cluster \(w2: the node is not Ready .*\); nothing is left half done; `quorate resume` continues/,
+        );
+        assert.equal(world.lease?.holder, "");
+        assertNothingLeft(world);
+
+        world.hosts.get("w2")!.readyAt = 0;
+        const resumed = await start(world);
+        assert.equal(await carryOut(resumed.execution), 0);
+        assert.equal(world.hosts.get("lb1")!.boots, 1);
+    });
+
     it("writes among its events what it sees of the cluster meanwhile", async () => {
         const { execution } = await start(quietWorld(sampleInventory()));
         await carryOut(execution);
