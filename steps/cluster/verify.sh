@@ -93,9 +93,11 @@ deployed() {
             END { exit waiting || lines < 3 }'
 }
 
-# It needs no pod network.
+# It needs no pod network. The user deletes it if their CNI plugin replaces it.
 kube_proxy_deployed() {
-    local dead lacking
+    local found dead lacking
+    found=$(in_system get daemonset/kube-proxy --ignore-not-found) || return
+    [ -n "$found" ] || return 0
     dead=$(excused_nodes) || { echo "the API did not list the nodes"; return 1; }
     lacking=$(advance_rollout kube-proxy "$dead") || return
     [ -z "$lacking" ] || { echo "$lacking"; return 1; }

@@ -101,6 +101,14 @@ describe("the verification of what is rolled out", () => {
         assert.match(host().read("/calls"), / delete pod kube-proxy-cp1 /);
     });
 
+    it("does not wait for a kube-proxy that the user's CNI plugin has replaced", () => {
+        const body = `${functions}\nkube_proxy_deployed`;
+        cluster([], NODES, 2, 6, 2);
+        assert.notEqual(host().step({ ...step, body }).code, 0);
+        host().fake("kubectl", "[[ $* != *daemonset/* || $* == *--ignore-not-found* ]]");
+        assert.equal(host().step({ ...step, body }).code, 0);
+    });
+
     it("does not wait for a worker that is out of service, even if it is Ready", () => {
         cluster([], NODES, 2, 5);
         const { settings } = renderVerify(configWith((input) => (input.hosts.at(-1)!.outOfService = true)));
