@@ -42,6 +42,16 @@ action=
 if { [ -z "$deferred" ] && is_changed /etc/haproxy/haproxy.cfg; } || is_changed "$end_sessions"; then action=reload; fi
 ensure_haproxy haproxy.service "$action"
 wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-time 1 --output /dev/null "http://127.0.0.1:$status_port/healthz"
+# A machine that replaces another at the same name and address causes no reload, so it would inherit a drain, such as that of
+# `quorate recover`. Health checks keep it out of rotation until its API server is ready.
+known=/etc/haproxy/quorate/api-machines
+for machine in "${api_machines[@]}"; do
+    [ -f $known ] && ! grep -qxF "$machine" $known || continue
+    awk -v name="${machine% *}" '/^[a-z]/ { backend = $2 }
+        backend ~ /^k8s-api/ && $1 == "server" && $2 == name { printf "set server %s/%s state ready;", backend, name }
+        END { print "" }' /etc/haproxy/haproxy.cfg | admin >/dev/null
+done
+printf '%s\n' "${api_machines[@]}" | put_file 0644 $known
 # The only API server restarts when it gets peers (componentArgs.ts), and an old worker would keep its clients there until the end.
 if is_pending "API server peers"; then
     find_old_workers

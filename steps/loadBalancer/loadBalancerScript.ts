@@ -1,9 +1,10 @@
-import { type ClusterConfig, type HostConfig, balancerHosts } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import { STATUS_PORT } from "../../model/ports";
 import { PREFERENCE_FILE } from "../../model/preferenceFile";
 import { END_QUIETLY } from "../connections/connectionScripts";
 import { type HostFile, type HostScript, loadScript } from "../hostScript";
+import { machines } from "../machines";
 import { balancerRules, balancingNodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { CERTIFICATE_USER } from "./behindPound";
 import { END_SESSIONS, endSessionsFile } from "./endSessions";
@@ -52,6 +53,7 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             chroot: CHROOT,
             admin_socket: ADMIN_SOCKET,
             reload_deferred: RELOAD_DEFERRED,
+            api_machines: hostsWithRole(config, "control-plane").map((each) => `${each.name} ${machines([each])}`),
             ...(hasPound && { oldest_pound: OLDEST_POUND, preference_file: PREFERENCE_FILE }),
         },
         files: [

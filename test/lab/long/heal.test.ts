@@ -11,7 +11,7 @@ import { slowDisk } from "../slowDisk";
 import { API, whileProbing } from "../probing";
 
 const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
-const SPARE = ["cp2", "cp3", "cp4", "cp5"];
+const SPARE = ["cp2", "cp3"];
 
 /** One cluster for all of it, in this order: the last test leaves one of its first three control planes. */
 describe("a broken control plane", function () {
@@ -151,17 +151,18 @@ function illMemberCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("goes on alone when the two others are gone for ever, and gets new ones", async () => {
+    it("goes on alone when the two others are lost, and gets them back reinstalled", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap before-loss`);
         for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
         await healsUnwatched(/stop-etcd/, "recover");
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap before-loss -o name`), "configmap/before-loss");
-        replaceHost(lab, "cp2", "cp4");
-        replaceHost(lab, "cp3", "cp5");
+        // The same names and addresses, so HAProxy's configuration does not change.
+        assert.equal((await lab.lab("reset", "cp2", "cp3", "--new-keys")).status, 0);
+        for (const host of ["cp2", "cp3"]) replaceHost(lab, host, host);
         const { seconds } = await applied(lab);
         console.log(`      pulumi up took ${seconds.toFixed(0)} s`);
         await healthy(lab);
-        assert.deepEqual(await memberNames(lab), ["cp1", "cp4", "cp5"]);
+        assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
         assert.equal(await lab.on("cp1", `${KUBECTL} get configmap before-loss -o name`), "configmap/before-loss");
     });
 }

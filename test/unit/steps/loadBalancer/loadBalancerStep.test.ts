@@ -4,7 +4,7 @@ import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { Duration } from "../../../../model/duration";
 import { RELOAD_DEFERRED } from "../../../../steps/loadBalancer/haproxyConfig";
 import { renderLoadBalancer } from "../../../../steps/loadBalancer/loadBalancerScript";
-import { configWith } from "../../model/sampleConfig";
+import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { loaded } from "../fakeServices";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled, reboot } from "../killedAtEachLine";
@@ -66,6 +66,22 @@ esac`,
         closed(single);
         host().step({ ...step(), body: step().body.replace(/^ensure_haproxy haproxy.*/m, "exit 9") });
         assert.match(closed(step()), /shutdown session/);
+    });
+
+    it("returns a control plane that was reinstalled under its name to rotation, and no other", () => {
+        const sent = (script: ReturnType<typeof step>) => {
+            host().write("/sent", "");
+            assert.ok(!host().changes(script).includes(HAPROXY));
+            return host().read("/sent");
+        };
+        host().changes(step());
+        host().fake("socat", `grep 'set server' >>${host().at("/sent")}; echo "Pid: $$"`);
+        const reinstalled = step((input) => (input.hosts.find(({ name }) => name === "cp2")!.hostKey = OTHER_HOST_KEY));
+        assert.deepEqual([step(), reinstalled, reinstalled].map(sent), [
+            "",
+            "set server k8s-api/cp2 state ready;set server k8s-api-unchecked/cp2 state ready;\n",
+            "",
+        ]);
     });
 
     it("has both started again after a crash, and restarts neither for that", () => {
