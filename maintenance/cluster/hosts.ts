@@ -15,6 +15,8 @@ export interface Proof {
 export interface Reachable {
     /** Pods on other nodes, as `namespace/name`. */
     readonly pods: readonly string[];
+    /** Nodes whose probed pod did not respond. */
+    readonly silentNodes?: readonly string[] | undefined;
     /** Whether the DNS Service resolved a name. */
     readonly dns: boolean;
 }

@@ -18,7 +18,12 @@ const written = z.object({
         health: storedDuration.optional(),
     }),
     baseline: runBaselineSchema.optional(),
-    reachable: z.record(z.string(), z.object({ pods: z.array(z.string()), dns: z.boolean() })).optional(),
+    reachable: z
+        .record(
+            z.string(),
+            z.object({ pods: z.array(z.string()), silentNodes: z.array(z.string()).optional(), dns: z.boolean() }),
+        )
+        .optional(),
     outOfService: z.array(z.string()).optional(),
     window: z.string().optional(),
     hookBefore: z.string().optional(),

@@ -16,6 +16,8 @@ const TIMEOUT = Duration.seconds(30);
 /** A pod that declares no port refuses this one, and that answer comes from the pod as well. */
 const ANY_PORT = 1;
 
+type Target = NetworkTarget & { readonly node: string };
+
 /**
  * Asks pods on other nodes and the cluster's DNS service from the host: the way of its own pods' packets through routes or
  * tunnels, and of services through kube-proxy (TRAPS 63, 64). A refused connection is an answer, silence is not. One of both is
@@ -28,8 +30,9 @@ export async function podNetworkProof(
     host: string,
     before?: Reachable,
 ): Promise<Proof> {
+    const { outOfService = [] } = inventory;
     const [targets, resolver] = await Promise.all([
-        before ? remainingTargets(api, host, before) : targetsFor(api, host, inventory.outOfService ?? []),
+        before ? remainingTargets(api, host, outOfService, before) : targetsFor(api, host, outOfService),
         before?.dns === false ? undefined : dnsService(inventory, api),
     ]);
     if (targets.length === 0 && resolver === undefined) {
@@ -58,8 +61,10 @@ export async function reachable(
         dnsService(inventory, api),
     ]);
     const failed = await probe(remote, inventory, host, targets, resolver);
+    const silent = targets.filter(({ pod }) => failed.includes(`pod ${pod} at `));
     return {
-        pods: targets.map(({ pod }) => pod).filter((pod) => !failed.includes(`pod ${pod} at `)),
+        pods: targets.filter((target) => !silent.includes(target)).map(({ pod }) => pod),
+        ...(silent.length > 0 && { silentNodes: silent.map(({ node }) => node) }),
         dns: resolver !== undefined && !failed.includes(`DNS at ${resolver} `),
     };
 }
@@ -86,8 +91,14 @@ async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<
     return service?.spec?.clusterIP;
 }
 
-/** The pods that were reachable or have replaced such a pod, and are ready on another node. */
-async function remainingTargets(api: ApiCaller, host: string, before: Reachable): Promise<NetworkTarget[]> {
+/** The pods that were reachable or have replaced such a pod, and are ready on another node that should respond. */
+async function remainingTargets(
+    api: ApiCaller,
+    host: string,
+    outOfService: readonly string[],
+    before: Reachable,
+): Promise<Target[]> {
+    const excused = [...outOfService, ...(before.silentNodes ?? [])];
     const pods = await Promise.all(
         before.pods.map(async (pod) => {
             const [namespace = "", name = ""] = pod.split("/");
@@ -97,7 +108,10 @@ async function remainingTargets(api: ApiCaller, host: string, before: Reachable)
             return same === undefined ? siblingsOf(api, namespace, name) : [same];
         }),
     );
-    return networkTargets(pods.flat(), host);
+    return networkTargets(
+        pods.flat().filter(({ spec }) => !excused.includes(spec?.nodeName ?? "")),
+        host,
+    );
 }
 
 /** Pods of the same controller, among the first of the namespace. They have its labels, so the same policies select them. */
@@ -117,7 +131,7 @@ function nothingToAsk(inventory: ClusterInventory, host: string): string {
 }
 
 /** Reads no more of the cluster's pods than are needed to find enough targets. A NetworkPolicy may drop the probe. */
-async function targetsFor(api: ApiCaller, host: string, outOfService: readonly string[]): Promise<NetworkTarget[]> {
+async function targetsFor(api: ApiCaller, host: string, outOfService: readonly string[]): Promise<Target[]> {
     const policies = await orUndefined(
         api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
     );
@@ -135,8 +149,8 @@ async function targetsFor(api: ApiCaller, host: string, outOfService: readonly s
 }
 
 /** One ready pod with an address of the pod network for each other node, those with a port first. */
-export function networkTargets(pods: readonly V1Pod[], host: string): NetworkTarget[] {
-    const byNode = new Map<string, NetworkTarget>();
+export function networkTargets(pods: readonly V1Pod[], host: string): Target[] {
+    const byNode = new Map<string, Target>();
     for (const pod of pods) {
         const node = pod.spec?.nodeName ?? host;
         const address = pod.status?.podIP;
@@ -146,7 +160,7 @@ export function networkTargets(pods: readonly V1Pod[], host: string): NetworkTar
         const port = ports.find(({ protocol = "TCP" }) => protocol === "TCP")?.containerPort ?? ANY_PORT;
         const known = byNode.get(node);
         if (known !== undefined && (known.port !== ANY_PORT || port === ANY_PORT)) continue;
-        byNode.set(node, { pod: `${pod.metadata?.namespace}/${pod.metadata?.name}`, address, port });
+        byNode.set(node, { pod: `${pod.metadata?.namespace}/${pod.metadata?.name}`, node, address, port });
     }
     return [...byNode.values()].slice(0, MAX_TARGETS);
 }

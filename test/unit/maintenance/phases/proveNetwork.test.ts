@@ -57,6 +57,11 @@ function cluster(mode, silent) {
     return { state, scope };
 }
 
+const replica = (suffix, node) => ({
+    ...pod("", node),
+    metadata: { namespace: "shop", name: `web-5d9f-${suffix}`, generateName: "web-5d9f-" },
+});
+
 async function recordReachable(scope) {
     scope.settings.reachable = (await gatherReachable(scope.inventory, scope.ports, ["w1"], assert.fail)).reachable;
 }
@@ -81,10 +86,6 @@ describe("the network check with the operator's CNI plugin", () => {
 
     it("requires the replacement of a pod that an earlier drain has evicted", async () => {
         const { state, scope } = cluster("none", []);
-        const replica = (suffix, node) => ({
-            ...pod("", node),
-            metadata: { namespace: "shop", name: `web-5d9f-${suffix}`, generateName: "web-5d9f-" },
-        });
         state.pods = [replica("bcdfg", "w2")];
         await recordReachable(scope);
         state.pods = [replica("hjklm", "w3")];
@@ -92,6 +93,16 @@ describe("the network check with the operator's CNI plugin", () => {
         state.silent = ["web-5d9f-hjklm"];
         assert.equal((await networkProof(scope)).passed, false);
     });
+
+    for (const outOfService of [[], ["w3"]])
+        it(`requires no replica on a node that ${outOfService.length > 0 ? "is out of service" : "did not respond before"}`, async () => {
+            const { state, scope } = cluster("none", ["web-5d9f-npqrs"]);
+            Object.assign(scope.inventory, { outOfService });
+            state.pods = [replica("bcdfg", "w2"), replica("npqrs", "w3")];
+            await recordReachable(scope);
+            state.pods = [replica("hjklm", "w2"), replica("npqrs", "w3")];
+            assert.equal((await networkProof(scope)).seen, "1 pods on other nodes and DNS responded 5 times in a row");
+        });
 
     it("keeps to what an older journal has noted for the host", async () => {
         const { scope } = cluster("none", ["db"]);

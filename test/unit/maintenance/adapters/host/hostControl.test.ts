@@ -166,8 +166,8 @@ describe("what a host is asked to prove", () => {
             "w1",
         );
         assert.deepEqual(targets, [
-            { pod: "a/xx", address: "10.244.0.2", port: 8080 },
-            { pod: "a/xxxxxx", address: "10.244.0.6", port: 1 },
+            { pod: "a/xx", node: "w2", address: "10.244.0.2", port: 8080 },
+            { pod: "a/xxxxxx", node: "cp1", address: "10.244.0.6", port: 1 },
         ]);
     });
 
