@@ -5,7 +5,7 @@ import type {
     StackValidationPolicy,
 } from "@pulumi/policy";
 import type { GraphResource } from "../graph/resource";
-import type { Value } from "../graph/value";
+import { UNKNOWN, type Value } from "../graph/value";
 import { type Change, type ResourceRule, type Rule, type Settings, type StackRule, findingsOf } from "../rules/rule";
 import { plainProperties } from "./plainProperties";
 
@@ -76,7 +76,9 @@ function configSchema(settings: Settings): PolicyConfigSchema {
 type PolicyArgs = Pick<ResourceValidationArgs, "urn" | "type" | "name" | "props" | "opts">;
 
 async function graphResource({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
-    const properties: Value = await plainProperties(props);
+    // While a provider's kubeconfig is unknown, the engine gives stack rules no properties of its resources.
+    const isUnknown = type.startsWith("kubernetes:") && Object.keys(props).length === 0;
+    const properties: Value = isUnknown ? UNKNOWN : await plainProperties(props);
     const deleteBeforeReplace = opts.deleteBeforeReplace === true;
     return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };
 }

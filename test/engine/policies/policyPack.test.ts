@@ -4,6 +4,7 @@ import path from "node:path";
 import { parse } from "yaml";
 import { findingsComment } from "../../../policies/comment/findingsComment";
 import { RULES } from "../../../policies/rules/rules";
+import { fenced } from "../../unit/docs/manualText";
 import { pulumiProject } from "../support/pulumiProject";
 import { EXPECTED_FINDINGS } from "./expectedFindings";
 
@@ -145,6 +146,17 @@ describe("pulumi preview --policy-pack policies", function () {
             assert.match(checked.log, /"terminationGracePeriodSeconds":90/);
             assert.match(checked.log, /"unhealthyPodEvictionPolicy":"AlwaysAllow"/);
         });
+    });
+
+    it("finds nothing in the manual's program, whose kubeconfig is unknown in the first preview", async () => {
+        const { config } = parse(read("examples/Pulumi.small.yaml")) as { config: object };
+        await project().write({ "Pulumi.shop.yaml": JSON.stringify({ config }) });
+        await project().succeed("stack", "init", "shop");
+        const components = JSON.stringify(path.join(root, "stacks/components"));
+        const text = fenced("docs/guide/package.md", "program").replace('"quorate/components"', components);
+        const { code, output, findings } = await check(text, [], "shop");
+        assert.equal(code, 0, output);
+        assert.deepEqual(findings.map(short), []);
     });
 
     it("finds nothing in quorate's own cluster stack, as a new stack without secrets", async () => {
