@@ -1,7 +1,7 @@
-# Checks a pull request with the policy pack and comments the findings on it. Copy it to .github/workflows/ and write the
-# name of your stack instead of `prod`.
+# Checks a pull request with the policy pack, and posts the violations as a comment. Copy it to .github/workflows/ of a
+# project that has quorate installed, and replace `prod` with the name of your stack.
 #
-# The preview is that of a new stack in a folder of the runner: it needs no account, no state, no secret and no cluster.
+# It previews a new stack in a directory on the runner, so it needs no account, no state, no secret and no cluster.
 name: policies
 on: pull_request
 
@@ -24,19 +24,21 @@ jobs:
           cache: npm
       - uses: pulumi/actions@v6
       - run: npm ci
-      - name: A stack with the same configuration, but for what is encrypted
+      - name: Copy the stack, with placeholders for its secrets
         run: |
           mkdir .policies
-          yq 'del(.encryptionsalt, .encryptedkey, .secretsprovider, .config["quorate:sshPrivateKey"])' \
+          yq 'del(.encryptionsalt, .encryptedkey, .secretsprovider, .config["quorate:sshPrivateKey"])
+            | del(.config["quorate:snapshotSecrets"].webhook)
+            | (.. | select(tag == "!!map" and has("secure"))) = "placeholder"' \
             Pulumi.prod.yaml > Pulumi.policies.yaml
           pulumi stack init policies
       - name: Preview with the policy pack
         id: preview
-        run: pulumi preview --stack policies --policy-pack policies --event-log events.ndjson
+        run: pulumi preview --stack policies --policy-pack node_modules/quorate/dist/policies --event-log events.ndjson
       - name: Comment the findings
         if: ${{ !cancelled() && steps.preview.outcome != 'skipped' }}
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          node --require ts-node/register/transpile-only policies/comment/main.ts events.ndjson > comment.md
+          node node_modules/quorate/dist/policies/comment/main.js events.ndjson > comment.md
           gh pr comment ${{ github.event.pull_request.number }} --edit-last --create-if-none --body-file comment.md

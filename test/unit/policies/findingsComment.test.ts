@@ -46,9 +46,11 @@ describe("comment on a pull request", () => {
         const text = readFileSync(path.join(root, "examples/policies/pull-request.yml"), "utf8");
         const { jobs } = parse(text) as { jobs: { policies: { steps: readonly { run?: string }[] } } };
         const scripts = jobs.policies.steps.map(({ run }) => run ?? "").join("\n");
-        const files = [...scripts.matchAll(/\bpolicies\/\S+\.ts\b/g)].map(([file]) => file);
+        const files = [...scripts.matchAll(/node_modules\/quorate\/dist\/(\S+)\.js\b/g)].map(
+            ([, file]) => `${file}.ts`,
+        );
         assert.ok(files.length > 0);
         for (const file of files) assert.ok(existsSync(path.join(root, file)), file);
-        assert.match(scripts, /pulumi preview .*--policy-pack policies /);
+        assert.match(scripts, /pulumi preview .*--policy-pack node_modules\/quorate\/dist\/policies /);
     });
 });
