@@ -76,9 +76,13 @@ export function readClusterSettings(
 }
 
 function configuredCluster(): unknown {
-    const cluster = new pulumi.Config("quorate").getObject("cluster");
+    const stack = new pulumi.Config("quorate");
+    const cluster = stack.getObject("cluster");
     if (cluster !== undefined) return cluster;
-    const message = `is missing; create it with \`npx quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`;
+    const message =
+        stack.get("workloads") === undefined
+            ? `is missing; create it with \`npx quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`
+            : 'is missing; a workloads stack needs `quorate:layer: workloads` and the program "quorate/stacks"';
     throw new ConfigError("configuration of the stack", [{ path: "quorate:cluster", message }]);
 }
 

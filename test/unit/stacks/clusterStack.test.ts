@@ -220,6 +220,10 @@ describe("the cluster stack", () => {
         await assert.rejects(up({}), /quorate:cluster: is missing; .*`npx quorate init --stack test`/);
     });
 
+    it("does not advise a second cluster for a workloads stack that lacks its layer", async () => {
+        await assert.rejects(up({ "quorate:workloads": '{"cluster":"prod"}' }), /needs `quorate:layer: workloads`/);
+    });
+
     it("refuses a wrong configuration with every problem and no stack trace", async () => {
         const wrong = changed((input) => {
             input.hosts.splice(2, 1);
