@@ -123,6 +123,5 @@ function servedWith(api: ApiCaller, definitions: readonly ApiObject[], clock: Cl
         clock,
         observe: async () => (await readApis(api)).resources,
         satisfied: (resources) => missing(resources).length === 0,
-        describe: (resources) => `not served: ${missing(resources).join(", ")}`,
     });
 }
