@@ -6,7 +6,7 @@ runtime:
         packagemanager: npm
 config:
     layer:
-        description: "Which program a stack runs: cluster, or workloads for what stands on a cluster"
+        description: "Which program a stack runs: cluster or workloads"
         type: string
         default: cluster
     # Pulumi wants a value for every key that is declared, and with a type it would refuse an empty secret.

@@ -28,7 +28,7 @@ const login = {
 export const destinationSchema = storedText("a name, alias or address for SSH", (text) => /^[\w:][\w.:-]*$/.test(text));
 
 const host = z.strictObject({
-    name: storedName.describe("Name of the node, or of the host if it is no node."),
+    name: storedName.describe("Name of the node, or of the host if it is not a node."),
     role: z.enum(ROLES).describe("`etcd` and `load-balancer` are for hosts that are no nodes."),
     address: addressSchema.describe("IPv4 address in the cluster's network."),
     ssh: z

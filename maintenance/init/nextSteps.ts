@@ -4,7 +4,7 @@ const STATE = "/srv/pulumi-state";
 const KEY = "~/.ssh/id_ed25519";
 const PASSPHRASE = "~/.quorate-passphrase";
 const INGRESS =
-    "Then install an ingress controller (docs/guide/workloads.md), or set `endpoint.ingress: []`: `quorate " +
+    "Then install an ingress controller (docs/guide/workloads.md in the package), or set `endpoint.ingress: []`: `quorate " +
     "reboot` refuses while a frontend has no ingress controller behind it.";
 
 /**
@@ -15,11 +15,11 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
     const steps = [
         [
             `mkdir -p ${STATE} && pulumi login '${folderBackend(STATE)}'`,
-            "once: where Pulumi stores its state; or use s3://... or another backend",
+            "unless you are logged in: where Pulumi stores its state; or use s3://... or another backend",
         ],
         [
             `(umask 077; set -C; head -c 24 /dev/urandom | base64 > ${PASSPHRASE})`,
-            "once: the passphrase that encrypts the stack's secrets; back it up",
+            "unless you have one: the passphrase that encrypts the stack's secrets; back it up",
         ],
         [`export PULUMI_CONFIG_PASSPHRASE_FILE=${PASSPHRASE}`, "in every shell in which you use Pulumi or quorate"],
         [`pulumi stack init ${stack}`, "creates the stack for this file"],

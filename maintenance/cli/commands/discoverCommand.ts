@@ -31,7 +31,11 @@ export function discoverCommand(io: Io): Command {
                 "--name <name>",
                 "name of the cluster (default: kubeadm's name, and the start of the cluster's ID)",
             ),
-            listOption("--balancer <host>", "SSH destination of a load balancer that is no node; repeatable", "none"),
+            listOption(
+                "--balancer <host>",
+                "SSH destination of a load balancer that is not a node; repeatable",
+                "none",
+            ),
             timeoutOption({ meaning: "timeout for each request", value: "20s" }),
         ]),
         ...inGroup("SSH:", [
