@@ -44,10 +44,14 @@ export async function writeStack(lab: ClusterLab, members: readonly string[]): P
     await lab.readEnvironment();
 }
 
-/** `pulumi up` that ends well. Afterwards `quorate` and `kubectl` know the cluster as it is then. */
-export async function applied(lab: ClusterLab): Promise<{ readonly stdout: string; readonly seconds: number }> {
+/** `pulumi up` that ends well. Afterwards `quorate` and `kubectl` know the cluster as it is then. @param variables as NAME=VALUE */
+export async function applied(
+    lab: ClusterLab,
+    ...variables: readonly string[]
+): Promise<{ readonly stdout: string; readonly seconds: number }> {
     const started = Date.now();
-    const { status, stdout, stderr } = await lab.pulumi("up", "--yes", "--skip-preview");
+    const up = ["pulumi", "up", "--yes", "--skip-preview", "--stack", lab.stack, "--non-interactive"];
+    const { status, stdout, stderr } = await lab.program(...variables, ...up);
     assert.equal(status, 0, stderr + stdout);
     await lab.saveOutputs();
     return { stdout, seconds: (Date.now() - started) / 1000 };

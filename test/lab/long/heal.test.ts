@@ -159,7 +159,7 @@ function illMemberCases(lab: ClusterLab): void {
         // The same names and addresses, so HAProxy's configuration does not change.
         assert.equal((await lab.lab("reset", "cp2", "cp3", "--new-keys")).status, 0);
         for (const host of ["cp2", "cp3"]) replaceHost(lab, host, host);
-        const { seconds } = await applied(lab);
+        const { seconds } = await applied(lab, "QUORATE_ALLOW_REPLACE=cp2,cp3");
         console.log(`      pulumi up took ${seconds.toFixed(0)} s`);
         await healthy(lab);
         assert.deepEqual(await memberNames(lab), ["cp1", "cp2", "cp3"]);
