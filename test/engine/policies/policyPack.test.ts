@@ -47,6 +47,11 @@ describe("pulumi preview --policy-pack policies", function () {
             .filter((event) => event !== undefined);
         return { code, output, log, findings };
     };
+    const initSmallStack = async (stack: string): Promise<void> => {
+        const { config } = parse(read("examples/Pulumi.small.yaml")) as { config: object };
+        await project().write({ [`Pulumi.${stack}.yaml`]: JSON.stringify({ config }) });
+        await project().succeed("stack", "init", stack);
+    };
     const short = ({ policyName, message }: PolicyEvent) => `${policyName}: ${message}`;
     const found = (checked: Checked, name: string) => checked.findings.filter(({ policyName }) => policyName === name);
 
@@ -149,9 +154,7 @@ describe("pulumi preview --policy-pack policies", function () {
     });
 
     it("finds nothing in the manual's program, whose kubeconfig is unknown in the first preview", async () => {
-        const { config } = parse(read("examples/Pulumi.small.yaml")) as { config: object };
-        await project().write({ "Pulumi.shop.yaml": JSON.stringify({ config }) });
-        await project().succeed("stack", "init", "shop");
+        await initSmallStack("shop");
         const components = JSON.stringify(path.join(root, "stacks/components"));
         const text = fenced("docs/guide/package.md", "program").replace('"quorate/components"', components);
         const { code, output, findings } = await check(text, [], "shop");
@@ -160,9 +163,7 @@ describe("pulumi preview --policy-pack policies", function () {
     });
 
     it("finds nothing in quorate's own cluster stack, as a new stack without secrets", async () => {
-        const { config } = parse(read("examples/Pulumi.small.yaml")) as { config: object };
-        await project().write({ "Pulumi.own.yaml": JSON.stringify({ config }) });
-        await project().succeed("stack", "init", "own");
+        await initSmallStack("own");
         const { code, output, findings } = await check(
             `export = require(${JSON.stringify(path.join(root, "stacks/index"))});\n`,
             [],

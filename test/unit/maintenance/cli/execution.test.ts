@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { UPGRADE } from "../../../../maintenance/actions/upgrade/upgrade";
-import { carryOut } from "../../../../maintenance/engine/execution";
+import { carryOut, type Execution } from "../../../../maintenance/engine/execution";
 import { plannedHosts, type RunPlan } from "../../../../maintenance/engine/plan";
 import { readSettings, writeSettings } from "../../../../maintenance/engine/settings";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
@@ -25,6 +25,15 @@ const PLAN: RunPlan = {
     ],
     skipped: [],
 };
+
+function atLastReboot({ ports: { hosts } }: Execution, happen: () => void): void {
+    const order = hosts.reboot.bind(hosts);
+    hosts.reboot = async (name) => {
+        const isTaken = await order(name);
+        if (name === plannedHosts(PLAN).at(-1)) happen();
+        return isTaken;
+    };
+}
 
 describe("a run with everything around it", () => {
     let folder: string;
@@ -69,13 +78,7 @@ describe("a run with everything around it", () => {
     it("ends with 4 when the cluster is not well after the last host, and says why", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
-        const { hosts } = execution.ports;
-        const order = hosts.reboot.bind(hosts);
-        hosts.reboot = async (name) => {
-            const isTaken = await order(name);
-            if (name === plannedHosts(PLAN).at(-1)) world.hosts.get("w2")!.readyAt = Infinity;
-            return isTaken;
-        };
+        atLastReboot(execution, () => (world.hosts.get("w2")!.readyAt = Infinity));
         assert.equal(await carryOut(execution), 4);
         assert.match(
             printed().err,
@@ -87,15 +90,10 @@ describe("a run with everything around it", () => {
     it("exits with 130 when a signal ends the wait after the last host, and waits again when resumed", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
-        const { hosts } = execution.ports;
-        const order = hosts.reboot.bind(hosts);
-        hosts.reboot = async (name) => {
-            const isTaken = await order(name);
-            if (name !== plannedHosts(PLAN).at(-1)) return isTaken;
+        atLastReboot(execution, () => {
             world.hosts.get("w2")!.readyAt = Infinity;
             execution.session.stop.ask("a signal");
-            return isTaken;
-        };
+        });
         assert.equal(await carryOut(execution), 130);
         assert.match(
             printed().err,
