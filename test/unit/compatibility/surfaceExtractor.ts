@@ -184,7 +184,7 @@ function addExports(surface: Surface, source: Source, entries: readonly (readonl
     const types = exported.filter(({ symbol }) => !(symbol.flags & ts.SymbolFlags.Value));
     const named = new Map(types.map(({ name, type }) => [type, name]));
     for (const { name, type } of types)
-        source.describe(/(Args|Input)$/.test(name) ? inputs : outputs, name, type, named);
+        source.describe(/(Args|Input|Settings)$/.test(name) ? inputs : outputs, name, type, named);
     // Programs get these from clusterArgs() and only read them: a new field with a default is no new requirement.
     for (const [name, words] of inputs) {
         if (/^HaClusterArgs\.(config|first)\W/.test(name) && inputs.delete(name)) outputs.set(name, words);
