@@ -10,6 +10,7 @@ import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/in
 import { AVOIDED_TAINT, CORDONED_BY } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { parseOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
+import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";
 import { systemClock } from "../../../maintenance/base/clock";
 import { LockHeldError } from "../../../maintenance/base/lockErrors";
 import { isPlanning, parseHolder } from "../../../maintenance/cluster/lockHolder";
@@ -23,6 +24,7 @@ import { parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { parseProbeReport } from "../../../maintenance/probe/reportShape";
 import { sampleSchema } from "../../../maintenance/probe/sample";
 import { availabilityPage } from "../../../maintenance/report/availabilityPage";
+import { parseClusterFile } from "../../../model/clusterFile";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { parseLeaveRequest } from "../../../model/leaveRequest";
@@ -73,6 +75,17 @@ describe("what the released version stored", () => {
             it(`is read with every field: ${file}`, () => {
                 const stored = releasedJson(`inventory/${file}`);
                 assert.deepEqual(lostFields(stored, parseInventory(stored)), []);
+            });
+        }
+    });
+
+    describe("as a cluster file", () => {
+        for (const name of releasedNames("cluster-file")) {
+            it(`is read with every field: ${name}`, () => {
+                const stored = parse(releasedText(`cluster-file/${name}`));
+                const { inventory } = readClusterFile(path.join(RELEASED, "cluster-file", name));
+                assert.equal(inventory.hosts.length, stored.hosts.length);
+                assert.deepEqual(lostFields(stored, JSON.parse(JSON.stringify(parseClusterFile(stored, name)))), []);
             });
         }
     });

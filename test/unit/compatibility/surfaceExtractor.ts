@@ -70,8 +70,9 @@ export function extractSurface(root: string): Surface {
 
     const io = { environment: {}, stdout: process.stdout, stderr: process.stderr };
     addCommand(surface["command-line"], "quorate", load(sourceOf(manifest.bin["quorate"])).program(io));
-    const { properties } = load("./docs/generate/stackSchema").stackSchema();
-    addSchema(surface.configuration, "config", properties.config);
+    const { stackSchema, clusterFileJsonSchema } = load("./docs/generate/stackSchema");
+    addSchema(surface.configuration, "config", stackSchema().properties.config);
+    addSchema(surface.configuration, "clusterFile", clusterFileJsonSchema());
     for (const { name, configSchema } of load(sourceOf(manifest.exports["./policies"])).policies) {
         add(surface["policy-rules"], name, "rule");
         addSchema(surface["policy-rules"], name, configSchema);
