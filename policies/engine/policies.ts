@@ -77,7 +77,8 @@ type PolicyArgs = Pick<ResourceValidationArgs, "urn" | "type" | "name" | "props"
 
 async function graphResource({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
     // While a provider's kubeconfig is unknown, the engine gives stack rules no properties of its resources.
-    const isUnknown = type.startsWith("kubernetes:") && Object.keys(props).length === 0;
+    // A Helm chart is no API object, and may have none anyway.
+    const isUnknown = /^kubernetes:(?!helm\.sh\/)/.test(type) && Object.keys(props).length === 0;
     const properties: Value = isUnknown ? UNKNOWN : await plainProperties(props);
     const deleteBeforeReplace = opts.deleteBeforeReplace === true;
     return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };
