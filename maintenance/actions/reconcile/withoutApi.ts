@@ -25,15 +25,19 @@ const ORDER = ["etcd", "control-plane", "load-balancer", "worker"] as const;
 const NEED_API = [...CLUSTER_STEPS, "pod-network"];
 const DOWN = "no control plane reaches the API at the cluster's endpoint";
 
-/** Whether any control plane reaches the API within this time. */
-async function awaitApi({ inventory, recovery }: SshCluster, deadline: Duration): Promise<boolean> {
+/** Whether any control plane reaches the API within this time, or before the run is stopped. */
+async function awaitApi(
+    { inventory, recovery }: SshCluster,
+    deadline: Duration,
+    stop?: Context["stop"],
+): Promise<boolean> {
     const hosts = inventoryHosts(inventory, "control-plane");
     return untilOrLast({
         deadline,
         clock: recovery.clock,
         observe: async () =>
             (await Promise.all(hosts.map(({ name }) => recovery.drift.reachesApi(name)))).includes(true),
-        satisfied: (isUp) => isUp,
+        satisfied: (isUp) => isUp || stop?.reason !== undefined,
     });
 }
 
@@ -72,7 +76,8 @@ export const RECONCILE_WITHOUT_API: Action<Context> = {
             rollback: "always",
         },
     },
-    verify: async ({ inventory, ports }) => ((await awaitApi({ inventory, recovery: ports }, SETTLE)) ? "" : DOWN),
+    verify: async ({ inventory, ports, stop }) =>
+        (await awaitApi({ inventory, recovery: ports }, SETTLE, stop)) ? "" : DOWN,
     summary(outcome) {
         if (outcome.kind !== "finished") {
             const hosts = outcome.left.map(subjectOf).join(", ");

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { needsRepairWithoutApi, reconcileWithoutApiJob } from "../../../../../maintenance/actions/reconcile/withoutApi";
+import { SETTLE } from "../../../../../maintenance/phases/gate/gate";
 import { EtcdWorld, failing, killAt } from "../../engine/simulation/etcdWorld";
 
 describe("quorate reconcile while the API is down", () => {
@@ -34,6 +35,20 @@ describe("quorate reconcile while the API is down", () => {
         assert.match(out + err, /is repaired, but no control plane reaches the API/);
         await reconcile("w1");
         assert.deepEqual(world.changes, ["repair cp2", "repair w1"]);
+    });
+
+    it("stops waiting for the API after a signal", async () => {
+        const { world } = outage(edit("cp2", "found"));
+        let signalledAt = 0;
+        const { code } = await world.run((cluster) => reconcileWithoutApiJob(cluster, []), {
+            before(change, signal) {
+                if (change !== "repair cp2") return;
+                signalledAt = world.clock.monotonic();
+                signal();
+            },
+        });
+        assert.deepEqual([code, world.locks], [130, []]);
+        assert.ok(world.clock.monotonic() - signalledAt < SETTLE.milliseconds / 2);
     });
 
     it("changes nothing if no drift explains the outage", async () => {
