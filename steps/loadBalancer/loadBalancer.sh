@@ -46,7 +46,7 @@ wait_for 60 "HAProxy to answer on its status port" curl --fail --silent --max-ti
 # `quorate recover`. Health checks keep it out of rotation until its API server is ready.
 known=/etc/haproxy/quorate/api-machines
 for machine in "${api_machines[@]}"; do
-    [ -f $known ] && ! grep -qxF "$machine" $known || continue
+    ! grep -qsxF "$machine" $known || continue
     awk -v name="${machine% *}" '/^[a-z]/ { backend = $2 }
         backend ~ /^k8s-api/ && $1 == "server" && $2 == name { printf "set server %s/%s state ready;", backend, name }
         END { print "" }' /etc/haproxy/haproxy.cfg | admin >/dev/null

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { Duration } from "../../../../model/duration";
 import { RELOAD_DEFERRED } from "../../../../steps/loadBalancer/haproxyConfig";
@@ -77,11 +77,13 @@ esac`,
         host().changes(step());
         host().fake("socat", `grep 'set server' >>${host().at("/sent")}; echo "Pid: $$"`);
         const reinstalled = step((input) => (input.hosts.find(({ name }) => name === "cp2")!.hostKey = OTHER_HOST_KEY));
-        assert.deepEqual([step(), reinstalled, reinstalled].map(sent), [
-            "",
-            "set server k8s-api/cp2 state ready;set server k8s-api-unchecked/cp2 state ready;\n",
-            "",
-        ]);
+        const ready = (name) =>
+            `set server k8s-api/${name} state ready;set server k8s-api-unchecked/${name} state ready;\n`;
+        assert.deepEqual([step(), reinstalled, reinstalled].map(sent), ["", ready("cp2"), ""]);
+
+        // quorate 0.1.0 did not record the machines, so each may be new.
+        rmSync(host().at("/etc/haproxy/quorate/api-machines"));
+        assert.equal(sent(step()), ["cp1", "cp2", "cp3"].map(ready).join(""));
     });
 
     it("has both started again after a crash, and restarts neither for that", () => {
