@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
+import type { StopRequest } from "../../base/stopRequest";
 import { untilOrLast } from "../../base/until";
 import { CLUSTER_STEPS, type Drift } from "../../cluster/drift";
 import { servingHosts } from "../../cluster/recoveryPorts";
@@ -26,11 +27,7 @@ const NEED_API = [...CLUSTER_STEPS, "pod-network"];
 const DOWN = "no control plane reaches the API at the cluster's endpoint";
 
 /** Whether any control plane reaches the API within this time, or before the run is stopped. */
-async function awaitApi(
-    { inventory, recovery }: SshCluster,
-    deadline: Duration,
-    stop?: Context["stop"],
-): Promise<boolean> {
+async function awaitApi({ inventory, recovery }: SshCluster, deadline: Duration, stop?: StopRequest): Promise<boolean> {
     const hosts = inventoryHosts(inventory, "control-plane");
     return untilOrLast({
         deadline,
