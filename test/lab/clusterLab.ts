@@ -45,12 +45,12 @@ export class ClusterLab extends HostsLab {
     }
 
     pulumi(...words: readonly string[]): Promise<Finished> {
-        return this.program("pulumi", ...words, "--stack", this.stack, "--non-interactive");
+        return this.program(...pulumiWords(this.stack, words));
     }
 
     /** `pulumi` for the stack of what stands on the cluster. */
     pulumiWorkloads(...words: readonly string[]): Promise<Finished> {
-        return this.program("pulumi", ...words, "--stack", workloadsStackName(this.state), "--non-interactive");
+        return this.program(...pulumiWords(workloadsStackName(this.state), words));
     }
 
     kubectl(...words: readonly string[]): Promise<Finished> {
@@ -85,9 +85,14 @@ export class ClusterLab extends HostsLab {
         return path.join(this.state, "kubeconfig");
     }
 
+    /** The command line of `pulumi up` for the cluster's stack. */
+    get upWords(): string[] {
+        return pulumiWords(this.stack, ["up", "--yes", "--skip-preview"]);
+    }
+
     /** Starts `pulumi up`, to be interrupted. */
     startUp(): ChildProcess {
-        return this.startProgram("pulumi", "up", "--yes", "--skip-preview", "--stack", this.stack, "--non-interactive");
+        return this.startProgram(...this.upWords);
     }
 
     /** Edits the cluster's configuration in the stack's file, as its owner would. */
@@ -133,6 +138,10 @@ function editStackFile<T>(file: string, key: string, edit: (value: T) => T): voi
     const content = parse(readFileSync(file, "utf8")) as { config: Record<string, unknown> };
     content.config[key] = edit(content.config[key] as T);
     writeFileSync(file, stringify(content, { lineWidth: 0 }));
+}
+
+function pulumiWords(stack: string, words: readonly string[]): string[] {
+    return ["pulumi", ...words, "--stack", stack, "--non-interactive"];
 }
 
 /** The first use of a lab builds all that its hosts run. */

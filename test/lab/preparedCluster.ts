@@ -50,8 +50,7 @@ export async function applied(
     ...variables: readonly string[]
 ): Promise<{ readonly stdout: string; readonly seconds: number }> {
     const started = Date.now();
-    const up = ["pulumi", "up", "--yes", "--skip-preview", "--stack", lab.stack, "--non-interactive"];
-    const { status, stdout, stderr } = await lab.program(...variables, ...up);
+    const { status, stdout, stderr } = await lab.program(...variables, ...lab.upWords);
     assert.equal(status, 0, stderr + stdout);
     await lab.saveOutputs();
     return { stdout, seconds: (Date.now() - started) / 1000 };

@@ -85,7 +85,7 @@ describe("what the released version stored", () => {
                 const stored = parse(releasedText(`cluster-file/${name}`));
                 const { inventory } = readClusterFile(path.join(RELEASED, "cluster-file", name));
                 assert.equal(inventory.hosts.length, stored.hosts.length);
-                assert.deepEqual(lostFields(stored, JSON.parse(JSON.stringify(parseClusterFile(stored, name)))), []);
+                assert.deepEqual(lostFields(stored, parseClusterFile(stored, name)), []);
             });
         }
     });
