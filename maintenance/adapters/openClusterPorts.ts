@@ -6,6 +6,7 @@ import { openBalancers } from "./openBalancers";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
 import { openHostControl } from "./host/hostControl";
+import { openKubeletControl } from "./host/kubeletControl";
 import { openReleaseControl } from "./host/releaseControl";
 import { openSnapshots } from "./host/snapshotProgram";
 import { freshReads } from "./kubernetes/clusterReads";
@@ -49,6 +50,7 @@ export function openClusterPorts(
         leaders: openLeaders(api),
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,
+        kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
         releases: openReleaseControl(remote, { inventory, api, snapshots }),
         lease: openRunLease(api),

@@ -7,6 +7,7 @@ import type { CertificateControl } from "./certificates";
 import type { EtcdControl } from "./etcd";
 import type { HealthReadings } from "./health";
 import type { HostControl, IngressRoute } from "./hosts";
+import type { KubeletControl } from "./kubelets";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
@@ -28,6 +29,7 @@ export interface ClusterPorts {
     readonly leaders: LeaderReadings;
     readonly etcd: EtcdControl;
     readonly hosts: HostControl;
+    readonly kubelets: KubeletControl;
     readonly certificates: CertificateControl;
     readonly releases: ReleaseControl;
     readonly lease: RunLease;

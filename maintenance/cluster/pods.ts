@@ -22,6 +22,8 @@ export interface EvictablePod {
     readonly graceSeconds: number;
     /** It is ready and not ending, so it counts for its owner. */
     readonly serves: boolean;
+    /** Each of its containers has a preStop hook. */
+    readonly hasPreStop?: true;
     readonly requests: Resources;
 }
 
@@ -108,12 +110,16 @@ export function boundTest(obstacles: readonly PodObstacle[]): (pod: PodIdentity)
     return ({ namespace, name }) => bound.has(`${namespace}/${name}`);
 }
 
+/** For each Service, the UIDs of the pods that are ready endpoints and not terminating. */
+export type ReadyEndpoints = readonly ReadonlySet<string>[];
+
 /** What the API tells of pods that would have to move. */
 export interface PodReadings {
     /** Pods to evict from these nodes. */
     evictable(nodes: readonly string[]): Promise<readonly EvictablePod[]>;
     /** Of all namespaces, or of one. */
     budgets(namespace?: string): Promise<readonly BudgetView[]>;
+    readyEndpoints(namespace: string): Promise<ReadyEndpoints>;
     /** Whether something else than a budget, such as an admission webhook, has a say in evictions. */
     evictionsAreWatched(): Promise<boolean>;
     /** What pods of these nodes cannot be moved for, or would be lost by. */

@@ -31,7 +31,10 @@ import { settleAfter } from "./settle";
 export interface DrainRequest
     extends
         Tolerance,
-        Pick<RunSettings, "policy" | "takeAddressBack" | "surge" | "window" | "hookBefore" | "hookAfter"> {
+        Pick<
+            RunSettings,
+            "policy" | "takeAddressBack" | "surge" | "sigtermDelay" | "window" | "hookBefore" | "hookAfter"
+        > {
     readonly host: readonly string[];
     readonly role: readonly InventoryHost["role"][];
     readonly maxParallelWorkers: number;
@@ -158,6 +161,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         policy: request.policy,
         takeAddressBack: request.takeAddressBack,
         surge: request.surge,
+        sigtermDelay: request.sigtermDelay,
         window,
         hookBefore,
         hookAfter,

@@ -24,6 +24,7 @@ interface Readings {
     readonly leaders: Names<LeaderReadings>;
     readonly etcd: Names<EtcdReadings>;
     readonly hosts: Names<HostReadings>;
+    readonly kubelets: Names<object>;
     readonly certificates: Names<CertificateReadings>;
     readonly releases: Names<ReleaseReadings>;
     readonly mirror: Names<Pick<RunMirror, "read">>;
@@ -46,6 +47,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
     pods: {
         evictable: true,
         budgets: true,
+        readyEndpoints: true,
         evictionsAreWatched: true,
         obstacles: true,
         faults: true,
@@ -73,6 +75,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         ingressDoubt: true,
         availabilityGaps: true,
     },
+    kubelets: {},
     certificates: { onHost: true },
     releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true },
     mirror: { read: true },

@@ -9,6 +9,7 @@ const written = z.object({
     takeAddressBack: z.boolean(),
     // Missing in the journals of versions before it.
     surge: z.boolean().default(false),
+    sigtermDelay: storedDuration.optional(),
     deadlines: z.object({
         sessions: storedDuration,
         drain: storedDuration,
@@ -45,7 +46,11 @@ export interface RunSettings extends TakeOutSettings {
 /** For the journal. */
 export function writeSettings(settings: RunSettings): unknown {
     const deadlines = Object.entries(settings.deadlines) as [string, Duration][];
-    return { ...settings, deadlines: Object.fromEntries(deadlines.map(([name, value]) => [name, value.toString()])) };
+    return {
+        ...settings,
+        ...(settings.sigtermDelay && { sigtermDelay: settings.sigtermDelay.toString() }),
+        deadlines: Object.fromEntries(deadlines.map(([name, value]) => [name, value.toString()])),
+    };
 }
 
 /** From the journal. @throws ZodError for the settings of another version */

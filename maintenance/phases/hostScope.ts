@@ -35,6 +35,8 @@ export interface TakeOutSettings {
     readonly takeAddressBack: boolean;
     /** Whether the only pod of a Deployment is moved by making the new one first. */
     readonly surge: boolean;
+    /** How long an evicted pod without a preStop hook keeps running after its endpoints are withdrawn; not at all if left out. */
+    readonly sigtermDelay?: Duration | undefined;
     readonly deadlines: TakeOutDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */

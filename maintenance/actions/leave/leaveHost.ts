@@ -4,6 +4,7 @@ import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import { interruptibleClock } from "../../base/stopRequest";
+import { SIGTERM_DELAY } from "../../cluster/kubelets";
 import { departureRun } from "../../cluster/upRun";
 import { leaseRequest } from "../../engine/lock/clusterLock";
 import { type Job, run } from "../../engine/run";
@@ -42,7 +43,13 @@ export async function leaveHost(
         const { inventory, ports } = departure;
         // No host boots. A Deployment's only pod has to move, so it is surged without asking.
         const deadlines = { sessions: timeout, drain: timeout, volumes: timeout, boot: timeout, ready: timeout };
-        const settings = { policy: "block", takeAddressBack: false, surge: true, deadlines } as const;
+        const settings = {
+            policy: "block",
+            takeAddressBack: false,
+            surge: true,
+            sigtermDelay: SIGTERM_DELAY,
+            deadlines,
+        } as const;
         const job: Job<RollingContext> = {
             clusterName: inventory.clusterName,
             clock: ports.clock,

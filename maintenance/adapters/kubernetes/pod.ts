@@ -73,6 +73,7 @@ interface ResourceRequests {
 
 export interface Container {
     readonly restartPolicy?: string;
+    readonly lifecycle?: { readonly preStop?: object };
     readonly ports?: readonly Pick<V1ContainerPort, "hostPort" | "containerPort">[];
     readonly resources?: ResourceRequests;
 }

@@ -1,6 +1,14 @@
 import type { V1Eviction } from "@kubernetes/client-node";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../../model/drainLabel";
-import type { BudgetView, EvictablePod, EvictedPod, EvictionResult, PodControl } from "../../cluster/pods";
+import { groupBy } from "../../../model/groupBy";
+import type {
+    BudgetView,
+    EvictablePod,
+    EvictedPod,
+    EvictionResult,
+    PodControl,
+    ReadyEndpoints,
+} from "../../cluster/pods";
 import { labelTest } from "./labelSelector";
 import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";
@@ -33,6 +41,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             return pods.map((pod, index) => evictablePod(pod, owners[index] ?? ""));
         },
         budgets: (namespace) => budgets(reads, namespace),
+        readyEndpoints: (namespace) => readyEndpoints(reads, namespace),
         evict: (pod, { dryRun }) => evict(api, pod, dryRun),
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
@@ -71,6 +80,7 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         ending: pod.metadata?.deletionTimestamp !== undefined,
         graceSeconds: pod.spec?.terminationGracePeriodSeconds ?? USUAL_GRACE_SECONDS,
         serves: serves(pod),
+        ...(pod.spec?.containers?.every(({ lifecycle }) => lifecycle?.preStop) && { hasPreStop: true }),
         requests: requestsOf(pod),
     };
 }
@@ -155,6 +165,18 @@ async function blockingBudgets(api: ApiCaller, { namespace, uid }: EvictablePod,
     const exhausted = selecting.filter(({ disruptionsAllowed }) => disruptionsAllowed === 0);
     const overlapping = selecting.length > 1 ? selecting : exhausted;
     return (known.length > 0 ? known : overlapping).map(({ name }) => `${namespace}/${name}`).join(" and ");
+}
+
+/** With `publishNotReadyAddresses`, a terminating endpoint stays ready. */
+async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<ReadyEndpoints> {
+    const slices = await endpointSlices(reads, [namespace]);
+    const services = groupBy(slices, ({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] ?? "");
+    return [...services.values()].map((own) => {
+        const ready = own
+            .flatMap(({ endpoints }) => endpoints ?? [])
+            .filter(({ conditions }) => conditions?.ready !== false && conditions?.terminating !== true);
+        return new Set(ready.flatMap(({ targetRef }) => targetRef?.uid ?? []));
+    });
 }
 
 /** Endpoints that still send traffic to a pod that was evicted (TRAPS 65), and not to a StatefulSet's new one of its name. */

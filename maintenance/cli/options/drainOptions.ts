@@ -1,7 +1,9 @@
 import { InvalidArgumentError, Option } from "commander";
 import { ROLES } from "../../../model/cluster/hosts";
+import { Duration } from "../../../model/duration";
+import { LONGEST_SIGTERM_DELAY, SIGTERM_DELAY } from "../../cluster/kubelets";
 import { inGroup } from "./commonOptions";
-import { durationOption, limitOption, listOption } from "./optionValues";
+import { durationOption, limitOption, listOption, orUsageError } from "./optionValues";
 import { hostOption } from "./runOptions";
 
 const PROOFS: readonly Option[] = [
@@ -67,9 +69,22 @@ export function drainOptions(policy: Option): readonly Option[] {
         new Option("--surge", "move a Deployment's only pod with a rollout, which starts the new pod first").default(
             false,
         ),
+        durationOption(
+            "--sigterm-delay <duration>",
+            "how long an evicted pod without a preStop hook keeps serving; 0s turns the delay off",
+            SIGTERM_DELAY.toString(),
+        ).argParser(sigtermDelay),
         new Option("--take-address-back", "move the VIP back to the load balancer that had it").default(false),
     ];
     return [...inGroup("The run:", course), ...inGroup("Verification and timeouts:", PROOFS)];
+}
+
+function sigtermDelay(text: string): Duration {
+    const delay = orUsageError(() => Duration.parse(text === "0" ? "0s" : text));
+    if (!delay.isLongerThan(LONGEST_SIGTERM_DELAY)) return delay;
+    throw new InvalidArgumentError(
+        `expected at most ${LONGEST_SIGTERM_DELAY}, because kubelet is paused for that time; use a preStop hook for longer delays`,
+    );
 }
 
 function wholeNumber(text: string): number {

@@ -65,7 +65,8 @@ export async function tryEviction(scope: HostScope, pod: EvictablePod): Promise<
     return evictOnce(scope, pod, { dryRun: false });
 }
 
-async function evictOnce(
+/** One request for an eviction. A failed connection counts as blocked. */
+export async function evictOnce(
     { ports }: HostScope,
     pod: EvictablePod,
     options: { readonly dryRun: boolean },

@@ -7,13 +7,16 @@ import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { DeadlineError } from "../../base/until";
-import { askForEviction, tryEviction } from "./askForEviction";
+import { askForEviction, evictOnce, tryEviction } from "./askForEviction";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { SigtermDelay } from "./sigtermDelay";
 import { timeToEnd } from "./timeToEnd";
 import { workloadOf } from "./workloadRecord";
 
 /** Enough to be quick on a full node, few enough not to be a burden to the API server. */
 const CONCURRENCY = 10;
+/** How often `kubectl drain` repeats an eviction that is refused. */
+const KUBECTL_RETRY_MILLISECONDS = 5000;
 
 /** A pod that was not evicted in its time. */
 export interface HeldPod {
@@ -42,11 +45,17 @@ class Evictions {
     private readonly held: HeldPod[] = [];
     /** Owners that have been waited for in vain, and those whose pod something held. */
     private readonly inVain = { whole: new Set<string>(), granted: new Set<string>() };
+    /** By pod UID, when a refused dry run is next followed by a real request. */
+    private readonly nextRealRequest = new Map<string, number>();
+    private readonly delay: SigtermDelay;
 
-    constructor(private readonly scope: HostScope) {}
+    constructor(private readonly scope: HostScope) {
+        this.delay = new SigtermDelay(scope);
+    }
 
     /** @throws the first failure */
-    result(): readonly HeldPod[] {
+    async result(): Promise<readonly HeldPod[]> {
+        await this.delay.finish().catch((error: unknown) => this.failure.abort(error));
         this.failure.signal.throwIfAborted();
         return this.held;
     }
@@ -74,12 +83,9 @@ class Evictions {
                 end = ports.clock.monotonic() + this.patience("granted", pod).milliseconds;
                 left = owners.leftBefore(pod).size;
             }
-            const result = await this.limit(async (): Promise<EvictionResult> => {
-                this.failure.signal.throwIfAborted();
-                // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
-                const isGone = isRetry && !(await ports.pods.isPresent(pod).catch(() => true));
-                return isGone ? { kind: "gone" } : tryEviction(this.scope, pod);
-            });
+            // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
+            const isGone = isRetry && !(await this.request(() => ports.pods.isPresent(pod).catch(() => true)));
+            const result: EvictionResult = isGone ? { kind: "gone" } : await this.tryDelayed(pod);
             if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
             return result;
         };
@@ -94,6 +100,27 @@ class Evictions {
         if (settings.policy !== "force") return void this.held.push({ pod, why });
         await this.oneAtATime(pod, async () => {
             if (left === owners.leftBefore(pod).size || (await this.awaitOwner(pod))) await this.delete(pod, why);
+        });
+    }
+
+    /** One attempt, with a delayed SIGTERM if the pod needs one. kubelet is not paused for an eviction that would be refused. */
+    private async tryDelayed(pod: EvictablePod): Promise<EvictionResult> {
+        const evict = () => this.request(() => tryEviction(this.scope, pod));
+        if (!(await this.delay.isNeeded(pod))) return evict();
+        const dryRun = await this.request(() => evictOnce(this.scope, pod, { dryRun: true }));
+        if (dryRun.kind === "evicted") return this.delay.during(pod, evict);
+        // The webhooks of Strimzi and KubeVirt refuse both, but move the pod only after a real request.
+        const now = this.scope.ports.clock.monotonic();
+        const due = this.nextRealRequest.get(pod.uid);
+        if (due !== undefined && now < due) return dryRun;
+        this.nextRealRequest.set(pod.uid, now + KUBECTL_RETRY_MILLISECONDS);
+        return due === undefined ? dryRun : evict();
+    }
+
+    private request<T>(send: () => Promise<T>): Promise<T> {
+        return this.limit(() => {
+            this.failure.signal.throwIfAborted();
+            return send();
         });
     }
 
@@ -129,13 +156,18 @@ class Evictions {
     private async delete(pod: EvictablePod, why: string): Promise<void> {
         const { ports, progress } = this.scope;
         progress.warn(`deleted, although ${why}`);
-        try {
-            await ports.pods.delete(pod);
-            this.scope.owners.noteLeaving(pod);
-        } catch (error) {
-            if (error instanceof LockLostError) throw error;
-            progress.warn(`${inWords(pod)} cannot be deleted either (${errorLine(error)})`);
-        }
+        const remove = async (): Promise<EvictionResult> => {
+            try {
+                await ports.pods.delete(pod);
+                this.scope.owners.noteLeaving(pod);
+                return { kind: "evicted" };
+            } catch (error) {
+                if (error instanceof LockLostError) throw error;
+                progress.warn(`${inWords(pod)} cannot be deleted either (${errorLine(error)})`);
+                return { kind: "blocked", budget: "", reason: errorLine(error) };
+            }
+        };
+        await ((await this.delay.isNeeded(pod)) ? this.delay.during(pod, remove) : remove());
     }
 
     /** @returns what was still missing when the time was over; empty when nothing is */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
 import * as balancer from "../../../steps/certificates/balancerScripts";
@@ -182,6 +183,8 @@ export const SENT: readonly string[] = [
     showServicesScript(["kubelet"], true),
     connectScript("10.244.1.2", 80),
     pauseCommand("12 13", 1000),
+    pauseKubeletScript({ shortest: 8000, longest: 12_000, leaseDeadline: 1 }),
+    RESUME_KUBELET,
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),
     START_API_SERVER,

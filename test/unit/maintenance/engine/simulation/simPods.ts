@@ -1,5 +1,6 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import { groupBy } from "../../../../../model/groupBy";
 import type { Random } from "./random";
 import type { Request } from "./simPorts";
 import { schedule, settle } from "./simRollouts";
@@ -46,6 +47,10 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
                 pods: [...world.pods.values()].filter((pod) => pod.owner === owner).map(({ uid }) => uid),
             })),
         ),
+        readyEndpoints: request(() => {
+            const ready = [...world.pods.values()].filter(({ node, readyAt }) => isServing(world, node, readyAt));
+            return [...groupBy(ready, ({ owner }) => owner).values()].map((own) => new Set(own.map(({ uid }) => uid)));
+        }),
         evict: request(({ uid, node }: EvictablePod, { dryRun }: { readonly dryRun: boolean }) => {
             settle(world);
             const pod = world.pods.get(uid);

@@ -110,6 +110,14 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             }),
         },
         hosts: hosts(world, request),
+        kubelets: {
+            pause: request((name: string, { longest }) => {
+                if (world.now < (host(name).pausedUntil ?? 0)) return { kind: "retry", reason: "still paused" };
+                host(name).pausedUntil = world.now + longest;
+                return { kind: "paused", milliseconds: longest };
+            }),
+            resume: request((name: string) => void delete host(name).pausedUntil),
+        },
         certificates: certificates(world, request),
         lease: lease(world, request),
         mirror: {

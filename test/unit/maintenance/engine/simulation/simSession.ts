@@ -25,6 +25,7 @@ export const SETTINGS: TakeOutSettings = {
     policy: "block",
     takeAddressBack: false,
     surge: false,
+    sigtermDelay: Duration.seconds(5),
     deadlines: {
         sessions: Duration.seconds(10),
         drain: Duration.seconds(120),

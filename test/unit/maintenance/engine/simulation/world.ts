@@ -24,6 +24,8 @@ export interface SimHost {
     avoided: boolean;
     /** When its kubelet and API server were stopped, until something starts them. */
     apiStoppedAt: number | undefined;
+    /** Its kubelet is paused until then. */
+    pausedUntil?: number;
     /** Its certificates end then; those of a load balancer that has none never change. */
     certificatesEnd: number;
     /** Whether it has a node, a member of etcd, and anything of the cluster on it. */

@@ -153,6 +153,7 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
         }
     }
     if (isNode(going.host)) {
+        if (world.now < (going.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
         if (going.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
         const left = [...world.pods.values()].filter((pod) => pod.node === name);
         if (left.length > 0) broken.push(`${name} rebooted with ${left.length} pods on it`);

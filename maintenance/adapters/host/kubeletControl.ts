@@ -1,0 +1,74 @@
+import type { V1Lease, V1Pod } from "@kubernetes/client-node";
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
+import type { KubeletControl, PauseResult } from "../../cluster/kubelets";
+import type { ApiCaller } from "../kubernetes/apiCaller";
+import { listPages } from "../kubernetes/listPages";
+import type { Remote } from "../ssh/remote";
+import { openHostScripts } from "./hostScripts";
+
+/** The default before Kubernetes 1.32; later versions have 50 s. */
+const DEFAULT_GRACE_PERIOD = "40s";
+/** The rest of the node's grace period is for kubelet to renew its Lease. */
+const SHARE_OF_GRACE_PERIOD = 0.75;
+/** A Lease is this old before a pause can start. */
+const LEASE_AGE_MILLISECONDS = 1000;
+
+/** Pauses kubelets over SSH, within the limits that the cluster's own settings imply. */
+export function openKubeletControl(remote: Remote, inventory: ClusterInventory, api: ApiCaller): KubeletControl {
+    const { run } = openHostScripts(remote, inventory, Duration.seconds(10));
+    return {
+        async pause(host, limits) {
+            const [pods, managers, [lease]] = await Promise.all([
+                listPages<V1Pod>(api, { path: "/api/v1/pods", query: { fieldSelector: `spec.nodeName=${host}` } }),
+                listPages<V1Pod>(api, {
+                    path: "/api/v1/namespaces/kube-system/pods",
+                    query: { labelSelector: "component=kube-controller-manager" },
+                }),
+                listPages<V1Lease>(api, {
+                    path: "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
+                    query: { fieldSelector: `metadata.name=${host}` },
+                }),
+            ]);
+            const fragile = pods.find(restartsAfterOneTimeout)?.metadata;
+            if (fragile !== undefined) {
+                const probe = `the liveness probe of pod ${fragile.namespace}/${fragile.name}`;
+                return { kind: "unsafe", reason: `${probe} has failureThreshold: 1 and could time out; raise that` };
+            }
+            const grace = nodeGracePeriod(managers);
+            const allowed = grace.times(SHARE_OF_GRACE_PERIOD).milliseconds;
+            if (allowed < limits.shortest + LEASE_AGE_MILLISECONDS)
+                return { kind: "unsafe", reason: `the node grace period is only ${grace}; lower --sigterm-delay` };
+            const leaseDeadline = new Date(lease?.spec?.renewTime ?? 0).getTime() + allowed;
+            return parsePause(await run(host, pauseKubeletScript({ ...limits, leaseDeadline }), "pausing kubelet"));
+        },
+        async resume(host) {
+            await run(host, RESUME_KUBELET, "resuming kubelet");
+        },
+    };
+}
+
+/** A probe that is in flight when kubelet is paused times out. */
+function restartsAfterOneTimeout({ metadata, spec, status }: V1Pod): boolean {
+    if (status?.phase !== "Running" || metadata?.deletionTimestamp !== undefined) return false;
+    const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+    return containers.some(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
+}
+
+/** The shortest of all controller managers, because any may lead. */
+function nodeGracePeriod(managers: readonly V1Pod[]): Duration {
+    const words = managers
+        .flatMap(({ spec }) => spec?.containers ?? [])
+        .flatMap(({ command = [], args = [] }) => [...command, ...args]);
+    const flags = [...words.join(" ").matchAll(/--node-monitor-grace-period[= ](\S+)/g)].map(([, value = ""]) => value);
+    const periods = [DEFAULT_GRACE_PERIOD, ...flags].map((text) => Duration.parse(text).milliseconds);
+    return Duration.milliseconds(Math.min(...periods));
+}
+
+function parsePause(output: string): PauseResult {
+    const [, kind, rest = ""] = /^(\w+) (.+)/.exec(output) ?? [];
+    if (kind === "paused") return { kind, milliseconds: Number(rest) };
+    if (kind === "retry" || kind === "unsafe") return { kind, reason: rest };
+    throw new Error(`unexpected output from pausing kubelet: ${output}`);
+}

@@ -1,0 +1,162 @@
+import { Duration } from "../../../model/duration";
+import { coalesced } from "../../base/coalesced";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { shortList } from "../../base/shortList";
+import { untilOrLast } from "../../base/until";
+import { LONGEST_PAUSE, type PauseResult } from "../../cluster/kubelets";
+import type { EvictablePod, EvictionResult, ReadyEndpoints } from "../../cluster/pods";
+import type { HostScope } from "../hostScope";
+import { workloadOf } from "./workloadRecord";
+
+const POLL = Duration.milliseconds(250);
+/** For kubelet to renew its Lease, or for the pause of a killed run to expire. */
+const PAUSE_TIMEOUT = Duration.seconds(30);
+/** From an eviction until its endpoints are withdrawn, on a busy cluster. */
+const WITHDRAWAL_MILLISECONDS = 3000;
+/** For so long, further evictions can join a pause. */
+const JOIN_MILLISECONDS = 4000;
+/** Between pauses, so that kubelet's overdue probes finish, and do not time out again. */
+const REST_MILLISECONDS = 2000;
+
+interface QueuedEviction {
+    readonly pod: EvictablePod;
+    /** Makes the attempt. @returns whether the pod was evicted */
+    run(): Promise<boolean>;
+    fail(error: unknown): void;
+}
+
+/**
+ * Gives the pods of one node what a preStop hook would: they are evicted while kubelet is paused, so they keep serving until
+ * proxies have seen their endpoints withdrawn. Concurrent evictions share a pause.
+ */
+export class SigtermDelay {
+    private readonly delay: number;
+    private readonly queue: QueuedEviction[] = [];
+    private readonly queries = new Map<string, () => Promise<ReadyEndpoints>>();
+    private pausing: Promise<void> | undefined;
+    private readonly failure = new AbortController();
+    private restUntil = 0;
+    private canPause = true;
+
+    constructor(private readonly scope: HostScope) {
+        this.delay = scope.settings.sigtermDelay?.milliseconds ?? 0;
+    }
+
+    /** Whether the pod gets requests that another could take, has no preStop hook, and is not an operator's primary. */
+    async isNeeded(pod: EvictablePod): Promise<boolean> {
+        if (this.delay === 0 || !this.canPause || !pod.serves || pod.hasPreStop) return false;
+        if (workloadOf(this.scope, pod).guarded?.includes(pod.uid)) return false;
+        const services = await this.servicesOf(pod);
+        if (services === undefined) return true;
+        // A primary is the only endpoint of its Service, and its failover must not wait.
+        const isPrimary = pod.storage && services.some((endpoints) => endpoints.size === 1);
+        return !isPrimary && services.some((endpoints) => endpoints.size > 1);
+    }
+
+    /** Calls `evict` once kubelet is paused, or after a warning that it cannot be. Returns before the pause is over. */
+    during(pod: EvictablePod, evict: () => Promise<EvictionResult>): Promise<EvictionResult> {
+        return new Promise((resolve, fail) => {
+            this.failure.signal.throwIfAborted();
+            const run = (): Promise<boolean> => {
+                const result = evict();
+                resolve(result);
+                return result.then(({ kind }) => kind === "evicted").catch(() => false);
+            };
+            this.queue.push({ pod, run, fail });
+            this.pausing ??= this.processQueue();
+        });
+    }
+
+    /** Waits for the last pause. @throws after a signal or the loss of the lock; the host then resumes kubelet */
+    async finish(): Promise<void> {
+        await this.pausing;
+        this.failure.signal.throwIfAborted();
+    }
+
+    private async processQueue(): Promise<void> {
+        try {
+            while (this.queue.length > 0) {
+                const end = this.canPause ? await this.pause() : undefined;
+                await (end === undefined ? this.evictQueued() : this.evictPaused(end));
+            }
+        } catch (error) {
+            this.failure.abort(error);
+            for (const queued of this.queue.splice(0)) queued.fail(error);
+        }
+        this.pausing = undefined;
+    }
+
+    /** @returns the earliest time at which the host resumes kubelet; undefined if it is not paused */
+    private async pause(): Promise<number | undefined> {
+        const { host, ports, progress } = this.scope;
+        const { clock } = ports;
+        await clock.pause(Math.max(0, this.restUntil - clock.monotonic()));
+        const shortest = this.delay + WITHDRAWAL_MILLISECONDS;
+        const longest = Math.min(shortest + JOIN_MILLISECONDS, LONGEST_PAUSE.milliseconds);
+        let start = 0;
+        const result = await untilOrLast<PauseResult>({
+            deadline: PAUSE_TIMEOUT,
+            clock,
+            observe() {
+                start = clock.monotonic();
+                return ports.kubelets
+                    .pause(host.name, { shortest, longest })
+                    .catch((error: unknown) => ({ kind: "retry", reason: unlessLockLost(error) }));
+            },
+            satisfied: ({ kind }) => kind !== "retry",
+            describe: (last) => (last.kind === "paused" ? "" : last.reason),
+            report: (line) => progress.report(line),
+        });
+        if (result.kind === "paused") return start + result.milliseconds;
+        this.canPause = false;
+        progress.warn(`SIGTERM is not delayed, so pods without a preStop hook may fail requests: ${result.reason}`);
+        return undefined;
+    }
+
+    private async evictPaused(end: number): Promise<void> {
+        const { host, ports, progress, settings } = this.scope;
+        const { clock } = ports;
+        progress.report(`delaying SIGTERM by ${settings.sigtermDelay} for pods without a preStop hook`);
+        let routed = await this.evictQueued();
+        let last = routed;
+        let resumeAt = 0;
+        do {
+            if (routed.length > 0) {
+                const services = await Promise.all(routed.map((pod) => this.servicesOf(pod)));
+                [last, routed] = [routed, routed.filter((_, index) => services[index]?.length !== 0)];
+                resumeAt = clock.monotonic() + this.delay;
+            }
+            await clock.pause(POLL.milliseconds);
+            const canJoin = clock.monotonic() + WITHDRAWAL_MILLISECONDS + this.delay <= end;
+            if (canJoin) routed = [...routed, ...(await this.evictQueued())];
+        } while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt)));
+        if (routed.length > 0 || resumeAt > end) {
+            const names = shortList(last.map(({ namespace, name }) => `${namespace}/${name}`));
+            progress.warn(`the endpoints of ${names} were withdrawn too late for the full SIGTERM delay`);
+        }
+        await ports.kubelets.resume(host.name).catch((error: unknown) => {
+            progress.report(`waiting for the host to resume kubelet: ${unlessLockLost(error)}`);
+            return clock.pause(Math.max(0, end - clock.monotonic()));
+        });
+        this.restUntil = clock.monotonic() + REST_MILLISECONDS;
+    }
+
+    /** @returns the pods that were evicted */
+    private async evictQueued(): Promise<EvictablePod[]> {
+        const evicted = this.queue.splice(0).map(async (queued) => ((await queued.run()) ? [queued.pod] : []));
+        return (await Promise.all(evicted)).flat();
+    }
+
+    /** The Services that have the pod as a ready endpoint; undefined if the query fails. */
+    private async servicesOf({ namespace, uid }: EvictablePod): Promise<ReadyEndpoints | undefined> {
+        const query = this.queries.get(namespace) ?? coalesced(() => this.scope.ports.pods.readyEndpoints(namespace));
+        this.queries.set(namespace, query);
+        return (await query().catch(() => undefined))?.filter((endpoints) => endpoints.has(uid));
+    }
+}
+
+function unlessLockLost(error: unknown): string {
+    if (error instanceof LockLostError) throw error;
+    return errorLine(error);
+}
