@@ -1,3 +1,4 @@
+import type { Duration } from "../../model/duration";
 import type { AvailabilityGap } from "./gaps";
 import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
@@ -77,7 +78,10 @@ export interface HostReadings {
 export interface StopOptions {
     /** Whether the ingress pods of the host end as well: nobody is sent to them any more, and the host goes. */
     readonly withIngress: boolean;
+    /** The upgrade run whose files must be restored before kubelet starts again. */
+    readonly preparedBy?: string | undefined;
     readonly report?: Report;
+    readonly warn?: Report;
 }
 
 /** What is done on them. */
@@ -85,6 +89,7 @@ export interface HostChanges {
     /**
      * Ends the API server through its shutdown delay (TRAPS 66), and kubelet before it. After a boot both run again, whatever became
      * of us, and without one after 10 min.
+     * @throws EndpointDownError
      */
     stopApiServer(host: string, options: StopOptions): Promise<void>;
     /** Undoes `stopApiServer` where there was no boot in between. */
@@ -112,5 +117,15 @@ export class RebootInhibitedError extends Error {
     constructor(inhibitors: string) {
         super(`shutdown is blocked by: ${inhibitors}`);
         this.name = "RebootInhibitedError";
+    }
+}
+
+/** The cluster's endpoint did not fail over when an API server stopped, so its host has started that server again. */
+export class EndpointDownError extends Error {
+    constructor(host: string, url: string, downtime: Duration) {
+        super(
+            `the endpoint ${url} was down for ${downtime} without the API server of ${host}, which was started again`,
+        );
+        this.name = "EndpointDownError";
     }
 }

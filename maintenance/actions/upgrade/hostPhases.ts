@@ -10,6 +10,7 @@ import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
 import { releaseAddress } from "../../phases/address/releaseAddress";
+import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { awaitNothingLeft } from "../../phases/awaitNothingLeft";
 import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
@@ -79,7 +80,7 @@ async function restoreFiles(scope: Scope): Promise<void> {
 }
 
 /** For a phase whose undo starts kubelet, which must not read the configuration that {@link prepareRelease} has written. */
-export function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
+function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
     return {
         ...phase,
         async undo(scope) {
@@ -87,6 +88,13 @@ export function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
             await phase.undo?.(scope);
         },
     };
+}
+
+/** A release that may already have started is rolled back only by the undo of {@link activateRelease}. */
+export function stopApiServerForUpgrade(options: { readonly withIngress: boolean }): Phase<Scope> {
+    const hasPreparedRelease = (scope: Scope): boolean =>
+        changesRelease(scope) && restartOf(scope) === undefined && scope.notes.read(BOOT_BEFORE) === undefined;
+    return restoringFilesFirst(stopApiServer({ ...options, hasPreparedRelease }));
 }
 
 /** Comes before the drain, so that a release that cannot be activated stops nothing. */

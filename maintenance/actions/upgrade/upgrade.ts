@@ -22,7 +22,6 @@ import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
-import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
@@ -45,7 +44,7 @@ import {
     orRollBack,
     prepareRelease,
     restartHost,
-    restoringFilesFirst,
+    stopApiServerForUpgrade,
     useLocalBalancer,
     verifyRelease,
 } from "./hostPhases";
@@ -82,7 +81,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
             [installPackages],
             [moveLeaderAway, withdrawApi],
-            [restoringFilesFirst(stopApiServer({ withIngress: true }))],
+            [stopApiServerForUpgrade({ withIngress: true })],
             [again],
             [activateKubeletSettings],
             [activateRelease],
@@ -104,7 +103,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [prepareRelease],
             [cordon],
             [moveLeaderAway, withdrawApi],
-            [restoringFilesFirst(stopApiServer({ withIngress: false }))],
+            [stopApiServerForUpgrade({ withIngress: false })],
             [againInPlace],
             [activateRelease],
         ],

@@ -2,11 +2,8 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import {
     API_SERVER_START_DEADLINE,
-    API_SERVER_STOP_DEADLINE,
     START_API_SERVER_UNIT,
     startApiServerScript,
-    STOP_API_SERVER_UNIT,
-    stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
@@ -30,6 +27,7 @@ import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { HostKeyError, type Remote, RemoteError, UnreachableError } from "../ssh/remote";
 import { unreadyApiServer } from "./apiServerOnHost";
+import { stopApiServer } from "./apiServerStop";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
@@ -41,12 +39,6 @@ const SHORT = Duration.seconds(10);
 const PACKAGES = Duration.seconds(90);
 /** Asked again and again while a host boots; one that hangs is asked anew. */
 const BOOT_ID_TIMEOUT = Duration.seconds(2);
-
-const STOP: Omit<DetachedStep, "script"> = {
-    unit: STOP_API_SERVER_UNIT,
-    what: "stopping the API server",
-    deadline: API_SERVER_STOP_DEADLINE,
-};
 
 const START: Omit<DetachedStep, "script"> = {
     unit: START_API_SERVER_UNIT,
@@ -85,10 +77,9 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         },
         hostLock: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
-        async stopApiServer(host, { withIngress, report }) {
-            const pods = withIngress ? await ingressPods(api, inventory, host) : [];
-            const script = stopApiServerScript(pods, false, at(host));
-            await change(host, { ...STOP, script }, report);
+        async stopApiServer(host, options) {
+            const pods = options.withIngress ? await ingressPods(api, inventory, host) : [];
+            await stopApiServer(remote, inventory, at(host), pods, options);
         },
         async startApiServer(host, report) {
             await change(host, { ...START, script: startApiServerScript(at(host)) }, report);

@@ -1,20 +1,44 @@
 import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../steps/apiServer/apiServerScripts";
 import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { EndpointDownError } from "../../cluster/hosts";
 import type { HostScope } from "../hostScope";
 
-/**
- * Lets the API server say that it leaves, and end its requests, before its host goes (TRAPS 66).
- * @param withIngress whether the host's ingress pods end with it; balancers send them nothing any more
- */
-export function stopApiServer({ withIngress }: { readonly withIngress: boolean }): Phase<HostScope> {
+interface Options<S> {
+    /** Whether the host's ingress pods stop with it; load balancers no longer send them requests. */
+    readonly withIngress: boolean;
+    /** Whether the run has prepared a release, which kubelet must not start with after a rollback. */
+    readonly hasPreparedRelease?: (scope: S) => boolean;
+}
+
+/** Shuts the API server down gracefully (TRAPS 66). Refuses to continue if the endpoint does not fail over to another one. */
+export function stopApiServer<S extends HostScope = HostScope>({
+    withIngress,
+    hasPreparedRelease,
+}: Options<S>): Phase<S> {
     return {
         name: "stop-api-server",
         purpose: "control-plane",
         title: ({ host }) => `stop the API server of ${host.name}`,
         shouldRun: ({ host }) => host.role === "control-plane",
         deadline: () => API_SERVER_STOP_DEADLINE,
-        run: ({ host, ports, progress }) =>
-            ports.hosts.stopApiServer(host.name, { withIngress, report: (line) => progress.report(line) }),
+        async run(scope) {
+            const { host, ports, progress, action, runId } = scope;
+            try {
+                await ports.hosts.stopApiServer(host.name, {
+                    withIngress,
+                    preparedBy: hasPreparedRelease?.(scope) ? runId : undefined,
+                    report: (line) => progress.report(line),
+                    warn: (line) => progress.warn(line),
+                });
+            } catch (error) {
+                if (!(error instanceof EndpointDownError)) throw error;
+                const next =
+                    "move the VIP to another control plane, or give the endpoint a health check that fails over " +
+                    `sooner (in keepalived, a track_script), then run \`${action.command}\` again`;
+                throw new RefusedError(`${action.noun} of ${host.name}`, [error.message], next);
+            }
+        },
         undo: start,
     };
 }

@@ -1,0 +1,49 @@
+import { Duration } from "../../../model/duration";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import {
+    API_SERVER_STOP_DEADLINE,
+    STOP_API_SERVER_UNIT,
+    stopApiServerScript,
+} from "../../../steps/apiServer/apiServerScripts";
+import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
+import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
+import { rollBackScript } from "../../../steps/release/releaseScripts";
+import { EndpointDownError, type StopOptions } from "../../cluster/hosts";
+import { describedBy } from "../handWritten/described";
+import { runDetached } from "../ssh/detachedStep";
+import type { Remote } from "../ssh/remote";
+
+const STEP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
+
+/**
+ * Stops one API server while the others keep serving.
+ * @param ingressPods UIDs of pods that stop with it
+ * @throws EndpointDownError
+ */
+export async function stopApiServer(
+    remote: Remote,
+    inventory: ClusterInventory,
+    host: InventoryHost,
+    ingressPods: readonly string[],
+    { report, warn, preparedBy }: StopOptions,
+): Promise<void> {
+    const watch = endpointWatch(inventory);
+    const stop = stopApiServerScript(ingressPods, false, host);
+    const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
+    const script = (await mustFailOver(remote, inventory, host)) ? watchedStopScript(watch, stop, restore) : stop;
+    const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
+    if (lines.includes("endpoint down"))
+        throw new EndpointDownError(host.name, watch.url, Duration.seconds(watch.failoverSeconds));
+    if (lines.includes("endpoint unwatched"))
+        warn?.(`the endpoint ${watch.url} cannot be probed from this host, so its failover was not verified`);
+}
+
+/** By default, Kubespray names the first control plane as the endpoint, while nodes use their node-local proxies. */
+async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
+    if (inventoryHosts(inventory, "control-plane").every(({ name }) => name === host.name)) return false;
+    if (inventory.endpoint.address !== host.address) return true;
+    if (inventory.endpoint.localBalancerPort !== undefined) return false;
+    const [worker] = inventoryHosts(inventory, "worker");
+    if (worker === undefined) return inventory.installer !== "kubespray";
+    return !(await describedBy(remote, worker, SHOW_NODE, "inspecting the node")).has("local-proxy");
+}

@@ -1,0 +1,45 @@
+import type { ClusterInventory } from "../../model/inventory";
+import { loadScript } from "../hostScript";
+import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+
+/** The maximum leaves time to start an API server within the 40 s after which nodes are NotReady. */
+const FAILOVER_SECONDS = { min: 10, max: 20, margin: 3 };
+
+/** The endpoint, and how long it may take to fail over to another API server. */
+export interface EndpointWatch {
+    readonly url: string;
+    readonly address: string;
+    readonly failoverSeconds: number;
+}
+
+/** Another installer's nodes use the endpoint's name, which may have several addresses. */
+export function endpointWatch({ endpoint, installer, loadBalancers, balancerHook }: ClusterInventory): EndpointWatch {
+    const { address, name = address, port } = endpoint;
+    const { min, max, margin } = FAILOVER_SECONDS;
+    const healthChecks = [...loadBalancers.flatMap(({ backends }) => backends), ...(balancerHook?.backends ?? [])]
+        .filter(({ purpose }) => purpose === "api")
+        .map(({ noticesWithinMs }) => Math.ceil(noticesWithinMs / 1000) + margin);
+    return {
+        url: `https://${installer === undefined ? address : name}:${port}`,
+        address,
+        failoverSeconds: Math.min(max, Math.max(min, ...healthChecks)),
+    };
+}
+
+/**
+ * Stops an API server, and starts it again if the endpoint stays down; see watchEndpoint.sh.
+ * @param stop the script that stops it
+ * @param restore a script that must run before kubelet starts again
+ */
+export function watchedStopScript(watch: EndpointWatch, stop: string, restore = ":"): string {
+    return maintenanceScript(
+        "stop-api-server",
+        { endpoint_url: watch.url, endpoint_address: watch.address, failover_seconds: watch.failoverSeconds },
+        RETRY,
+        OWN_SERVERS,
+        END_SERVERS,
+        `stop_server() (\n${stop}\n)`,
+        `restore_files() (\n${restore}\n)`,
+        loadScript(__dirname, "watchEndpoint.sh"),
+    );
+}
