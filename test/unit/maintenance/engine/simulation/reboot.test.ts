@@ -63,6 +63,26 @@ describe("a simulated rolling reboot @simulation", () => {
         assertAllBooted(world, plan);
     });
 
+    eachSeed("leaves no kubelet paused, after whichever change it is killed", FEW, async (seed) => {
+        const dice = random(seed);
+        const world = quietWorld(sampleInventory());
+        for (const [index, node] of ["w1", "w1", "w2"].entries())
+            world.pods.set(`app-${index}`, { uid: `app-${index}`, owner: "app", storage: false, node, readyAt: 0 });
+        const plan = await planAll(world, dice, dice.between(1, 2));
+        let killedInPause = 0;
+        const meanwhile = () => {
+            const left = Math.max(...[...world.hosts.values()].map(({ pausedUntil = 0 }) => pausedUntil - world.now));
+            assert.ok(left <= 12_000, `paused for another ${left} ms`);
+            if (left > 0) killedInPause++;
+            world.now += dice.pick([0, 5000, 60_000]);
+        };
+        await driveToTheEnd(world, dice, { plan, fates: (attempt) => ({ killedAfterChange: attempt }), meanwhile });
+        assert.ok(killedInPause > 0);
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assertAllBooted(world, plan);
+    });
+
     eachSeed("makes the only pod of a Deployment anew once a batch, and never evicts it", FEW, async (seed) => {
         const dice = random(seed);
         const world = { ...randomWorld(dice), surge: true };

@@ -1,0 +1,181 @@
+import assert from "node:assert/strict";
+import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
+import { Duration } from "../../../../../model/duration";
+import { RebootingHost } from "../rebootingHost";
+
+const BLOCKED = { kind: "blocked", budget: "shop/web", reason: "no disruption allowed" };
+
+/** Unlike on the fake clock, concurrent pauses overlap. */
+function virtualClock() {
+    let now = 0;
+    const timers = [];
+    const fire = () => {
+        const timer = timers.sort((a, b) => a.at - b.at).shift();
+        now = timer.at;
+        timer.resolve();
+    };
+    return {
+        now: () => new Date(now),
+        monotonic: () => now,
+        pause: (milliseconds) =>
+            new Promise((resolve) => {
+                timers.push({ at: now + milliseconds, resolve });
+                setImmediate(fire);
+            }),
+    };
+}
+
+/** A node whose workloads each have a Service, and another ready pod elsewhere. */
+function node({ workloads = 1, replicas = 1, pod = {}, withdrawal = 500, startup = () => 3000, delay = "5s" } = {}) {
+    const host = new RebootingHost("w1");
+    const { monotonic: now } = (host.clock = virtualClock());
+    const apps = Array.from({ length: workloads }, (_, app) =>
+        Array.from({ length: replicas }, (_, n) => host.pod(`${app}-${n}`, { owner: `Deployment/${app}`, ...pod })),
+    );
+    const evictedAt = new Map();
+    const pauses = [];
+    const isAfter = ({ uid }, time) => now() >= evictedAt.get(uid) + time;
+    host.lacking = ({ owner }) => {
+        const app = Number(owner.split("/")[1]);
+        return apps[app].filter((one) => evictedAt.has(one.uid) && !isAfter(one, startup(app))).map(() => "starting");
+    };
+    const { scope } = host;
+    const { ports, settings } = scope;
+    settings.sigtermDelay = Duration.parse(delay);
+    const { evict, delete: remove } = ports.pods;
+    const rules = { refuses: () => false };
+    ports.pods.evict = (one, { dryRun }) => {
+        if (rules.refuses(dryRun)) return Promise.resolve(BLOCKED);
+        if (dryRun) return Promise.resolve({ kind: "evicted" });
+        evictedAt.set(one.uid, now());
+        return evict(one);
+    };
+    ports.pods.delete = (one) => evictedAt.set(one.uid, now()) && remove(one);
+    ports.pods.readyEndpoints = () =>
+        Promise.resolve(
+            apps.map(
+                (own) => new Set(["other", ...own.filter((one) => !isAfter(one, withdrawal)).map(({ uid }) => uid)]),
+            ),
+        );
+    ports.kubelets = {
+        pause(_, { longest }) {
+            pauses.push({ start: now(), end: now() + longest });
+            return Promise.resolve({ kind: "paused", milliseconds: longest });
+        },
+        resume: () => Promise.resolve(void (pauses.at(-1).end = Math.min(now(), pauses.at(-1).end))),
+    };
+    /** For each pod, the time from the withdrawal of its endpoint to its SIGTERM. */
+    const drain = async () => {
+        await evictRest.run(scope);
+        const sigterm = (at) => pauses.find(({ start, end }) => start <= at && at < end)?.end ?? at;
+        return [...evictedAt.values()].map((at) => sigterm(at) - at - withdrawal);
+    };
+    return { host, ports, settings, rules, pauses, now, drain };
+}
+
+describe("the SIGTERM of an evicted pod without a preStop hook", () => {
+    for (const withdrawal of [500, 4000]) {
+        it(`comes 5 s after its endpoint is withdrawn, if that takes ${withdrawal} ms`, async () => {
+            const { drain, host } = node({ withdrawal });
+            assert.deepEqual([await drain(), host.warnings], [[5000], []]);
+        });
+    }
+
+    it("costs one pause for each round of evictions, and kubelet runs in between", async () => {
+        const { drain, pauses } = node({ workloads: 15, replicas: 2, startup: () => 6000 });
+        assert.deepEqual(await drain(), Array(30).fill(5000));
+        assert.equal(pauses.length, 2);
+        assert.ok(pauses[1].start - pauses[0].end >= 2000);
+    });
+
+    it("is delayed in full, whenever its eviction arrives in a pause", async () => {
+        const { drain, host } = node({ workloads: 30, replicas: 3, startup: (app) => 500 * app });
+        const delays = await drain();
+        assert.deepEqual([delays.length, Math.min(...delays), host.warnings], [90, 5000, []]);
+    });
+
+    it("is delayed when policy force deletes the pod", async () => {
+        const { drain, rules, settings } = node();
+        settings.policy = "force";
+        rules.refuses = () => true;
+        assert.deepEqual(await drain(), [5000]);
+    });
+
+    const guarded = JSON.stringify([{ namespace: "shop", owner: "Deployment/0", bound: [], guarded: ["0-0"] }]);
+    for (const [title, { services, note, ...options }] of Object.entries({
+        "with a preStop hook": { pod: { hasPreStop: true } },
+        "if the pod is not ready": { pod: { serves: false } },
+        "with a delay of 0s": { delay: "0s" },
+        "without a Service": { services: [["a", "b"]] },
+        "for the only endpoint": { services: [["0-0"]] },
+        "for a primary with its own Service": { pod: { storage: true }, services: [["0-0"], ["0-0", "replica"]] },
+        "for a primary with its own PDB": { note: guarded },
+    })) {
+        it(`is not delayed ${title}`, async () => {
+            const { drain, host, ports, pauses } = node(options);
+            if (services) ports.pods.readyEndpoints = () => Promise.resolve(services.map((uids) => new Set(uids)));
+            if (note) host.notes.set("workloads", note);
+            assert.deepEqual([await drain(), pauses], [[-500], []]);
+        });
+    }
+
+    it("pauses nothing while a PDB refuses the eviction", async () => {
+        const { drain, rules, pauses, now } = node();
+        rules.refuses = () => now() < 30_000;
+        assert.deepEqual([await drain(), pauses.length], [[5000], 1]);
+    });
+
+    it("is delayed if the PDB's status catches up right after the dry run", async () => {
+        const { drain, rules } = node();
+        let requests = 0;
+        rules.refuses = () => requests++ === 0;
+        assert.deepEqual(await drain(), [5000]);
+    });
+
+    it("lets a webhook see the real request that makes its operator move the pod", async () => {
+        const { drain, rules, host, pauses } = node();
+        rules.refuses = (dryRun) => dryRun || (host.pods = []);
+        assert.deepEqual([await drain(), pauses], [[], []]);
+    });
+
+    it("waits for the pause of a killed run, or for the Lease", async () => {
+        const { drain, ports, now } = node();
+        const { pause } = ports.kubelets;
+        ports.kubelets.pause = (...args) =>
+            now() < 12_000 ? Promise.resolve({ kind: "retry", reason: "paused" }) : pause(...args);
+        assert.deepEqual(await drain(), [5000]);
+    });
+
+    for (const [title, pause] of Object.entries({
+        "a pause is unsafe": () => Promise.resolve({ kind: "unsafe", reason: "the cause" }),
+        "SSH fails": () => Promise.reject(new Error("the cause")),
+    })) {
+        it(`comes at once, after one warning, if ${title}`, async () => {
+            const { drain, ports, host } = node({ replicas: 2 });
+            ports.kubelets.pause = pause;
+            assert.deepEqual(await drain(), [-500, -500]);
+            assert.match(host.warnings.join("\n"), /^SIGTERM is not delayed.*: the cause$/);
+        });
+    }
+
+    it("comes at the host's deadline, with a warning, if the endpoint stays", async () => {
+        const { drain, host, pauses } = node({ withdrawal: 60_000 });
+        await drain();
+        assert.deepEqual(pauses, [{ start: 0, end: 12_000 }]);
+        assert.match(host.warnings.join(), /endpoints of shop\/0-0 were withdrawn too late/);
+    });
+
+    it("is left to the host if SSH is lost in the pause", async () => {
+        const { drain, ports, now } = node();
+        ports.kubelets.resume = () => Promise.reject(new Error("unreachable"));
+        assert.deepEqual([await drain(), now()], [[11_500], 12_000]);
+    });
+
+    it("evicts nothing once the lock is lost", async () => {
+        const { drain, ports, host } = node({ workloads: 3, replicas: 2 });
+        ports.kubelets.pause = () => Promise.reject(new LockLostError("another run"));
+        await assert.rejects(drain(), LockLostError);
+        assert.equal(host.pods.length, 6);
+    });
+});
