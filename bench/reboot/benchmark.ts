@@ -57,8 +57,8 @@ export async function ensureUp(progress: Progress): Promise<void> {
     await up();
 }
 
-function summary(way: WayName, { ingress, api, time, invalid }: Figures): string {
-    const failed = `${ingress.failed} of ${ingress.sent} ingress and ${api.failed} of ${api.sent} API requests failed`;
+function summary(way: WayName, { ingress, ordinary, api, time, invalid }: Figures): string {
+    const failed = `${ingress.failed} of ${ingress.sent} web, ${ordinary.failed} of ${ordinary.sent} ordinary and ${api.failed} of ${api.sent} API requests failed`;
     const proves = invalid.length === 0 ? "" : "; the measurement proves nothing";
     return `(${way}): ${failed}, ${time.wall.toFixed(1)} s${proves}`;
 }

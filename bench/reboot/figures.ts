@@ -8,6 +8,8 @@ import { movedTwice } from "./podMoves";
 /** One way, once, as it was measured. */
 export interface Measured {
     readonly report: ProbeReport;
+    /** Of the prober that measured the ordinary application at the same time. */
+    readonly ordinary: ProbeReport;
     readonly phases: readonly PhaseEvent[];
     /** From the beginning of the work to its end; the prober ran longer. */
     readonly window: Window;
@@ -24,7 +26,10 @@ export interface Requests {
 
 /** What one way came to, once. Times in seconds. */
 export interface Figures {
+    /** To `web`, which has a PDB and a preStop hook. */
     readonly ingress: Requests;
+    /** To the application that has neither. */
+    readonly ordinary: Requests;
     readonly api: Requests;
     /** One ingress request a second, as the article measured. */
     readonly closedLoop: Requests;
@@ -52,22 +57,24 @@ type Group = "ingress" | "api";
 const groupOf = (target: string): Group => (target.startsWith("ingress/") ? "ingress" : "api");
 
 /** What the prober and the run's events say together. Only requests that users would send are counted. */
-export function figures({ report, phases, window, pods, balancers }: Measured): Figures {
-    const counted = report.targets.filter(({ counted: counts }) => counts);
+export function figures({ report, ordinary, phases, window, pods, balancers }: Measured): Figures {
+    const counted = [...report.targets, ...ordinary.targets].filter(({ counted: counts }) => counts);
     const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");
     const spans = phaseSpans(phases, window.end);
     const balancersFrom = spans.find(({ host }) => balancers.includes(host))?.start;
     return {
         ingress: requestsOf(report, "ingress"),
+        ordinary: requestsOf(ordinary, "ingress"),
         api: requestsOf(report, "api"),
         closedLoop: { failed: sum(closed.map(({ failed }) => failed)), sent: sum(closed.map((one) => one.requests)) },
         longestOutage: Math.max(0, ...counted.map(({ longestOutage }) => longestOutage)) / 1000,
         time: inSeconds(overhead(spans, window)),
         podsMovedTwice: movedTwice(pods.created, pods.byNode),
-        invalid: report.invalid,
+        invalid: [...report.invalid, ...ordinary.invalid],
         ...(balancersFrom !== undefined && {
             withoutBalancers: {
-                ingressFailed: failedBefore(report, "ingress", balancersFrom),
+                ingressFailed:
+                    failedBefore(report, "ingress", balancersFrom) + failedBefore(ordinary, "ingress", balancersFrom),
                 apiFailed: failedBefore(report, "api", balancersFrom),
                 time: inSeconds(overhead(spans, { start: window.start, end: balancersFrom })),
             },

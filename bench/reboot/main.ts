@@ -11,6 +11,7 @@ import { recordRounds } from "../rounds";
 import { compareBatches } from "./batches";
 import { measure } from "./benchmark";
 import type { Figures } from "./figures";
+import { compareFullNode } from "./fullNode";
 import { renderReport } from "./report";
 import { WAYS, type WayName, wayNames } from "./ways";
 
@@ -19,6 +20,7 @@ interface Options {
     readonly ways?: readonly WayName[];
     readonly workers?: boolean;
     readonly batches?: number;
+    readonly fullNode?: boolean;
     readonly pause: Duration;
     readonly json?: string;
 }
@@ -34,6 +36,10 @@ In the profile stateful, all ways reboot the same nodes under writes, and the lo
 async function bench({ rounds, pause, json, ...options }: Options): Promise<void> {
     if (options.batches !== undefined) {
         process.stdout.write(`${await compareBatches(options.batches, rounds)}\n`);
+        return;
+    }
+    if (options.fullNode) {
+        process.stdout.write(`${await compareFullNode(rounds)}\n`);
         return;
     }
     const profile = await labProfile();
@@ -95,6 +101,12 @@ function main(): Promise<number> {
         .option("--rounds <number>", "how often each way is measured", roundCount, 1)
         .option("--ways <list>", "which ways (default: all, or c,d in the profile stateful)", chosenWays)
         .option("--workers", "reboot only the workers")
+        .addOption(
+            new Option(
+                "--full-node",
+                "instead, drain a node with 30 pods, with and without the SIGTERM delay",
+            ).conflicts(["ways", "json", "batches"]),
+        )
         .addOption(
             new Option(
                 "--batches <size>",

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
+import { type Application, ORDINARY } from "../../lab/cluster/ordinaryApplication";
 import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
@@ -11,7 +12,7 @@ import type { Prober } from "../../maintenance/engine/session";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";
 import { parseEvents } from "../../maintenance/probe/maintenanceEvents";
-import { probeReportSchema } from "../../maintenance/probe/reportShape";
+import { type ProbeReport, probeReportSchema } from "../../maintenance/probe/reportShape";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { inventoryBalancers, inventoryHosts } from "../../model/inventory";
@@ -21,21 +22,19 @@ import { type Figures, figures } from "./figures";
 import { handLoop } from "./handLoop";
 import type { LabCluster } from "./labCluster";
 import type { Window } from "./overhead";
-import { type Application, plainApplication } from "./plainApplication";
 import { movePrimary } from "./primary";
 import { type SeenPod, startCensus } from "./podCensus";
-import { putBack, putUpPlain, removePlain } from "./putBack";
+import { putBack } from "./putBack";
 import { quorate, quorateReboot } from "./quorateProgram";
-import { WAYS, type Way, type WayName, handHosts, withDatabase } from "./ways";
+import { WAYS, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
 
 const INGRESS_RATE = 100;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
-const APPLICATIONS: Readonly<Record<Way["application"], Application>> = {
-    plain: plainApplication,
-    web: { namespace: "default", name: "web", host: applicationHost, selector: "quorate.dev/workload=web" },
-};
+const WEB: Application = { namespace: "default", name: "web", host: applicationHost };
+const WEB_PODS = { namespace: WEB.namespace, labelSelector: "quorate.dev/workload=web" };
+const PROBED_URL = `http://${labNetwork.virtualAddress}/hostname`;
 
 export interface WayRun {
     readonly name: WayName;
@@ -53,56 +52,67 @@ export interface WayRun {
 }
 
 /**
- * Goes one way under load, from a healthy cluster to one that is whole again. Whatever happens, every node is uncordoned, every
- * ingress server ready and the plain application removed when this returns or throws.
+ * Goes one way under load, from a healthy cluster to one that is whole again. Whatever happens, every node is uncordoned and every
+ * ingress server ready when this returns or throws.
  */
 export async function measureWay(run: WayRun): Promise<Figures> {
-    const { name, cluster } = run;
+    const { cluster } = run;
     const clock = abortableClock(run.stop);
-    const { application } = WAYS[name];
     try {
-        if (application === "plain") await putUpPlain(cluster);
         await awaitHealthy(clock);
-        await awaitApplication(cluster, APPLICATIONS[application], clock);
-        if (!run.stateful) return await underLoad(run, APPLICATIONS[application]);
+        for (const application of [WEB, ORDINARY]) await awaitApplication(cluster, application, clock);
+        if (!run.stateful) return await underLoad(run);
         await movePrimary(handHosts(cluster.inventory)[0] ?? "");
-        const { result, stateful } = await underWrites(() => underLoad(run, APPLICATIONS[application]));
+        const { result, stateful } = await underWrites(() => underLoad(run));
         return { ...result, stateful };
     } finally {
         run.detail("putting everything back");
-        try {
-            await putBack(cluster, systemClock);
-        } finally {
-            if (application === "plain") await removePlain(cluster, systemClock);
-        }
+        await putBack(cluster, systemClock);
     }
 }
 
-async function underLoad(run: WayRun, application: Application): Promise<Figures> {
+async function underLoad(run: WayRun): Promise<Figures> {
     const { cluster, folder, detail, stop } = run;
     const { inventory } = cluster;
     mkdirSync(folder, { recursive: true });
     const workers = inventoryHosts(inventory, "worker").map(({ name }) => name);
-    const census = await startCensus(() => podsOf(cluster, application), workers, systemClock);
+    const census = await startCensus(() => podsOf(cluster), workers, systemClock);
     let prober: Prober | undefined;
+    const finished = new AbortController();
+    const probeRate = (run.stateful ? STATEFUL_RATE : INGRESS_RATE) / 2;
     try {
-        const options = { ...proberOptions(application.host), ...(run.stateful && { probeRate: STATEFUL_RATE }) };
+        const options = { ...proberOptions(WEB.host), probeRate };
         prober = await startProber(folder, options, (line) => detail(line.trim()));
+        const { exited } = await probeOrdinary(path.join(folder, "ordinary"), probeRate, finished.signal);
         const window = await work(run);
         detail("waiting until the cluster is whole");
         await awaitNodes(cluster, abortableClock(stop));
-        await awaitApplication(cluster, application, abortableClock(stop));
-        await prober.stop();
+        for (const application of [WEB, ORDINARY]) await awaitApplication(cluster, application, abortableClock(stop));
+        finished.abort();
+        await Promise.all([prober.stop(), exited]);
         return figures({
-            report: probeReportSchema.parse(readJson(path.join(folder, "availability", "report.json"))),
+            report: readReport(path.join(folder, "availability")),
+            ordinary: readReport(path.join(folder, "ordinary")),
             phases: parseEvents(readFileSync(eventsFile(folder), "utf8")).phases,
             window,
             pods: await census.stop(),
             balancers: inventoryBalancers(inventory).map(({ name }) => name),
         });
     } finally {
+        finished.abort();
         await Promise.all([prober?.stop(), census.stop()]);
     }
+}
+
+/** Starts a second prober, which leaves the API to the first. Returns once it sends requests. */
+function probeOrdinary(out: string, rate: number, stop: AbortSignal): Promise<{ readonly exited: Promise<unknown> }> {
+    const target = ["--ingress-url", PROBED_URL, "--ingress-host-header", ORDINARY.host, "--no-api"];
+    const load = ["--rate", `${rate}`, "--method", "GET,POST", "--body-file", PROBE_BODY_FILE];
+    return new Promise((resolve, reject) => {
+        const onStderrLine = (line: string): void => void (line.includes("probing ") && resolve({ exited }));
+        const exited = quorate("probe", [...target, ...load, "--out", out], { stop, onStderrLine });
+        exited.then(({ stderr }) => reject(new Error(`the prober exited early: ${stderr}`)), reject);
+    });
 }
 
 /** @returns when the work began and ended */
@@ -139,7 +149,7 @@ function eventsFile(folder: string): string {
     return path.join(folder, "events.ndjson");
 }
 
-/** The same for every way: 50 GETs and 50 POSTs a second, and the prober's own rates of API reads, writes and a watch. */
+/** 50 GETs and 50 POSTs a second, and the prober's own rates of API reads, writes and a watch. */
 export function proberOptions(host: string): RunOptions {
     return {
         outputs: outputsPath(),
@@ -147,7 +157,7 @@ export function proberOptions(host: string): RunOptions {
         json: false,
         timeout: PROBE_TIMEOUT,
         probe: true,
-        probeIngress: `http://${labNetwork.virtualAddress}/hostname`,
+        probeIngress: PROBED_URL,
         probeIngressHost: host,
         probeRate: INGRESS_RATE,
         probeMethod: ["GET", "POST"],
@@ -155,13 +165,11 @@ export function proberOptions(host: string): RunOptions {
     };
 }
 
-async function podsOf({ api }: LabCluster, { namespace, selector }: Application): Promise<SeenPod[]> {
-    const { items } = await api.call(CoreV1Api, (core, o) =>
-        core.listNamespacedPod({ namespace, labelSelector: selector }, o),
-    );
+async function podsOf({ api }: LabCluster): Promise<SeenPod[]> {
+    const { items } = await api.call(CoreV1Api, (core, o) => core.listNamespacedPod(WEB_PODS, o));
     return items.map(({ metadata, spec }) => ({ uid: metadata?.uid ?? "", node: spec?.nodeName ?? "" }));
 }
 
-function readJson(file: string): unknown {
-    return JSON.parse(readFileSync(file, "utf8"));
+function readReport(directory: string): ProbeReport {
+    return probeReportSchema.parse(JSON.parse(readFileSync(path.join(directory, "report.json"), "utf8")));
 }

@@ -5,7 +5,6 @@ import { Duration } from "../../model/duration";
 import { handHosts } from "./ways";
 import { awaitNodes } from "./whole";
 import type { LabCluster } from "./labCluster";
-import { plainApplication, plainObjects } from "./plainApplication";
 
 const DEADLINE = Duration.parse("10m");
 
@@ -18,20 +17,6 @@ export async function putBack(cluster: LabCluster, clock: Clock): Promise<void> 
     });
     await again("kubectl uncordon to succeed", clock, () => cluster.kubectl(["uncordon", ...nodes]));
     await awaitNodes(cluster, clock);
-}
-
-/** Puts up the plain application anew. */
-export async function putUpPlain({ kubectl }: LabCluster): Promise<void> {
-    await kubectl(REMOVE);
-    const list = { apiVersion: "v1", kind: "List", items: plainObjects(plainApplication) };
-    await kubectl(["apply", "--filename", "-"], { input: JSON.stringify(list) });
-}
-
-const REMOVE = ["delete", "namespace", plainApplication.namespace, "--ignore-not-found", "--timeout", "120s"];
-
-/** Removes the plain application, and waits until it is gone. */
-export function removePlain({ kubectl }: LabCluster, clock: Clock): Promise<void> {
-    return again("the plain application to be removed", clock, () => kubectl(REMOVE));
 }
 
 /** Does something until it succeeds, for 10 minutes. @throws DeadlineError with its last failure */

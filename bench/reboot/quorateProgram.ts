@@ -35,7 +35,7 @@ export const quorate: Quorate = (command, args, options = {}) => {
 export interface QuorateReboot {
     readonly run: Quorate;
     /** Gets the run's events. */
-    readonly log: EventLog;
+    readonly log: Pick<EventLog, "copy">;
     readonly stop: AbortSignal;
     /** Told of what the run says. */
     readonly detail: (line: string) => void;

@@ -57,11 +57,8 @@ function renderNotes({ pause, hosts }: Settings, ways: readonly WayName[]): stri
                   ["a", "b", "c"],
                   "(a) to (c) reboot the 6 Kubernetes nodes and leave the load balancers alone; (d) reboots all 8 hosts.",
               ],
-        [
-            ["a", "b"],
-            `(a), (b): an application without budget and preStop; ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`,
-        ],
-        [["c", "d"], "(c), (d): the lab's application, with budget and preStop."],
+        [["a", "b"], `(a), (b): ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`],
+        [ways, "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run."],
     ];
     const shown = notes.filter(([about]) => about.some((way) => ways.includes(way))).map(([, text]) => text);
     return [...shown, "Requests are counted until the cluster is whole again; wall time ends with the work."].join(

@@ -17,8 +17,10 @@ export interface Metric {
 
 /** The table's rows. */
 export const METRICS: readonly Metric[] = [
-    { title: "ingress requests failed", of: ({ ingress }) => ingress.failed, digits: 0 },
+    { title: "requests to web failed", of: ({ ingress }) => ingress.failed, digits: 0 },
     { title: "  of", of: ({ ingress }) => ingress.sent, digits: 0 },
+    { title: "requests to ordinary failed", of: ({ ordinary }) => ordinary.failed, digits: 0 },
+    { title: "  of", of: ({ ordinary }) => ordinary.sent, digits: 0 },
     { title: "API requests failed", of: ({ api }) => api.failed, digits: 0 },
     { title: "  of", of: ({ api }) => api.sent, digits: 0 },
     { title: "closed loop, one a second: failed", of: ({ closedLoop }) => closedLoop.failed, digits: 0 },

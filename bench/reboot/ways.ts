@@ -26,8 +26,6 @@ export type HandStep =
 /** How one way goes about it. */
 export interface Way {
     readonly title: string;
-    /** `plain`: five pods with neither a budget nor a preStop hook. `web`: the lab's, with both. */
-    readonly application: "plain" | "web";
     /** What is done with each node in turn; undefined for quorate, which has its own plan and all hosts. */
     readonly steps: readonly HandStep[] | undefined;
 }
@@ -36,21 +34,19 @@ const ARTICLE = ["drain", "reboot", "fixed-wait", "uncordon"] as const;
 
 /**
  * The ways side by side: (a) the loop of the article about rebooting such clusters, (b) the same with balancer control, (c)
- * an application that can be drained, and a loop that waits for nodes but not for endpoints, (d) quorate.
+ * a loop that waits for nodes but not for endpoints, (d) quorate.
  */
 export const WAYS: Readonly<Record<WayName, Way>> = {
-    a: { title: "the article's loop", application: "plain", steps: [...ARTICLE, "pause"] },
+    a: { title: "the article's loop", steps: [...ARTICLE, "pause"] },
     b: {
         title: "(a) with balancer control",
-        application: "plain",
         steps: ["withdraw-ingress", ...ARTICLE, "restore-ingress", "pause"],
     },
     c: {
-        title: "kubectl drain, PDB and preStop",
-        application: "web",
+        title: "kubectl drain, wait for Ready",
         steps: ["drain", "reboot", "await-node", "uncordon"],
     },
-    d: { title: "quorate reboot", application: "web", steps: undefined },
+    d: { title: "quorate reboot", steps: undefined },
 };
 
 /** The steps of a loop that also waits for the database after each uncordon. */

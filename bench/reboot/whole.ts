@@ -1,5 +1,6 @@
 import { AppsV1Api, type V1Deployment } from "@kubernetes/client-node";
 import { isHealthy } from "../../lab/cluster/health";
+import type { Application } from "../../lab/cluster/ordinaryApplication";
 import { LabError } from "../../lab/errors";
 import type { NodeView } from "../../maintenance/cluster/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
@@ -8,7 +9,6 @@ import type { Clock } from "../../maintenance/base/clock";
 import { DeadlineError, until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
 import type { LabCluster } from "./labCluster";
-import type { Application } from "./plainApplication";
 import { quorate } from "./quorateProgram";
 
 const DEADLINE = Duration.parse("10m");

@@ -4,9 +4,9 @@ import path from "node:path";
 import { statePath } from "../settings";
 import { projectDirectory } from "./pulumi";
 
-const LAYERS = ["cluster", "workloads", "stateful"] as const;
+const LAYERS = ["cluster", "workloads", "ordinary", "stateful"] as const;
 
-/** The lab's stacks, and what a stateful profile adds to them. */
+/** The lab's stacks, and what it installs with kubectl. */
 export type Layer = (typeof LAYERS)[number];
 
 const recordPath = (layer: Layer) => statePath(`applied-${layer}`);

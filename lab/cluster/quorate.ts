@@ -10,6 +10,7 @@ import { type Finished, finish, run, runInteractive, throwIfStopping } from "../
 import { statePath } from "../settings";
 import { outputsPath } from "./cluster";
 import { isHealthy } from "./health";
+import { ORDINARY } from "./ordinaryApplication";
 import { projectDirectory } from "./pulumi";
 import { applicationHost, probeOptions } from "./workloadsConfig";
 
@@ -60,7 +61,7 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
 }
 
 /**
- * `quorate reboot` of the lab's hosts under 50 GETs and 50 POSTs a second to the reference application, beside reads, writes
+ * `quorate reboot` of the lab's hosts under 50 GETs and 50 POSTs a second to the ordinary application, beside reads, writes
  * and a watch of the API. @param options more of its options @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
@@ -87,7 +88,7 @@ export function withSnapshotOption(options: readonly string[], outputs: string):
 async function underLoad(command: string, options: readonly string[]): Promise<number> {
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
     const methods = options.some((option) => option.startsWith("--probe-method")) ? [] : GETS_AND_POSTS;
-    const probe = options.includes("--no-probe") ? [] : [...probeOptions(100), ...methods];
+    const probe = options.includes("--no-probe") ? [] : [...probeOptions(100, ORDINARY.host), ...methods];
     return quorate(command, "--yes", ...route, ...probe, ...options);
 }
 

@@ -8,10 +8,10 @@ import { stackName } from "./pulumi";
 /** The name under which the lab's ingress serves the reference application. */
 export const applicationHost = "web.lab.test";
 
-/** The options with which a run of `quorate` measures that application, at `rate` requests a second. */
-export function probeOptions(rate: number): string[] {
+/** The options with which a run of `quorate` measures an application, at `rate` requests a second. */
+export function probeOptions(rate: number, host: string = applicationHost): string[] {
     const url = `http://${labNetwork.virtualAddress}/hostname`;
-    return ["--probe-ingress", url, "--probe-ingress-host", applicationHost, "--probe-rate", String(rate)];
+    return ["--probe-ingress", url, "--probe-ingress-host", host, "--probe-rate", String(rate)];
 }
 
 /**

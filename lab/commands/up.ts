@@ -5,6 +5,7 @@ import { bringUp, bringUpWorkloads } from "../cluster/cluster";
 import { forgetApplied, isApplied, programHash, recordApplied } from "../cluster/applied";
 import { ensureCompiled } from "../cluster/compiled";
 import { isHealthy } from "../cluster/health";
+import { installOrdinary } from "../cluster/ordinaryApplication";
 import { labClusterConfig } from "../cluster/stackConfig";
 import { applicationHost, labWorkloadsConfig } from "../cluster/workloadsConfig";
 import { exitCode } from "../errors";
@@ -25,6 +26,7 @@ const NEXT =
     "Next steps:\n" +
     '  eval "$(npm run --silent lab -- env)"    then kubectl and pulumi work on the lab\n' +
     "  npm run lab -- status                    hosts and cluster\n" +
+    "  npm run lab -- reboot                    reboot every host under load\n" +
     "  npm run lab -- ssh cp1                   a shell on a host\n" +
     `  curl -H "Host: ${applicationHost}" http://${labNetwork.virtualAddress}/hostname\n` +
     "                                           a pod of the application, through load balancers and ingress\n" +
@@ -48,11 +50,12 @@ export async function up({ profile, release, etcdDisk = false }: UpOptions = {})
         await chooseProfile(profile);
         await chooseRelease(release);
         const lab = await prepareLab(progress, await labReleaseName());
-        const { hosts, stateful } = await labProfile();
+        const { hosts, stateful, installer } = await labProfile();
         const software = stateful && (await ensureStatefulSoftware(progress));
         await ensureCompiled(progress);
         const { started: fresh } = await startHosts(lab, progress, etcdDisk);
         await cluster(lab, fresh.length > 0, progress);
+        await progress.during("the ordinary application", () => installOrdinary({ hasIngress: !installer }));
         if (software) await installStateful(software, hosts, progress);
     });
     const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));

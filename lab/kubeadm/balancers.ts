@@ -1,4 +1,5 @@
 import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { ORDINARY, ORDINARY_NODE_PORT } from "../cluster/ordinaryApplication";
 import { labNetwork } from "../topology";
 import { WEB_NODE_PORT } from "./application";
 import { aptInstall, putFile } from "./hostShell";
@@ -21,7 +22,7 @@ export function balancerScript(config: ClusterConfig, host: HostConfig): string 
     ].join("\n");
 }
 
-/** The API in TCP mode, and the application's NodePort on port 80. */
+/** The API in TCP mode, and the applications' NodePorts on port 80. */
 export function renderHaproxy(config: ClusterConfig): string {
     const servers = (role: HostConfig["role"], port: number, options: string) =>
         hostsWithRole(config, role)
@@ -59,12 +60,18 @@ ${servers("control-plane", 6443, "check verify none")}
 
 frontend web
     bind *:80
+    use_backend ordinary if { hdr(host) -i ${ORDINARY.host} }
     default_backend web
 
 backend web
     balance roundrobin
     option httpchk GET /healthz
 ${servers("worker", WEB_NODE_PORT, "check")}
+
+backend ordinary
+    balance roundrobin
+    option httpchk GET /healthz
+${servers("worker", ORDINARY_NODE_PORT, "check")}
 `;
 }
 

@@ -1,18 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { parseAllDocuments } from "yaml";
 import { isApplied, recordApplied } from "../cluster/applied";
-import { kubectl } from "../cluster/kubectl";
+import { applyObjects } from "../cluster/kubectl";
 import { sshOptions } from "../hosts/keys";
 import { run } from "../process";
 import type { Progress } from "../progress";
 import { recipeHash } from "../settings";
 import { type LabHost, findHost } from "../topology";
-import { untilSucceeds } from "../wait";
 import { awaitDatabase } from "./database";
 import { statefulObjects } from "./objects";
 import type { StatefulSoftware } from "./software";
-
-const APPLY_MS = 300_000;
 
 /** The fields of the operators' manifests that the lab changes. */
 interface Manifest {
@@ -40,8 +37,8 @@ export async function installStateful(
             Promise.all(workers.map((host) => importImages(host, imageArchives))),
         );
         await progress.during("local-path, MetalLB and CloudNativePG", async () => {
-            await apply(operators);
-            await apply(statefulObjects());
+            await applyObjects(operators);
+            await applyObjects(statefulObjects());
         });
         await recordApplied("stateful", hash);
     }
@@ -73,11 +70,4 @@ function adaptToLab({ kind, metadata, spec }: Manifest): void {
 async function importImages({ address }: LabHost, archives: readonly string[]): Promise<void> {
     const ssh = ["ssh", ...sshOptions(), `root@${address}`, "ctr --namespace k8s.io images import -"];
     for (const archive of archives) await run("sh", ["-c", 'exec "$@" <"$0"', archive, ...ssh]);
-}
-
-/** Retries, because a custom resource is rejected until its operator's webhook is reachable. */
-async function apply(items: readonly object[]): Promise<void> {
-    const input = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-    const args = ["apply", "--server-side", "--force-conflicts", "--filename=-"];
-    await untilSucceeds("kubectl apply to succeed", APPLY_MS, () => kubectl(args, { input }));
 }

@@ -28,8 +28,8 @@ export const RATE = { light: 20, full: 100 } as const;
 export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
 /** Options of a run whose prober sends the application so many requests a second, half of them POSTs, and probes the API. */
-export function underLoad(rate: number): string[] {
-    return [...probeOptions(rate), ...GETS_AND_POSTS, ...PATIENT_RUN];
+export function underLoad(rate: number, host = applicationHost): string[] {
+    return [...probeOptions(rate, host), ...GETS_AND_POSTS, ...PATIENT_RUN];
 }
 
 /** 50 requests a second to the application, on new and kept connections, and the API. */

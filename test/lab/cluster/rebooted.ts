@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
 import { brokenWorkloads } from "../../../lab/stateful/objects";
 import type { ClusterLab } from "../clusterLab";
 import { Longhorn } from "../operators/longhorn";
@@ -26,9 +27,9 @@ export function rebooted(lab: ClusterLab, rate: number): void {
     });
     after(() => Promise.all([operators.stop(), kubectlOk(lab, "delete", "namespace", NAMESPACE, "--timeout=120s")]));
 
-    it(`fails no request, of ${rate} a second to the application and those to the API, while every host reboots`, async () => {
+    it(`fails no request, of ${rate} a second to an application without preStop or PDB and those to the API, while every host reboots`, async () => {
         const before = await bootIds(lab);
-        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...underLoad(rate));
+        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...underLoad(rate, ORDINARY.host));
         console.log(`      ${countedText(lab)}`);
         assert.equal(status, 0, stderr + stdout);
         for (const warning of [/pinned-w2/, /instance-manager-w1/, /crash-loop/, /never-ready/])

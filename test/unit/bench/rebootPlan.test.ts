@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { plainApplication, plainObjects } from "../../../bench/reboot/plainApplication";
-import { WAYS, handHosts, handPlan, wayNames } from "../../../bench/reboot/ways";
+import { WAYS, handHosts, handPlan } from "../../../bench/reboot/ways";
+import { ORDINARY, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { sampleInventory } from "../../fakes/sampleCluster";
 
 describe("the ways of the reboot bench", () => {
@@ -26,15 +26,11 @@ describe("the ways of the reboot bench", () => {
         assert.ok(a!.includes("fixed-wait") && !a!.includes("await-node"));
         assert.ok(c!.includes("await-node") && !c!.includes("fixed-wait") && !c!.includes("withdraw-ingress"));
         assert.equal(WAYS.d.steps, undefined);
-        assert.deepEqual(
-            wayNames.map((way) => WAYS[way].application),
-            ["plain", "plain", "web", "web"],
-        );
     });
 });
 
-describe("the plain application of the reboot bench", () => {
-    const objects = plainObjects(plainApplication) as {
+describe("the ordinary application", () => {
+    const objects = ordinaryObjects(ORDINARY) as {
         kind: string;
         metadata: { name: string; namespace?: string };
     }[];
@@ -48,7 +44,7 @@ describe("the plain application of the reboot bench", () => {
     });
 
     it("lives in a namespace of its own", () => {
-        const { namespace } = plainApplication;
+        const { namespace } = ORDINARY;
         assert.equal(objects[0]!.metadata.name, namespace);
         assert.ok(objects.slice(1).every(({ metadata }) => metadata.namespace === namespace));
     });

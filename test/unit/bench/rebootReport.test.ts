@@ -18,6 +18,7 @@ function measured(failing: readonly number[], extra: Partial<Measured> = {}): Me
     const run = measurement(every(100, (planned) => ({ ok: !failing.includes(planned) })));
     return {
         report: probeReport(run, BUDGET),
+        ordinary: probeReport(measurement(every(100, () => ({ ok: true }))), BUDGET),
         phases: [
             ...phase("w1", "gate", 0, 1000),
             ...phase("w1", "reboot", 1000, 5000),
@@ -40,6 +41,11 @@ describe("the figures of a way", () => {
         assert.deepEqual([found.time.wall, found.time.needed], [10, 6]);
         assert.equal(found.podsMovedTwice, 1);
         assert.deepEqual(found.invalid, []);
+    });
+
+    it("count each application by itself", () => {
+        const found = figures(measured([3000], { ordinary: measured([4000, 4100, 4200]).report }));
+        assert.deepEqual([found.ingress.failed, found.ordinary.failed, found.longestOutage], [1, 3, 0.3]);
     });
 
     it("leave out targets that only inform", () => {
@@ -95,14 +101,14 @@ describe("the report of the reboot bench", () => {
 
     it("has a column for each way that was measured", () => {
         const text = renderReport([{ a: byHand, d: { ...base, ingress: { failed: 0, sent: 50 } } }], { pause });
-        assert.deepEqual(row(text, "ingress requests failed").slice(1, -1), ["ingress requests failed", "1", "0"]);
+        assert.deepEqual(row(text, "requests to web failed").slice(1, -1), ["requests to web failed", "1", "0"]);
         assert.match(text, /\(a\) the article's loop/);
         assert.doesNotMatch(text, /\(b\) .*│/);
     });
 
     it("shows median and spread over several rounds", () => {
         const runs = [1, 2, 9].map((count) => ({ a: { ...byHand, ingress: { failed: count, sent: 100 } } }));
-        assert.equal(row(renderReport(runs, { pause }), "ingress requests failed")[2], "2 (1 to 9)");
+        assert.equal(row(renderReport(runs, { pause }), "requests to web failed")[2], "2 (1 to 9)");
     });
 
     it("says what the ways do not have in common", () => {
