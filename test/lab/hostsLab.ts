@@ -92,6 +92,14 @@ export class HostsLab {
         ]);
     }
 
+    /** Imports an image archive of the machine into a node's containerd. */
+    async importImage(host: string, archive: string): Promise<void> {
+        const target = "/var/tmp/image.tar";
+        const { status, stderr } = await this.copy(archive, host, target);
+        if (status !== 0) throw new Error(`copying ${archive} to ${host}: ${stderr}`);
+        await this.on(host, `ctr -n k8s.io images import ${target} && rm ${target}`);
+    }
+
     private sshOptions(): string[] {
         const keys = path.join(this.state, "keys");
         const files = ["-F", "none", "-i", path.join(keys, "id_ed25519")];

@@ -1,4 +1,3 @@
-import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { ensureArtifacts } from "../../lab/artifacts/artifact";
@@ -84,12 +83,7 @@ export async function ensureVelero(): Promise<BuiltVelero> {
 
 /** Brings its images onto hosts, which reach no registry. */
 export async function bringVelero(lab: HostsLab, { archives }: BuiltVelero, hosts: readonly string[]): Promise<void> {
-    const target = "/var/tmp/image.tar";
     for (const archive of readdirSync(archives)) {
-        for (const host of hosts) {
-            const { status, stderr } = await lab.copy(path.join(archives, archive), host, target);
-            assert.equal(status, 0, stderr);
-            await lab.on(host, `ctr -n k8s.io images import ${target} && rm ${target}`);
-        }
+        for (const host of hosts) await lab.importImage(host, path.join(archives, archive));
     }
 }

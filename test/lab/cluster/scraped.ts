@@ -66,8 +66,7 @@ function hostsOf(lab: ClusterLab, ...roles: readonly string[]): { name: string; 
 
 async function startPrometheus(lab: ClusterLab, archive: string): Promise<void> {
     const nodeName = hostsOf(lab, "worker")[0]!.name;
-    await succeeds(lab.copy(archive, nodeName, "/var/tmp/image.tar"));
-    await lab.on(nodeName, "ctr -n k8s.io images import /var/tmp/image.tar && rm /var/tmp/image.tar");
+    await lab.importImage(nodeName, archive);
 
     const balancers = hostsOf(lab, "load-balancer");
     const configuration = fenced(ADD_ONS, "prometheus configuration").replaceAll(

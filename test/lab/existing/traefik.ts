@@ -1,0 +1,100 @@
+import { mkdir, symlink, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { ensureArtifact } from "../../../lab/artifacts/artifact";
+import { ensureDebianFiles } from "../../../lab/artifacts/debian";
+import { writeImageArchive } from "../../../lab/artifacts/imageArchive";
+import { ensureLayer, ensureProgramLayer, ensureSkeletonLayer } from "../../../lab/artifacts/imageLayers";
+import { ensureCached } from "../../../lab/cache";
+import { ORDINARY, ORDINARY_NODE_PORT, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
+import { run } from "../../../lab/process";
+import { Progress } from "../../../lab/progress";
+import { recipeHash } from "../../../lab/settings";
+
+/** conda-forge's build, for amd64 only. */
+const TRAEFIK = {
+    name: "traefik",
+    version: "3.7.1",
+    programs: ["traefik"],
+    release: {
+        files: [
+            {
+                url: "https://conda.anaconda.org/conda-forge/linux-64/traefik-3.7.1-h1266ff2_0.conda",
+                sha256: "3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a",
+                members: ["bin/traefik"],
+            },
+        ],
+    },
+};
+
+const IMAGE = { name: "nginx-traefik", reference: "lab.test/nginx-traefik:1", programs: {}, entrypoint: [] };
+
+const NGINX_CONF = `daemon off;
+pid /tmp/nginx.pid;
+events {}
+http {
+    access_log off;
+    ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /tmp/${name};`).join(" ")}
+    server { listen 8080; return 200 $hostname; }
+}
+`;
+
+/** The archive of one image with Debian's nginx and Traefik. */
+export async function ensureTraefikImage(): Promise<string> {
+    const progress = new Progress();
+    const packages = await ensureDebianFiles("nginx", ["nginx"], progress);
+    const layers = [
+        await ensureSkeletonLayer(),
+        await ensureLayer("nginx", [packages, NGINX_CONF], async (stage) => {
+            await run("cp", ["--archive", "--link", path.join(packages, "usr"), stage]);
+            for (const link of ["lib", "lib64"]) await symlink(`usr/${link}`, path.join(stage, link));
+            await mkdir(path.join(stage, "etc/nginx"), { recursive: true });
+            await writeFile(path.join(stage, "etc/nginx/nginx.conf"), NGINX_CONF);
+        }),
+        await ensureProgramLayer("traefik", {
+            "/traefik": path.join(await ensureArtifact(TRAEFIK, progress), "traefik"),
+        }),
+    ];
+    const archive = (directory: string) => path.join(directory, "image.tar");
+    const entry = `artifacts/${IMAGE.name}-${recipeHash(IMAGE, layers)}`;
+    return archive(await ensureCached(entry, (directory) => writeImageArchive(IMAGE, layers, archive(directory))));
+}
+
+/** In place of the ordinary application: nginx, behind two pods of Traefik on its NodePort. Neither has a preStop hook or a PDB. */
+export function nginxBehindTraefik(): object[] {
+    const { namespace } = ORDINARY;
+    const common = { image: IMAGE.reference, securityContext: { runAsUser: 65534 }, resources: {} };
+    const nginx = { ...common, args: ["/usr/sbin/nginx", "-e", "stderr"] };
+    const args = [
+        "/traefik",
+        "--entryPoints.web.address=:8080",
+        "--ping.entryPoint=web",
+        "--providers.kubernetesIngress",
+        "--global.checkNewVersion=false",
+        "--global.sendAnonymousUsage=false",
+    ];
+    const readinessProbe = { httpGet: { path: "/ping", port: "http" }, initialDelaySeconds: 2, timeoutSeconds: 5 };
+    const [, deployment, service] = ordinaryObjects(
+        { ...ORDINARY, name: "traefik" },
+        { replicas: 2, nodePort: ORDINARY_NODE_PORT, container: { ...common, args, readinessProbe } },
+    );
+    service.spec.externalTrafficPolicy = "Local";
+    const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "traefik" } };
+    const rule = {
+        apiGroups: ["", "discovery.k8s.io", "networking.k8s.io"],
+        resources: ["services", "secrets", "nodes", "endpointslices", "ingresses", "ingressclasses"],
+        verbs: ["get", "list", "watch"],
+    };
+    return [
+        // For any host, because HAProxy's health check sends none.
+        ...ordinaryObjects({ ...ORDINARY, host: "" }, { container: nginx }),
+        { ...rbac, kind: "ClusterRole", rules: [rule] },
+        {
+            ...rbac,
+            kind: "ClusterRoleBinding",
+            roleRef: { kind: "ClusterRole", name: "traefik" },
+            subjects: [{ kind: "ServiceAccount", name: "default", namespace }],
+        },
+        deployment,
+        service,
+    ];
+}
