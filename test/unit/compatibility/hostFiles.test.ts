@@ -5,8 +5,9 @@ import { parseInventory } from "../../../model/inventory";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { activateScript, inspectScript, rollBackScript } from "../../../steps/release/releaseScripts";
 import { bashHost } from "../steps/bashHost";
-import { ACTIVE, filesOf, STAGED, withoutSync } from "../steps/release/releaseHost";
-import { releasedJson, releasedStack } from "./released";
+import { ACTIVE, filesOf, STAGED } from "../steps/release/releaseHost";
+import { releasedStack } from "./released";
+import { loadHostFiles } from "./releasedHost";
 import { linesOf } from "./releasedRuns";
 
 const PREVIOUS = "/usr/local/lib/quorate/previous";
@@ -16,14 +17,7 @@ describe("the files that the released version left on a host", () => {
     const host = bashHost();
 
     function load(role: string): void {
-        for (const [file, { mode, content }] of Object.entries(releasedJson(`hosts/${role}.json.br`))) {
-            // A copy is stored under the path of its original, which is longer on the test machine.
-            const moved = file.replace(/(?<=\/(files|originals))\/.*/, (original) => host().moved(original));
-            // Scripts also name some copies in the baseline literally.
-            for (const target of file.includes("/baseline/") ? [file, moved] : [moved])
-                host().write(target, host().moved(content), parseInt(mode, 8));
-        }
-        withoutSync(host());
+        loadHostFiles(host(), role);
         for (const name of ["systemctl", "sysctl", "apt-mark", "dpkg-query", "kubectl", "kubeadm", "ctr", "ip"])
             host().fake(name);
     }
