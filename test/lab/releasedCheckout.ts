@@ -5,8 +5,8 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
 
-/** The commits whose clusters, journals and snapshots must keep working. */
-export const RELEASED_COMMITS = ["957e9c5a", "486e21be"];
+/** The commits whose clusters, journals and snapshots must keep working, each with its version. */
+export const RELEASED_COMMITS = { "957e9c5a": "0.1.0", "486e21be": "0.1.0", "701aac7f": "0.2.0" };
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
 

@@ -16,14 +16,14 @@ import { applied } from "../preparedCluster";
 import { APPLICATION, whileProbing, ROUTE } from "../probing";
 import { RELEASED_COMMITS, releasedCheckout } from "../releasedCheckout";
 
-for (const commit of RELEASED_COMMITS) {
+for (const [commit, version] of Object.entries(RELEASED_COMMITS)) {
     describe(`a cluster of the released commit ${commit}`, function () {
-        updatesFrom(this, commit);
+        updatesFrom(this, commit, version);
     });
 }
 
 /** One cluster for all of it, in this order. It follows docs/guide/updating-quorate.md. */
-function updatesFrom(suite: Suite, commit: string): void {
+function updatesFrom(suite: Suite, commit: string, version: string): void {
     suite.timeout(30 * 60_000);
     suite.bail(true);
     const lab = new ClusterLab();
@@ -73,7 +73,7 @@ function updatesFrom(suite: Suite, commit: string): void {
             assert.equal(workloads.status, 0, workloads.stderr + workloads.stdout);
         };
         const appliedBy = async () => JSON.parse((await lab.quorate("status", "--json")).stdout).appliedBy;
-        assert.equal(await appliedBy(), "0.1.0");
+        assert.equal(await appliedBy(), version);
         await whileProbing(lab, "pulumi up", upBothStacks, [...APPLICATION, ...methods]);
         assert.equal(await appliedBy(), QUORATE_VERSION);
         // The workloads stack of 957e9c5a gets a new Skipper flag, in a rolling update.

@@ -76,7 +76,7 @@ describe("the command line", () => {
     });
 
     it("prints the package's version", async () => {
-        assert.match((await quorate(["--version"])).stdout, /^\d+\.\d+\.\d+\n$/);
+        assert.match((await quorate(["--version"])).stdout, /^\d+\.\d+\.\d+(-dev)?\n$/);
     });
 
     for (const [what, args] of [
