@@ -55,8 +55,8 @@ export function remoteCommand(user: string): string {
 
 /** What {@link handshakeCommand} prints on standard output once it is root and waits for its input. */
 export const READY = "quorate:ready";
-/** Its sudo prompt, on standard error. */
-export const PASSWORD_PROMPT = "quorate:password";
+/** Its sudo prompt, on standard error, with the process ID of sudo. */
+export const PASSWORD_PROMPT = /quorate:password:(\d+):/g;
 
 /**
  * Like {@link remoteCommand}, for any user. Its input must not be sent before {@link READY}, or sudo would take it for a password. The
@@ -67,7 +67,7 @@ export function handshakeCommand({ mayPrompt }: { readonly mayPrompt: boolean })
         ...FIND_BASH,
         `[ "$(id -u)" -ne 0 ] || ${AS_ROOT}`,
         'command -v sudo >/dev/null || { echo "sudo is missing on this host; install it, or log in as root" >&2; exit 127; }',
-        `LC_ALL=C sudo ${mayPrompt ? '-S -p "$0:password"' : "-n"} ${BASH}`,
+        `LC_ALL=C ${mayPrompt ? 'exec sudo -S -p "$0:password:$$:"' : "sudo -n"} ${BASH}`,
     ].join("; ");
     return `exec /bin/sh -c '${start}' quorate 'echo "$0:ready"; ${RECEIVE}'`;
 }

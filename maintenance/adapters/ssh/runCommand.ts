@@ -92,7 +92,7 @@ class Run {
     private readonly ended: Promise<number>;
 
     constructor(
-        sessions: Sessions,
+        private readonly sessions: Sessions,
         text: string,
         private readonly request: Request,
     ) {
@@ -110,13 +110,25 @@ class Run {
 
     /** Sends the password only if sudo asks for it, and only once. */
     async answerPrompt(password: string): Promise<Verdict> {
-        const prompts = () => this.output.text("stderr").split(PASSWORD_PROMPT).length - 1;
-        const next = (seen: number) => this.output.until(() => this.isReady() || prompts() > seen);
+        const prompts = () => [...this.output.text("stderr").matchAll(PASSWORD_PROMPT)];
+        const next = (seen: number) => this.output.until(() => this.isReady() || prompts().length > seen);
         if (!(await this.beforeEnd(next(0)))) return "unknown";
         if (this.isReady()) return "not asked";
         this.session.write(`${password}\n`);
-        if (await this.beforeEnd(next(1))) return this.isReady() ? "accepted" : "rejected";
-        return (await this.ended) === 1 ? "rejected" : "unknown";
+        if (!(await this.beforeEnd(next(1)))) return (await this.ended) === 1 ? "rejected" : "unknown";
+        if (this.isReady()) return "accepted";
+        await this.killSudo(Number(prompts()[1]?.[1])).catch(() => undefined);
+        return "rejected";
+    }
+
+    /** sudo is prompting again. PAM would count the end of its input, or any signal that it can catch, as another failure. */
+    private async killSudo(pid: number): Promise<void> {
+        const killer = this.sessions.start(`exec /bin/sh -c 'kill -KILL ${pid}'`, new Output());
+        try {
+            await Promise.race([killer.exit, this.ended]);
+        } finally {
+            killer.abort();
+        }
     }
 
     async finish({ hasHandshake }: { readonly hasHandshake: boolean }): Promise<ExecResult> {

@@ -1,11 +1,12 @@
 import pLimit from "p-limit";
-import type { Limit } from "../../base/staggered";
+import { Duration } from "../../../model/duration";
+import { type Limit, staggered } from "../../base/staggered";
 import { RemoteError } from "./remote";
 
 /** What sudo made of one attempt. `unknown`: the session ended for another reason. */
 export type Verdict = "accepted" | "rejected" | "not asked" | "unknown";
 
-/** sudo has rejected the password, on this host or on the first one that asked for it. */
+/** sudo has rejected the password, on this host or on another. */
 export class SudoPasswordError extends RemoteError {
     constructor(
         host: string,
@@ -17,17 +18,24 @@ export class SudoPasswordError extends RemoteError {
     }
 }
 
+/** Below pam_faillock's default of 3, and enough to continue when a single host rejects a valid password. */
+const MAX_REJECTIONS = 2;
+/** Longer than PAM delays a rejection. A host that hangs holds up the others for this long. */
+const TRIAL_HOLD = Duration.seconds(5);
+
 /**
- * The hosts' sudo password. Failed attempts lock accounts, often in a directory that all hosts share. So it is tried on one host at a
- * time until one accepts it, and in one session at a time on a host that has not accepted it yet.
+ * The hosts' sudo password. Failed attempts lock accounts, often in a directory that all hosts share, and the password may change at any
+ * time. So attempts are made one at a time, and count against one limit. When one is accepted, the commands that were waiting start
+ * together on the hosts that have accepted the password before: strictly one at a time, they would exceed their timeouts.
  */
 export class SudoPassword {
     // Not a property, so that no log of an object can show it.
     readonly #password: string;
     private readonly verdicts = new Map<string, Verdict>();
     private readonly queues = new Map<string, Limit>();
-    private readonly firstHost: Limit = pLimit(1);
-    private isConfirmed = false;
+    private readonly trials: Limit = staggered(1, TRIAL_HOLD);
+    private readonly rejectedOn: string[] = [];
+    private acceptances = 0;
 
     constructor(password: string) {
         this.#password = password;
@@ -35,26 +43,33 @@ export class SudoPassword {
 
     /** Makes an attempt, unless the password is known to be wrong. @throws SudoPasswordError if it is */
     async authenticate(host: string, attempt: (password: string) => Promise<Verdict>): Promise<void> {
-        const tryOnce = async () => {
+        const before = this.acceptances;
+        const needsTrial = (): boolean =>
+            this.verdicts.get(host) !== "not asked" && !(this.verdicts.has(host) && this.acceptances > before);
+        const tryOnce = async (): Promise<true> => {
             this.refuseIfWrong(host);
-            const verdict = await attempt(this.#password);
-            this.isConfirmed ||= verdict === "accepted";
-            if (verdict !== "unknown" && this.verdicts.get(host) !== "rejected") this.verdicts.set(host, verdict);
-            if (verdict === "rejected") throw new SudoPasswordError(host, host);
+            this.record(host, await attempt(this.#password));
             return true;
         };
-        const unless = (isKnown: () => boolean) => async () => !isKnown() && tryOnce();
-        const isTried = () => this.verdicts.has(host);
+        // A host has at most one command among the trials, in case it hangs.
         const queue: Limit = this.queues.get(host) ?? pLimit(1);
         this.queues.set(host, queue);
-        if (!isTried() && (await this.firstHost(unless(() => this.isConfirmed || isTried())))) return;
-        if (!(await queue(unless(isTried)))) await tryOnce();
+        const isDone = await queue(async () => needsTrial() && this.trials(async () => needsTrial() && tryOnce()));
+        if (!isDone) await tryOnce();
+    }
+
+    private record(host: string, verdict: Verdict): void {
+        if (verdict !== "unknown") this.verdicts.set(host, verdict);
+        if (verdict === "accepted") this.acceptances++;
+        if (verdict !== "rejected") return;
+        this.rejectedOn.push(host);
+        throw new SudoPasswordError(host, host);
     }
 
     private refuseIfWrong(host: string): void {
-        for (const [other, verdict] of this.verdicts) {
-            if (verdict === "rejected" && (other === host || !this.isConfirmed))
-                throw new SudoPasswordError(host, other);
-        }
+        if (this.rejectedOn.includes(host)) throw new SudoPasswordError(host, host);
+        const limit = this.acceptances === 0 ? 1 : MAX_REJECTIONS;
+        const last = this.rejectedOn[limit - 1];
+        if (last !== undefined && this.verdicts.get(host) !== "not asked") throw new SudoPasswordError(host, last);
     }
 }

@@ -1,5 +1,14 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import {
+    chmodSync,
+    existsSync,
+    mkdirSync,
+    mkdtempSync,
+    readdirSync,
+    readFileSync,
+    rmSync,
+    writeFileSync,
+} from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { until } from "../../../lab/wait";
@@ -12,6 +21,9 @@ export const SUDO_PASSWORD = ` s3cret '"$(id)\\n%s ü `;
 
 /** `deploy` needs no password for sudo, and `other` has another one than `admin`. */
 const USERS = { root: 0, deploy: 61001, admin: 61002, other: 61003, sshd: 61004 };
+
+/** The size of one failure in a file of pam_faillock. */
+const TALLY_BYTES = 64;
 
 /** The roots of the distribution's sshd and sudo. */
 export async function loginPrograms(): Promise<string[]> {
@@ -53,6 +65,22 @@ export class LoginServer {
         execFileSync("ssh-keygen", ["-q", "-s", this.file("ca"), "-I", name, ...options, this.file(`${name}.pub`)]);
     }
 
+    /** The failures that pam_faillock has counted since the last call, once every sudo has exited. */
+    async takeFailures(): Promise<number> {
+        await until({
+            what: "sudo to exit",
+            deadlineMs: 60_000,
+            observe: () =>
+                spawnSync("pgrep", ["--ns", String(this.child?.pid), "--nslist", "mnt", "-x", "sudo"]).status,
+            satisfied: (status) => status === 1,
+            describe: String,
+        });
+        const tallies = readdirSync(this.file("faillock")).map((user) => this.file(`faillock/${user}`));
+        const bytes = tallies.reduce((sum, file) => sum + readFileSync(file).length, 0);
+        for (const file of tallies) rmSync(file);
+        return bytes / TALLY_BYTES;
+    }
+
     async stop(): Promise<void> {
         await killAndWait(this.child);
         rmSync(this.directory, { recursive: true, force: true });
@@ -70,8 +98,10 @@ export class LoginServer {
             "etc/passwd": lines((name, id) => `${name}:x:${id}:${id}::${this.directory}:/bin/sh`),
             "etc/group": lines((name, id) => `${name}:x:${id}:`),
             "etc/shadow": lines((name) => `${name}:${hashes[name] ?? "*"}:20000::::::`),
-            "etc/pam.d/sudo":
-                "auth required pam_unix.so nodelay\naccount required pam_permit.so\nsession required pam_permit.so\n",
+            "etc/pam.d/sudo": `auth sufficient pam_unix.so nodelay
+auth [default=die] pam_faillock.so authfail nodelay dir=${this.file("faillock")}
+account required pam_permit.so
+session required pam_permit.so\n`,
             "etc/sudoers": `Defaults !fqdn, !lecture, !syslog, timestamp_timeout=0, loglinelen=0, logfile=${this.file("sudo.log")}
 deploy ALL=(ALL) NOPASSWD: ALL
 admin,other ALL=(ALL) ALL\n`,
@@ -88,7 +118,7 @@ StrictModes no
 LogLevel VERBOSE\n`,
         };
         mkdirSync(this.file("etc/pam.d"), { recursive: true });
-        mkdirSync(this.file("usr"));
+        for (const name of ["usr", "faillock"]) mkdirSync(this.file(name));
         for (const [name, text] of Object.entries(files)) writeFileSync(this.file(name), text, { mode: 0o444 });
     }
 

@@ -228,7 +228,6 @@ describe("SSH to a real sshd", function () {
     for (const ssh of ["openssh", "builtin"] as const) {
         describe(`and sudo, with --ssh ${ssh}`, () => {
             const as = (user: string, name = user) => pinned({ user }, name);
-            const rejections = () => server.read("sudo.log").match(/\d+ incorrect password/g) ?? [];
             beforeEach(() => rmSync(server.file("sudo.log"), { force: true }));
 
             async function login(password: string | undefined, hosts?: readonly RemoteHost[], more = {}) {
@@ -272,8 +271,7 @@ describe("SSH to a real sshd", function () {
                     name: "RefusedError",
                     message: /sudo on \w rejected the password/,
                 });
-                await eventually("sudo's log", () => rejections().length > 0);
-                assert.deepEqual(rejections(), ["1 incorrect password"]);
+                assert.equal(await server.takeFailures(), 1);
             });
 
             it("refuses to start if one host has another password", async () => {
@@ -282,7 +280,7 @@ describe("SSH to a real sshd", function () {
                     name: "RefusedError",
                     message,
                 });
-                await eventually("sudo's log", () => rejections().length > 0);
+                assert.equal(await server.takeFailures(), 1);
             });
 
             it("tries once on a host that rejects it, and continues on the others", async () => {
@@ -291,8 +289,7 @@ describe("SSH to a real sshd", function () {
                 const fails = () => assert.rejects(remote.exec(as("other"), "true"), { name: "SudoPasswordError" });
                 await Promise.all([fails(), fails(), fails()]);
                 assert.equal((await remote.exec(as("admin"), "true")).code, 0);
-                await eventually("sudo's log", () => rejections().length > 0);
-                assert.deepEqual(rejections(), ["1 incorrect password"]);
+                assert.equal(await server.takeFailures(), 1);
             });
 
             it("names the options when a password is needed", async () => {

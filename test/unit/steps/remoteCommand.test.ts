@@ -31,7 +31,8 @@ describe("the command that every host is sent", () => {
     });
 
     it("cannot be taken for sudo's prompt, or for root, if a login shell prints it", () => {
-        for (const mark of [PASSWORD_PROMPT, READY]) assert.ok(!handshakeCommand({ mayPrompt: true }).includes(mark));
+        for (const mark of [PASSWORD_PROMPT, READY])
+            assert.equal(handshakeCommand({ mayPrompt: true }).search(mark), -1);
     });
 
     it("is the same for all users but root", () => {
