@@ -1,4 +1,5 @@
 import type { Command, Option } from "commander";
+import { warnOfAmbiguity } from "./ambiguousArguments";
 
 const VERSION_FLAG = /^(-V|--version)(=|$)/;
 const HELP_FLAGS = ["-h", "--help"];
@@ -12,19 +13,21 @@ const SECRETS: readonly (readonly [pattern: RegExp, problem: string])[] = [
 
 /**
  * Catches mistakes that commander would accept: an option that takes the next option for its value, as with an unset shell
- * variable, `--version` after a command, and a secret without its option.
+ * variable, `--version` after a command, and a secret without its option. Ambiguous input gets a warning.
  * @throws CommanderError after it has printed a usage error, or the version if `--version` is the last word
  */
 export function checkArguments(quorate: Command, args: readonly string[]): void {
     const { command, words } = selectCommand(quorate, args);
     refuseSecrets(command, args);
     if (command === quorate) return;
+    const warn = (text: string): void => quorate.configureOutput().writeErr?.(`quorate: warning: ${text}\n`);
+    warnOfAmbiguity(command, words, warn);
     for (const [index, word] of words.entries()) {
         if (word === "--") return;
         const next = words[index + 1];
         if (VERSION_FLAG.test(word)) {
             if (next !== undefined || word.includes("=")) command.error(`error: ${ABOUT_VERSION}`);
-            quorate.configureOutput().writeErr?.(`quorate: warning: the command was not run: ${ABOUT_VERSION}\n`);
+            warn(`the command was not run: ${ABOUT_VERSION}`);
             quorate.parse([word], { from: "user" });
         }
         const option = optionAwaitingValue(command, word);

@@ -141,3 +141,41 @@ describe("a usage error", () => {
         assert.match((await quorate("reboot", "--notfy", URL)).err, /option '--notfy'\n\(Did you mean --notify\?\)/);
     });
 });
+
+describe("an ambiguous command line", () => {
+    const warnings = async (line: string) => (await quorate(...line.split(" "))).err.match(/warning: .*/g) ?? [];
+
+    it("gets a warning with the other reading when a list may have taken an argument", async () => {
+        for (const command of ["reboot", "upgrade", "certs renew", "reconcile"])
+            assert.deepEqual(await warnings(`${command} --out-of-service w3 w1 --yes`), [
+                "warning: `--out-of-service w3 w1` is read as `--out-of-service w3,w1`; " +
+                    `to select w1 instead, write \`quorate ${command} w1 --out-of-service w3\``,
+            ]);
+        assert.match((await warnings("reboot --pool gpu w1")).join(), /reboot w1 --pool gpu/);
+        assert.match((await warnings("drill --out-of-service w3 disk-full")).join(), /drill disk-full --out/);
+    });
+
+    it("gets one warning, without the values, for an option that keeps only its last value", async () => {
+        for (const [line, flag] of [
+            ["reboot --hook-before a --hook-before=b --hook-before c", "--hook-before"],
+            ["upgrade --probe-ingress http://a.invalid/ --probe-ingress http://b.invalid/", "--probe-ingress"],
+            ["resume --probe-method GET --probe-method GET,POST", "--probe-method"],
+            ["snapshot list --timeout 1s --timeout 2s", "--timeout"],
+            ["status -ojson --format yaml", "--format"],
+        ])
+            assert.deepEqual(await warnings(line), [`warning: ${flag} is repeated, and only its last value is used`]);
+    });
+
+    it("is not one that has a single reading", async () => {
+        for (const line of [
+            "reboot w1 --out-of-service w3,w2",
+            "reboot --out-of-service=w3 w1",
+            "reboot --out-of-service w3 -- w1",
+            "reboot --out-of-service w3 --out-of-service w2",
+            "reboot --host w1 w2 --role worker etcd",
+            "reboot --timeout 1s --timeout 1s -y -y",
+            "recover --gone cp1 cp2",
+        ])
+            assert.deepEqual(await warnings(line), [], line);
+    });
+});
