@@ -19,8 +19,8 @@ export interface Io {
     /** All of standard input. */
     readStdin(): Promise<string>;
     /**
-     * Asks whoever sits at the terminal and returns the line that they write, "" when they write none. Left out where standard
-     * input or output is no terminal.
+     * Shows a question on the terminal, even if output is redirected, and returns the answer; "" if there is none. Left out where
+     * standard input is not a terminal.
      */
     ask?(question: string): Promise<string>;
     /** Reads a line from the controlling terminal without echo, even if output is redirected; undefined if there is none. */

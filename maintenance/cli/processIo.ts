@@ -1,3 +1,4 @@
+import { writeFile } from "node:fs/promises";
 import os from "node:os";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
@@ -7,6 +8,10 @@ import { systemClock } from "../base/clock";
 import { askSecret } from "./askSecret";
 import { Interrupts } from "./interrupts";
 import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
+import { safeOutput } from "./safeOutput";
+
+/** Lets a program such as tee print earlier warnings above the question. Only the order on the screen depends on it. */
+const PIPE_DELAY_MS = 100;
 
 /**
  * Does a program's work with this process around it, and ends the process with the status that it returns. Output may
@@ -32,7 +37,7 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
         stdout,
         stderr,
         readStdin,
-        ...(stdin.isTTY && stdout.isTTY && { ask }),
+        ...(stdin.isTTY && { ask }),
         askSecret,
         exit: () => undefined,
         onInterrupt(stop, warn) {
@@ -68,7 +73,7 @@ function written(stream: Writable): Promise<void> {
 
 /** Line by line, so that Ctrl-C stays a signal. After a Ctrl-D every answer is "". */
 async function ask(question: string): Promise<string> {
-    process.stdout.write(question);
+    await showOnTerminal(question);
     // An input says only once that it has ended; nobody would hear it, and the process would end as if all were done.
     if (process.stdin.readableEnded) return "";
     const lines = createInterface({ input: process.stdin, terminal: false });
@@ -78,6 +83,16 @@ async function ask(question: string): Promise<string> {
     } finally {
         lines.close();
     }
+}
+
+/** A question in a pipe or a file may never be seen, so it bypasses any redirection. */
+async function showOnTerminal(question: string): Promise<void> {
+    const { stdout, stderr, env: environment } = process;
+    let text = "";
+    safeOutput({ write: (safe) => (text = safe) }, environment).write(question);
+    if (stdout.isTTY) return void stdout.write(text);
+    await systemClock.pause(PIPE_DELAY_MS);
+    await writeFile("/dev/tty", text, { flag: "r+" }).catch(() => stderr.write(text));
 }
 
 async function readStdin(): Promise<string> {

@@ -74,9 +74,9 @@ const FRESH = { hosts: Duration.seconds(5), other: Duration.seconds(60) };
  */
 export async function run<C extends Context>(job: Job<C>, session: Session): Promise<number> {
     const { io } = session;
-    const ask = session.yes || session.format !== undefined ? undefined : io.ask;
+    const ask = session.yes ? undefined : io.ask;
     if (job.needsConsent && !ask && !session.yes && !session.dryRun) {
-        const message = "is required without a terminal, and with -o; review the plan with --dry-run first";
+        const message = "is required without a terminal; review the plan with --dry-run first";
         throw new ConfigError("command line", [{ path: "--yes", message }]);
     }
     const runId = job.runId ?? newRunId(systemClock);

@@ -37,9 +37,7 @@ export function drillCommand(io: Io): Command {
             limitOption("--recover-timeout <duration>", "timeout for the cluster to be healthy after a fault", "10m"),
             outOfServiceOption(),
             dryRunOption(),
-            new Option("-y, --yes", "do not ask for confirmation; required without a terminal, and with -o").default(
-                false,
-            ),
+            new Option("-y, --yes", "do not ask for confirmation; required without a terminal").default(false),
             notifyOption(),
         ]),
         ...inGroup("Measurement:", ingressOptions()),

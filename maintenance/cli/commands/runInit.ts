@@ -58,11 +58,12 @@ export async function runInit(
         await agree(`${seen}. Replace it?`, ask);
     }
 
-    io.stdout.write(`\n${keysText(hosts)}\n`);
+    const keys = `\n${keysText(hosts)}\n`;
+    if (ask === undefined) io.stdout.write(keys);
     if (!yes) {
         const next = "verify the fingerprints, then rerun with --yes";
         if (ask === undefined) throw new RefusedError("init", ["the host keys were not confirmed"], next);
-        await agree("Are these the keys of your hosts?", ask);
+        await agree(`${keys}Are these the keys of your hosts?`, ask);
     }
 
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");

@@ -53,7 +53,9 @@ export function notifyOption(): Option {
 
 /** `--yes` */
 export function yesOption(): Option {
-    return new Option("-y, --yes", "do not ask for confirmation; implied without a terminal, and by -o").default(false);
+    return new Option("-y, --yes", "do not ask for confirmation; implied if standard input is not a terminal").default(
+        false,
+    );
 }
 
 /** `--take-over` */

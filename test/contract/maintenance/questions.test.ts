@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TYPESCRIPT } from "../../runner/typescript";
@@ -13,6 +13,29 @@ describe("questions at a terminal", function () {
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "quorate-questions-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
+
+    for (const [redirection, options, answer, boots] of [
+        ["2>&1 | tee /dev/null", {}, "no", 0],
+        [">/dev/null 2>&1", { json: true }, "yes", 1],
+    ] as const)
+        it(`show the plan and wait for the answer with ${redirection}`, async () => {
+            writeFileSync(join(folder, "options.json"), JSON.stringify({ ...options, yes: false }));
+            const command = [
+                process.execPath,
+                ...TYPESCRIPT,
+                require.resolve("./simulatedReboot"),
+                folder,
+                redirection,
+            ];
+            const terminal = spawn("script", ["--quiet", "--command", command.join(" "), "/dev/null"], { cwd: ROOT });
+            let shown = "";
+            terminal.stdout.setEncoding("utf8").on("data", (text: string) => {
+                if ((shown += text).endsWith("is accepted: ")) terminal.stdin.write(`${answer}\n`);
+            });
+            await new Promise((resolve) => terminal.on("close", resolve));
+            assert.equal(shown.match(/Would reboot[^]*?Continue\?/g)?.length, 1, shown);
+            assert.equal(JSON.parse(readFileSync(join(folder, "state.json"), "utf8")).boots, boots);
+        });
 
     it("are all answered by nothing after Ctrl-D, and the exit status says that nothing was done", async () => {
         writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");

@@ -63,9 +63,7 @@ describe("quorate drill", () => {
 
     it("requires --yes when it cannot ask", async () => {
         const { drill, calls } = setUp();
-        const terminal = { ...fakeIo().io, ask: async () => "yes" };
         await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
-        await assert.rejects(drill([], { yes: false, format: "json", io: terminal }), /--yes/);
         assert.deepEqual(calls, []);
     });
 

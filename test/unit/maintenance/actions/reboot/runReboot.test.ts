@@ -203,10 +203,9 @@ describe("a reboot from its first request on", () => {
             assert.equal(run.world.lease, undefined);
         });
 
-        it("asks nothing with --yes, of programs, and for a dry run", async () => {
+        it("asks nothing with --yes, and for a dry run", async () => {
             const { reboot, questions } = answering(() => "no");
             assert.equal(await reboot({ yes: true }), EXIT.ok);
-            assert.equal(await reboot({ json: true }), EXIT.ok);
             assert.equal(await reboot({ dryRun: true }), EXIT.ok);
             assert.deepEqual(questions, []);
         });
