@@ -24,6 +24,7 @@ export const STORED_FORMATS = {
         next: `${USE_NEWER}. To return to this version, finish or abort that run with the newer one, then delete the Lease`,
     },
     runStatus: { field: ANNOTATION, version: 1 },
+    faultRecord: { field: ANNOTATION, version: 1 },
     hostLock: { field: "formatVersion", version: 1 },
     /** The host scripts steps.sh, accept.sh and reset.sh check it, too. */
     ownerFile: { field: "format", version: 1 },

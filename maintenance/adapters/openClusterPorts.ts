@@ -18,7 +18,7 @@ import { openNodeControl } from "./kubernetes/nodeControl";
 import { openPodControl } from "./kubernetes/podControl";
 import type { Remote } from "./ssh/remote";
 import { openRolloutControl } from "./kubernetes/rolloutControl";
-import { openRunLease, openRunMirror } from "./kubernetes/runRecords";
+import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
 import { sharedReads } from "./kubernetes/sharedReads";
 import { openVirtualAddress } from "./keepalived/addressControl";
 
@@ -55,6 +55,7 @@ export function openClusterPorts(
         releases: openReleaseControl(remote, { inventory, api, snapshots }),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
+        faultRecord: openFaultStore(api),
         clock,
         survey() {
             const reads = sharedReads(freshReads(api), clock);

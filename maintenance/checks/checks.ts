@@ -34,18 +34,17 @@ import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./takeOut/availabilityGaps";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
 import {
-    boundPods,
     evictionsAfterCordon,
     evictionsPermitted,
     oneStatefulHost,
-    podsAreLost,
+    podCaveats,
     podsCanMove,
 } from "./takeOut/evictions";
 import { degradedData, knownFaults, waitsCanEnd } from "./takeOut/faults";
+import { replacementsAdmitted } from "./takeOut/impact";
 import { ingressProof, oneIngress } from "./takeOut/ingress";
 import { otherRebooters, toleratedRebooters } from "./takeOut/rebooters";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
-import { singlePods } from "./takeOut/singlePods";
 import { unawaitedPods } from "./takeOut/unawaitedPods";
 import { undeclared } from "./undeclared";
 import { versions } from "./versions";
@@ -112,7 +111,13 @@ export const GATE: readonly Check<SharedFacts>[] = [...HEALTH, cordons, otherReb
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
 
 /** What their pods need. The policy decides: `skip` leaves out a host for it, and `force` only warns. */
-export const PODS: readonly Check<TakeOutFacts>[] = [podsCanMove, waitsCanEnd, degradedData, capacity];
+export const PODS: readonly Check<TakeOutFacts>[] = [
+    podsCanMove,
+    replacementsAdmitted,
+    waitsCanEnd,
+    degradedData,
+    capacity,
+];
 
 /** What must hold before a run begins. Budgets move while a drain goes on, so nobody asks for them again. */
 export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [
@@ -134,11 +139,9 @@ export const WARNINGS: readonly Check<TakeOutFacts>[] = [
     toleratedRebooters,
     knownFaults,
     evictionsAfterCordon,
-    boundPods,
-    podsAreLost,
+    podCaveats,
     ingressProof,
     unawaitedPods,
-    singlePods,
     availabilityGaps,
 ];
 

@@ -5,6 +5,7 @@ import type { AddressControl } from "./address";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
 import type { EtcdControl } from "./etcd";
+import type { FaultStore } from "./faultRecord";
 import type { HealthReadings } from "./health";
 import type { HostControl, IngressRoute } from "./hosts";
 import type { KubeletControl } from "./kubelets";
@@ -34,6 +35,7 @@ export interface ClusterPorts {
     readonly releases: ReleaseControl;
     readonly lease: RunLease;
     readonly mirror: RunMirror;
+    readonly faultRecord: FaultStore;
     readonly clock: Clock;
     /**
      * Nodes, pods and rollouts for questions about many hosts at once: each list is read once, and what is observed is up to 5 s old. For a plan,

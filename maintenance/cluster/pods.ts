@@ -1,3 +1,4 @@
+import type { PodRisks, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 
 /** A pod that a drain has to move: no DaemonSet's, no static and no finished one. */
@@ -96,6 +97,8 @@ export interface PodObstacle {
     readonly isBound?: true;
     /** It has a volume that no other node can reach. */
     readonly hasLocalData?: true;
+    /** Its eviction fails its Job. */
+    readonly failsJob?: true;
     /** As the end of a sentence about the pod. */
     readonly why: string;
     /** What to do. */
@@ -124,6 +127,10 @@ export interface PodReadings {
     evictionsAreWatched(): Promise<boolean>;
     /** What pods of these nodes cannot be moved for, or would be lost by. */
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
+    /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
+    risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
+    /** The workloads of these pods whose new pod did not pass a server-side dry run. */
+    tryReplacements(pods: readonly EvictablePod[]): Promise<readonly ReplacementResult[]>;
     /** What is not healthy on these nodes. A pod that has only just restarted counts as not ready. */
     faults(nodes: readonly string[]): Promise<readonly PodFault[]>;
     /** Whether the pod exists, and has neither finished nor started to terminate. */

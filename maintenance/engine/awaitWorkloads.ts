@@ -47,7 +47,7 @@ export async function awaitWorkloads(run: PlanRun, next: readonly string[]): Pro
 }
 
 /** The newest record of each workload, also from hosts that were rolled back. The operator has accepted the loss of any other host. */
-function recordedWorkloads({ journal, inventory }: PlanRun): { host: string; record: WorkloadRecord }[] {
+export function recordedWorkloads({ journal, inventory }: PlanRun): { host: string; record: WorkloadRecord }[] {
     const present = new Set(inventory.hosts.map(({ name }) => name));
     const all = journal.entries.flatMap((entry) =>
         entry.kind === "note" && entry.key === WORKLOADS_NOTE && present.has(entry.host)

@@ -26,6 +26,7 @@ import { summary } from "../phases/awaitNothingLeft";
 import { awaitWorkloads } from "./awaitWorkloads";
 import type { Tolerance } from "./outOfService";
 import { settleAfter } from "./settle";
+import { recordDisruption, recordRemainingFaults } from "./causedFaults";
 
 /** What the operator asks of an action that drains nodes. */
 export interface DrainRequest
@@ -38,6 +39,8 @@ export interface DrainRequest
     readonly host: readonly string[];
     readonly role: readonly InventoryHost["role"][];
     readonly maxParallelWorkers: number;
+    /** Runs whose faults become part of the baseline. */
+    readonly acceptFaults?: readonly string[];
     readonly ingressHost?: string;
     readonly ingressPath?: string;
     readonly sessionsTimeout: Duration;
@@ -78,7 +81,11 @@ export const DRAIN: Steps = [
 
 /** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
 export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"> = {
-    awaitNext: awaitWorkloads,
+    async awaitNext(run, next) {
+        const why = await awaitWorkloads(run, next);
+        if (why === "") await recordDisruption(run, next);
+        return why;
+    },
     // A check may fail because of the interrupted drain, or of anything that has happened since.
     async startsOver({ plan, ports, reporter }) {
         if (drainedHosts(plan).length === 0) return false;
@@ -104,6 +111,7 @@ export const DRAINING: Pick<Action, "markPending" | "cleanUp" | "nextBatch" | "a
             satisfied: (refusal) => refusal === "",
             describe: (refusal) => refusal,
         });
+        await recordRemainingFaults(run);
     },
     // Pods have moved since the plan was made.
     async nextBatch({ inventory, plan, ports, runId }, left) {

@@ -3,6 +3,7 @@ import type { BalancerReadings } from "../cluster/balancers";
 import type { CertificateReadings } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { EtcdReadings } from "../cluster/etcd";
+import type { FaultStore } from "../cluster/faultRecord";
 import type { HealthReadings } from "../cluster/health";
 import type { HostReadings } from "../cluster/hosts";
 import type { LeaderReadings } from "../cluster/leaders";
@@ -27,6 +28,7 @@ interface Readings {
     readonly kubelets: Names<object>;
     readonly certificates: Names<CertificateReadings>;
     readonly releases: Names<ReleaseReadings>;
+    readonly faultRecord: Names<Pick<FaultStore, "read">>;
     readonly mirror: Names<Pick<RunMirror, "read">>;
 }
 type Names<Port> = Readonly<Record<keyof Port, true>>;
@@ -50,6 +52,8 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         readyEndpoints: true,
         evictionsAreWatched: true,
         obstacles: true,
+        risks: true,
+        tryReplacements: true,
         faults: true,
         isPresent: true,
         replicas: true,
@@ -78,6 +82,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
     kubelets: {},
     certificates: { onHost: true },
     releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true },
+    faultRecord: { read: true },
     mirror: { read: true },
 };
 

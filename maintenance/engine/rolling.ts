@@ -8,6 +8,7 @@ import { LockHeldError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
 import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
+import { impactOf } from "../checks/takeOut/impact";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { Report } from "../cluster/report";
@@ -17,7 +18,9 @@ import { sharedHosts, upAtWork } from "../facts/upAtWork";
 import type { Context, RollingContext } from "../phases/hostScope";
 import { laneQuestions } from "../probe/observe/laneQuestions";
 import { observeLanes } from "../probe/observe/observer";
+import { impactText } from "../report/impactText";
 import { type Action, allSteps, type Guard, sequenceFor } from "./action";
+import { refuseCausedFaults } from "./causedFaults";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
@@ -32,7 +35,7 @@ import {
     withoutDeclared,
     withoutWorkers,
 } from "./outOfService";
-import { type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
+import { drainedHosts, type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
 import { skippedLines, stepLines } from "./planLines";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
@@ -137,7 +140,7 @@ interface NewRun {
     readonly action: RollingAction;
     readonly settings: RunSettings;
     /** `host` has those that the operator has named. */
-    readonly request: Tolerance & { readonly host: readonly string[] };
+    readonly request: Tolerance & { readonly host: readonly string[]; readonly acceptFaults?: readonly string[] };
     /** Whether the run is meant to change this worker. Any other that is already down is skipped with a warning. */
     needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
 }
@@ -147,7 +150,14 @@ type Planner<Result> = (
     context: RollingContext,
     runId: string,
     report: Report,
-) => Promise<Result & Pick<RunSettings, "baseline"> & { readonly probed?: readonly string[] }>;
+) => Promise<
+    Result &
+        Pick<RunSettings, "baseline"> & {
+            readonly probed?: readonly string[];
+            /** Only of an action that drains nodes. */
+            readonly drainFacts?: TakeOutFacts;
+        }
+>;
 
 /** A plan of any shape, with its text and the settings that it has completed. */
 interface Described {
@@ -212,7 +222,10 @@ export function leaseJob(
                 const advice = skipAdvice(down.filter((worker) => !excused.includes(worker)));
                 throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
-            const { plan, text, baseline, probed = [] } = planned;
+            const { plan, text, baseline, probed = [], drainFacts } = planned;
+            const wanted = { noun: action.noun, plan, accepted: request.acceptFaults ?? [] };
+            const settledRuns = drainFacts && (await refuseCausedFaults(opened.context, wanted, report));
+            const impact = drainFacts && impactOf(drainFacts, drainedHosts(plan), settings);
             const { reachable, objections, warnings } = await gatherReachable(
                 rest.inventory,
                 context.ports,
@@ -222,14 +235,15 @@ export function leaseJob(
             if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
             [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
             const { outOfService } = rest.inventory;
-            const stored: RunSettings = { ...planned.settings, baseline, reachable, outOfService };
+            const stored: RunSettings = { ...planned.settings, baseline, reachable, outOfService, settledRuns };
             return {
                 ...opened,
                 context: { ...context, settings: stored },
                 action,
                 plan,
                 text,
-                data: plan,
+                notice: impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
+                data: { ...plan, ...(impact && { impact }) },
             };
         },
     };

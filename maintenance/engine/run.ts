@@ -46,6 +46,8 @@ export interface Proposal<C extends Context> {
     readonly plan: Plan;
     /** What `--dry-run` and the prompt show. */
     readonly text: string;
+    /** Follows the text. A run that does not ask prints it, too. */
+    readonly notice?: string;
     /** The same for `-o json`; by default a {@link PlanSummary}. */
     readonly data?: object;
     /** For an action that takes the host lock. */
@@ -88,7 +90,7 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const isOnHosts = job.lock.kind === "hosts";
     const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
     const plannedAt = readClock(job.clock);
-    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(first.text, ask), session);
+    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(fullText(first), ask), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return job.plan(found, runId);
@@ -103,6 +105,7 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
             throw error;
         });
         const isConfirmed = !ask || isDeepStrictEqual(first?.plan.steps, proposal.plan.steps);
+        if (!ask && proposal.notice) io.stderr.write(`${proposal.notice}\n`);
         // A job with no steps may still have a host lock to take over and release.
         if (isConfirmed && (isOnHosts || proposal.plan.steps.length > 0)) return start(proposal, lock, runId, session);
         await lock.release();
@@ -190,7 +193,12 @@ function unlessStopped<T>(work: () => Promise<T>, { io, stop }: Session): Promis
     });
 }
 
-function preview({ text, data }: Pick<Proposal<Context>, "text" | "data">, { io, format }: Session): number {
+function fullText({ text, notice }: Pick<Proposal<Context>, "text" | "notice">): string {
+    return notice ? `${text}\n${notice}` : text;
+}
+
+function preview(proposal: Pick<Proposal<Context>, "text" | "notice" | "data">, { io, format }: Session): number {
+    const [text, data] = [fullText(proposal), proposal.data];
     io.stdout.write(format ? dataText(data ?? ({ plan: text } satisfies PlanSummary), format) : `${text}\n`);
     return EXIT.ok;
 }

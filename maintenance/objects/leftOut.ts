@@ -1,6 +1,6 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { MIRROR_NAME } from "../adapters/kubernetes/runRecords";
+import { FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/runRecords";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
 /** Kinds that no export holds, with their groups, and why. They are not even read. */
@@ -173,7 +173,10 @@ function isGivenIdentity({ kind, metadata: { name, namespace, managedFields = []
 }
 
 function isOfMaintenance({ kind, metadata: { name, labels } }: ApiObject): boolean {
-    return kind === "ConfigMap" && (name === MIRROR_NAME || labels?.["app.kubernetes.io/name"] === "quorate-probe");
+    return (
+        kind === "ConfigMap" &&
+        (name === MIRROR_NAME || name === FAULTS_NAME || labels?.["app.kubernetes.io/name"] === "quorate-probe")
+    );
 }
 
 interface Ended {

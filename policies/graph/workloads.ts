@@ -1,3 +1,4 @@
+import { isServingPort, isSidecarPolicy } from "../../model/containers";
 import { type GraphResource, type Typed, nameOf } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, items, text } from "./value";
 
@@ -97,7 +98,7 @@ export function servingContainers(podSpec: Value): readonly Container[] {
     return containersOf(podSpec).filter(({ value }) =>
         items(at(value, "ports"))
             .map((port) => at(port, "name"))
-            .some((name) => name !== UNKNOWN && !/metrics|prometheus/.test(text(name) ?? "")),
+            .some((name) => name !== UNKNOWN && isServingPort(text(name))),
     );
 }
 
@@ -136,6 +137,6 @@ function named(podSpec: Value, key: string): readonly Container[] {
         .map((value, index) => ({
             name: text(at(value, "name")) ?? `${key}[${index}]`,
             value,
-            isSidecar: key === "initContainers" && at(value, "restartPolicy") === "Always",
+            isSidecar: key === "initContainers" && isSidecarPolicy(at(value, "restartPolicy")),
         }));
 }

@@ -128,7 +128,7 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             ];
             if (objections.length > 0) return { kind: "refused", objections };
             const probed = wanted.drained.filter((name) => going.includes(name));
-            return { ...planned, baseline: facts.baseline, probed };
+            return { ...planned, baseline: facts.baseline, drainFacts: facts, probed };
         },
     );
 }

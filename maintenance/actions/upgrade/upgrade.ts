@@ -175,7 +175,14 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const probed = [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])];
-        return { ...planned, settings, baseline: found.baseline, probed, text: upgradeText(planned.plan) };
+        return {
+            ...planned,
+            settings,
+            baseline: found.baseline,
+            drainFacts: found,
+            probed,
+            text: upgradeText(planned.plan),
+        };
     });
 }
 

@@ -9,6 +9,7 @@ import type {
     V1ReplicaSet,
     V1ReplicationController,
     V1ResourceQuota,
+    V1Service,
     V1StatefulSet,
     V1VolumeAttachment,
 } from "@kubernetes/client-node";
@@ -30,6 +31,7 @@ export interface Resources {
     "v1/pods": Pod;
     "v1/replicationcontrollers": V1ReplicationController;
     "v1/resourcequotas": V1ResourceQuota;
+    "v1/services": V1Service;
     "apps/v1/daemonsets": V1DaemonSet;
     "apps/v1/deployments": Deployment;
     "apps/v1/replicasets": V1ReplicaSet;

@@ -23,6 +23,8 @@ import { podFaults } from "./podFaults";
 import { controlledPods, ownerNames, shortOwners } from "./podOwners";
 import { lacking } from "./lacking";
 import { podsOnNodes } from "./podsOnNodes";
+import { podRisks } from "./podRisks";
+import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
@@ -46,6 +48,8 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
         obstacles: (nodes) => podObstacles(reads, nodes),
+        risks: (pods) => podRisks(reads, pods),
+        tryReplacements: (pods) => tryReplacements(api, reads, pods),
         faults: (nodes) => podFaults(reads, nodes),
         async isPresent({ namespace, name, uid }) {
             const pod = await reads.read("v1/pods", name, namespace);

@@ -151,7 +151,11 @@ function isOfJob(pod: Pod): boolean {
     return controllerOf(pod)?.kind === "Job";
 }
 
-const JOB_IS_LOST = { isLasting: false, next: "wait for the Job to complete, or rerun it afterwards" };
+const JOB_IS_LOST = {
+    isLasting: false,
+    failsJob: true,
+    next: "wait for the Job to complete, or rerun it afterwards",
+} as const;
 
 /**
  * An eviction counts as a failure, unless the Job says otherwise of disruptions

@@ -1,6 +1,7 @@
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
 import { V1MicroTime } from "@kubernetes/client-node/dist/types.js";
-import { refuseNewerFormat, STORED_FORMATS } from "../../../model/storedFormat";
+import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
+import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
 import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
@@ -9,6 +10,8 @@ import { readJson, writeJson } from "./apiRead";
 const LEASE_NAME = "quorate-maintenance";
 /** The ConfigMap that shows others what a run is doing. */
 export const MIRROR_NAME = "quorate-run";
+/** The ConfigMap with the faults that runs have caused. */
+export const FAULTS_NAME = "quorate-faults";
 
 /** Annotation of the Lease: its spec has no place for whom the holder has it from. */
 const LENDER = "quorate.dev/lender";
@@ -16,7 +19,6 @@ const LENDER = "quorate.dev/lender";
 const namespace = "kube-system";
 const LEASES = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
 const CONFIG_MAPS = `/api/v1/namespaces/${namespace}/configmaps`;
-const MIRROR_KEY = "run";
 /** A write whose answer was lost may have been done; only the caller knows what to make of that. */
 const ONCE = { failOver: false };
 
@@ -39,17 +41,37 @@ export function openRunLease(api: ApiCaller): RunLease {
 
 /** What the run shows of itself, as a ConfigMap. */
 export function openRunMirror(api: ApiCaller): RunMirror {
-    const name = MIRROR_NAME;
-    const metadata = { namespace, name, annotations: versionAnnotation("runStatus") };
+    return configMapText(api, MIRROR_NAME, "run", "runStatus");
+}
+
+/** The faults that runs have caused, as a ConfigMap. */
+export function openFaultStore(api: ApiCaller): FaultStore {
+    const stored = configMapText(api, FAULTS_NAME, "runs", "faultRecord");
+    return {
+        async read() {
+            const text = await stored.read();
+            try {
+                return faultRecordSchema.parse(JSON.parse(text ?? "{}"));
+            } catch {
+                const next = `check the cluster with \`quorate doctor\`, then run \`kubectl -n ${namespace} delete configmap ${FAULTS_NAME}\``;
+                throw new StoredFormatError(`ConfigMap ${namespace}/${FAULTS_NAME}`, "runs", `is damaged; ${next}`);
+            }
+        },
+        write: (record) => (Object.keys(record).length === 0 ? stored.remove() : stored.write(JSON.stringify(record))),
+    };
+}
+
+function configMapText(api: ApiCaller, name: string, key: string, format: "runStatus" | "faultRecord"): RunMirror {
+    const metadata = { namespace, name, annotations: versionAnnotation(format) };
     const path = `${CONFIG_MAPS}/${name}`;
     return {
         async read() {
             const found = await orUndefined(readJson<V1ConfigMap>(api, path));
-            refuseNewerFormat("runStatus", found?.metadata?.annotations, `ConfigMap ${namespace}/${name}`);
-            return found?.data?.[MIRROR_KEY];
+            refuseNewerFormat(format, found?.metadata?.annotations, `ConfigMap ${namespace}/${name}`);
+            return found?.data?.[key];
         },
         async write(text) {
-            const object = { metadata, data: { [MIRROR_KEY]: text } };
+            const object = { metadata, data: { [key]: text } };
             const replaced = await orUndefined(writeJson(api, "PUT", { path, object }));
             if (replaced === undefined) await writeJson(api, "POST", { path: CONFIG_MAPS, object });
         },
@@ -89,7 +111,7 @@ function leaseOf(record: Omit<LeaseRecord, "resourceVersion">, resourceVersion?:
     };
 }
 
-function versionAnnotation(format: "lease" | "runStatus"): Record<string, string> {
+function versionAnnotation(format: "lease" | "runStatus" | "faultRecord"): Record<string, string> {
     const { field, version } = STORED_FORMATS[format];
     return { [field]: String(version) };
 }

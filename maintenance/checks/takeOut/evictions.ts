@@ -1,5 +1,5 @@
 import { groupBy } from "../../../model/groupBy";
-import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
+import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import type { BlockedPod, PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -90,33 +90,6 @@ export const evictionsAfterCordon: Check<PodFacts> = {
             ),
 };
 
-/** Workloads that lack a pod while its node is down. */
-export const boundPods: Check<PodFacts> = {
-    name: "bound-pods",
-    title: "no pod has to wait for its node",
-
-    findings(view) {
-        const reasons = new Map(view.obstacles.filter(({ isBound }) => isBound).map(({ pod, why }) => [pod, why]));
-        const bound = view.pods.flatMap((pod) => {
-            const why = reasons.get(`${pod.namespace}/${pod.name}`);
-            return why === undefined || stays(view, pod.node) ? [] : [{ ...pod, why }];
-        });
-        return [...groupBy(bound, ownerKey).values()].flatMap((pods) =>
-            pods.slice(0, 1).map((first) => {
-                const which = listed(pods.map(({ name, node }) => `${name} on ${node}`));
-                const down =
-                    pods.length === 1
-                        ? `pod ${which} is down while its node is`
-                        : `pods ${which} are each down while their node is`;
-                return against(
-                    `${ownerLabel(first) || `namespace ${first.namespace}`}: ${down}`,
-                    `${first.name} ${first.why}`,
-                );
-            }),
-        );
-    },
-};
-
 /** Nodes with such pods may hold copies of the same data, whatever their PDBs say. */
 export const oneStatefulHost: Check<PodFacts> = {
     name: "one-stateful-host",
@@ -148,14 +121,14 @@ export const overriddenBudgets: Check<PodFacts> = {
     },
 };
 
-/** What comes of pods that can be moved, and somebody should know before. */
-export const podsAreLost: Check<TakeOutFacts> = {
-    name: "pods-lost",
-    title: "nothing is lost with a pod that moves",
+/** Finalizers and attached volumes. What users will notice is in impactRules.ts. */
+export const podCaveats: Check<TakeOutFacts> = {
+    name: "pod-caveats",
+    title: "every pod leaves its node cleanly",
 
     findings(view) {
         const told = view.obstacles.filter(
-            ({ node, isLasting, isBound }) => !isLasting && !isBound && !stays(view, node),
+            ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !stays(view, node),
         );
         return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
     },

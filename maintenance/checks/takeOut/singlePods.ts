@@ -1,25 +1,6 @@
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { against, stays, type Check } from "../check";
-
-/** Nobody serves for the only pod of an owner while it moves. */
-export const singlePods: Check<TakeOutFacts> = {
-    name: "single-pods",
-    title: "another pod serves while one moves",
-
-    findings: (view) =>
-        view.singles
-            .filter(({ node }) => !stays(view, node))
-            .map(({ namespace, name, node, owner, obstacle }) =>
-                against(
-                    `pod ${namespace}/${name} on ${node} is the only one of ${owner}, so it is unavailable while it moves`,
-                    obstacle === ""
-                        ? "`--surge` starts the replacement first"
-                        : `\`--surge\` cannot help, because the owner ${obstacle}`,
-                ),
-            ),
-};
 
 /** Pods that are moved by a rollout, by their Deployments' names: with `--surge`. */
 export function surgingPods({ singles }: TakeOutFacts, going: readonly string[]): string[] {

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../model/groupBy";
-import { kindToAwait } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import { boundTest, type EvictablePod } from "../../cluster/pods";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -20,8 +20,8 @@ export const unawaitedPods: Check<TakeOutFacts> = {
         const unawaited = view.pods.filter(
             (pod) =>
                 kindToAwait(pod.owner) === undefined &&
-                !pod.owner.startsWith("Job/") &&
-                (pod.owner === "" || !(kept.has(pod.uid) || isBound(pod))) &&
+                isServingOwner(pod.owner) &&
+                !(kept.has(pod.uid) || isBound(pod)) &&
                 !stays(view, pod.node),
         );
         return [...groupBy(unawaited, ownerKey).values()].map(ofOneOwner);
@@ -32,7 +32,6 @@ function ofOneOwner(pods: readonly EvictablePod[]): Finding {
     const [{ namespace = "", name = "", node = "", owner = "" } = {}, ...others] = pods;
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
     const pod = `pod ${namespace}/${name} on ${node}${more}`;
-    if (owner === "") return against(`${pod} will not be recreated`, "no controller owns them");
     return against(
         `quorate does not wait for replacements of ${pod}, because ${owner} is of an unknown kind`,
         "a PodDisruptionBudget would make the next host wait",

@@ -10,6 +10,7 @@ import { refuseUnwritable } from "../../base/replaceFile";
 import { diagnose, type Focus } from "../../doctor/diagnose";
 import { doctorText } from "../../doctor/doctorText";
 import { examine, openProbes } from "../../doctor/examination";
+import { type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
@@ -38,18 +39,23 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
+        const impact: RebootImpact =
+            focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};
         const data = {
             schemaVersion: 1,
             cluster: inventory.clusterName,
             outOfService,
             findings,
             ...(inventory.installer && { gaps }),
+            ...impact,
         };
         io.stdout.write(
             format
                 ? dataText(data, format)
                 : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService, gaps)}\n`,
         );
+        const notice = format ? "" : rebootImpactText(impact);
+        if (notice !== "") io.stdout.write(`\n${notice}\n`);
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));
             io.stderr.write(`quorate: wrote ${options.bundle}; it names hosts, addresses and workloads\n`);

@@ -66,6 +66,10 @@ export function drainOptions(policy: Option): readonly Option[] {
             .default(1),
         policy,
         strictOption(),
+        new Option(
+            "--accept-faults <run>",
+            "continue although what this earlier run broke has not recovered",
+        ).argParser((runs: string, earlier: readonly string[] = []) => [...earlier, ...runs.split(",")]),
         new Option("--surge", "move a Deployment's only pod with a rollout, which starts the new pod first").default(
             false,
         ),

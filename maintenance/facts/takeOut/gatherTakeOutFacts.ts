@@ -11,6 +11,7 @@ import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
 import type { Report } from "../../cluster/report";
 import { tryEvictions } from "./tryEvictions";
+import { gatherRisks } from "./gatherImpactFacts";
 
 /** Questions under way at once, per kind: hundreds of hosts must not cost the API server or this machine its breath. */
 const PARALLEL = 20;
@@ -65,6 +66,7 @@ export async function gatherTakeOutFacts(
     const pods = drained.length === 0 ? [] : await ports.pods.evictable(drained);
     const podFacts = await askPods(pods, drained, ports, beforePlan !== undefined);
     const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
+    const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
     const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
@@ -87,6 +89,7 @@ export async function gatherTakeOutFacts(
         addressOwners,
         rebooters,
         ...podFacts,
+        ...risks,
         singles,
         faults,
         health,

@@ -7,6 +7,7 @@ import type { BudgetView, EvictablePod, PodFault, PodObstacle } from "../../clus
 import type { SinglePod } from "../../cluster/rollouts";
 import type { HealthResult } from "../../cluster/health";
 import type { RunBaseline } from "../../cluster/runBaseline";
+import type { PodRisks, ReplacementResult } from "../../cluster/impact";
 
 /** A pod whose eviction the API server would refuse now. */
 export interface BlockedPod {
@@ -48,6 +49,10 @@ export interface TakeOutFacts {
     readonly forbidden: string;
     /** What the API's objects say against moving the pods. */
     readonly obstacles: readonly PodObstacle[];
+    /** By pod UID; only before a plan. */
+    readonly risks?: Readonly<Record<string, PodRisks>>;
+    /** Replacement pods that did not pass a dry run; only before a plan. */
+    readonly replacements?: readonly ReplacementResult[];
     /** What is already unhealthy on the hosts in question; empty when it was not asked for. */
     readonly faults: readonly PodFault[];
     /** What the run accepts as it is. Without it, every fault and every doubt about a pod is a refusal. */

@@ -149,7 +149,7 @@ describe("maintenance of a cluster that is in use", () => {
                     await cluster.reboot({ surge: true, maxParallelWorkers: 3 }),
                     0,
                     [1, 1, 1],
-                    /warning: .*pod-w1 on w1.* down while/,
+                    /until its node is back.*\n.* on w1/,
                 );
                 assertOneAtATime();
                 assert.ok(cluster.pods.every(cluster.isReady));

@@ -5,6 +5,7 @@ import { healthResults } from "../../../maintenance/adapters/kubernetes/healthRe
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
+import { openFaultStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { exitCodeOf } from "../../../maintenance/base/exitCodes";
 import { continueRun } from "../../../maintenance/cli/commands/runResume";
 import { rebootCluster, renewCerts } from "../../../maintenance/cli/session";
@@ -45,6 +46,10 @@ export class ClusterInUse {
     operator = () => undefined;
     /** Returns why an eviction is denied. */
     webhook = (_pod, _isDryRun) => undefined;
+    /** Returns the response to the creation of a pod. */
+    admission = (_pod) => ({ body: {} });
+    /** The ConfigMap quorate-faults. */
+    faultRecord = undefined;
     /** Each eviction and deletion, with the pods that were not ready then. */
     removed = [];
     nodes = Object.fromEntries(
@@ -62,6 +67,7 @@ export class ClusterInUse {
             ...simPorts(this.world, random(1), () => undefined),
             nodes: openNodeControl(api),
             pods: openPodControl(api),
+            faultRecord: openFaultStore(api),
             rollouts: openRolloutControl(api),
             health: { results: () => healthResults(api, this.world.inventory.healthChecks) },
         };
@@ -126,6 +132,8 @@ export class ClusterInUse {
             const resources = custom.map(({ kind }) => ({ kind, name: "objects", namespaced: true }));
             return custom.length === 0 ? refusal(404, "not found") : { body: { resources } };
         }
+        if (resource === "configmaps") return this.configMap(method, body);
+        if (method === "POST" && path.endsWith("/pods")) return this.admission(body);
         if (method === "PATCH") this.patchNode(name, body);
         else if (method !== "GET") return this.remove(name, method, body.deleteOptions ?? body);
         const all = resource === "objects" ? custom : this.objects(resource);
@@ -138,6 +146,12 @@ export class ClusterInUse {
             `app=${metadata.labels?.app}`,
         ];
         return list(...all.filter((object) => selectors.every((selector) => terms(object).includes(selector))));
+    }
+
+    configMap(method, body) {
+        if (method !== "POST" && this.faultRecord === undefined) return refusal(404, "not found");
+        if (method !== "GET") this.faultRecord = method === "DELETE" ? undefined : body;
+        return { body: this.faultRecord ?? {} };
     }
 
     patchNode(name, { metadata, spec }) {
@@ -231,6 +245,7 @@ export class ClusterInUse {
                 name,
                 uid,
                 labels,
+                annotations: pod.annotations,
                 ownerReferences: [{ apiVersion, kind, name: app, uid: owner, controller: true }],
             },
             spec: {

@@ -91,7 +91,7 @@ export function doctorCases(lab: ClusterLab): void {
     }
 
     it("finds nothing on a healthy cluster", async () => {
-        assert.equal(await succeeds(lab.quorate("doctor")), "No problem found.\n");
+        assert.match(await succeeds(lab.quorate("doctor")), /^No problem found\.\n/);
     });
 
     describe("with sick pods and Services", () => {

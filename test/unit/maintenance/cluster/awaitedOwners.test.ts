@@ -18,7 +18,7 @@ function warnings(pods: readonly EvictablePod[], guarded: readonly string[] = []
 }
 
 describe("the plan's warnings of pods whose replacements nobody waits for", () => {
-    it("name one pod of each owner that cannot be asked for its pods, and of those that have none", () => {
+    it("name one pod of each owner that cannot be asked for its pods", () => {
         const owner = "CloneSet.apps.kruise.io/web";
         const pods = [
             samplePod("w1", "web-1", { owner }),
@@ -27,7 +27,6 @@ describe("the plan's warnings of pods whose replacements nobody waits for", () =
         ];
         assert.deepEqual(warnings(pods), [
             "quorate does not wait for replacements of pod shop/web-1 on w1 and 1 more, because CloneSet.apps.kruise.io/web is of an unknown kind: a PodDisruptionBudget would make the next host wait",
-            "pod shop/tool on w1 will not be recreated: no controller owns them",
         ]);
     });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type PlanOptions, planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
+import { impactOf } from "../../../../../maintenance/checks/takeOut/impact";
 import type { SinglePod } from "../../../../../maintenance/cluster/rollouts";
 import { planSchema } from "../../../../../maintenance/engine/plan";
 import { planText } from "../../../../../maintenance/engine/rolling";
@@ -33,24 +34,37 @@ function plan(surge: boolean, change: Parameters<typeof sampleTakeOutFacts>[0] =
 }
 
 describe("the plan for pods that are the only one of their owner", () => {
-    const gap = (pod: string, owner: string) =>
-        `pod shop/${pod} is the only one of ${owner}, so it is unavailable while it`;
-    const helpless = `${gap("db-0 on w2", "StatefulSet/db")} moves: \`--surge\` cannot help, because the owner is no Deployment`;
+    const details = (surge, change = {}) =>
+        impactOf(sampleTakeOutFacts({ pods, singles: [web, database], ...change }), ["w1", "w2"], { surge }).map(
+            ({ workload, detail }) => `${workload}: ${detail}`,
+        );
+    const helpless = "StatefulSet/db: --surge cannot help, because it is no Deployment";
+
+    it("names a pod without a controller, and a Job's last attempt, in the impact and not as warnings", () => {
+        const change = {
+            pods: [samplePod("w1", "tool", { owner: "" }), samplePod("w1", "copy-1", { owner: "Job/copy" })],
+            obstacles: [
+                { pod: "shop/copy-1", node: "w1", isLasting: false, failsJob: true, why: "is the last attempt" },
+            ],
+        };
+        assert.deepEqual(details(false, change), [
+            "Pod/tool: has no controller, so it will not be recreated",
+            "Job/copy: is the last attempt",
+        ]);
+        assert.deepEqual(plan(false, change).warnings, []);
+    });
 
     it("warns of each by name, and says where --surge would help", () => {
         const planned = plan(false);
         assert.ok(planned.kind === "plan");
-        assert.deepEqual(planned.warnings, [
-            `${gap("web-1 on w1", "Deployment/web")} moves: \`--surge\` starts the replacement first`,
-            helpless,
-        ]);
+        assert.deepEqual(details(false), [helpless, "Deployment/web: --surge starts the replacement first"]);
         assert.equal(planned.plan.surged, undefined);
     });
 
     it("names with --surge the Deployments that surge, and warns of the others", () => {
         const planned = plan(true);
         assert.ok(planned.kind === "plan");
-        assert.deepEqual(planned.warnings, [helpless]);
+        assert.deepEqual(details(true), [helpless]);
         assert.deepEqual(planned.plan.surged, ["Deployment shop/web on w1"]);
         assert.match(planText(planned.plan, REBOOT), /^New pod first: Deployment shop\/web on w1$/m);
         assert.deepEqual(planSchema.parse(JSON.parse(JSON.stringify(planned.plan))), planned.plan);

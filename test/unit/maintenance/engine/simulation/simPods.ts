@@ -69,6 +69,8 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             return { kind: "evicted" } as const;
         }),
         delete: request(({ uid }: EvictablePod) => schedule(world, world.pods.get(uid)!)),
+        risks: request(() => ({})),
+        tryReplacements: request(() => []),
         evictionsAreWatched: request(() => false),
         obstacles: request((names: readonly string[]) =>
             podsOn(names)

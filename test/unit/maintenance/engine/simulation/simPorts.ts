@@ -120,6 +120,10 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         },
         certificates: certificates(world, request),
         lease: lease(world, request),
+        faultRecord: {
+            read: request(() => world.faults ?? {}),
+            write: request((record) => void (world.faults = record)),
+        },
         mirror: {
             read: request(() => world.mirror),
             write: request((text: string) => void (world.mirror = text)),

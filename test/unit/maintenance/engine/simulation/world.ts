@@ -1,4 +1,5 @@
 import type { ServerAdminState } from "../../../../../maintenance/cluster/balancers";
+import type { FaultRecord } from "../../../../../maintenance/cluster/faultRecord";
 import type { Resources } from "../../../../../maintenance/cluster/nodes";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
 import { isNode } from "../../../../../model/hosts";
@@ -84,6 +85,7 @@ export interface World {
     controllers: string;
     lease: LeaseRecord | undefined;
     mirror: string | undefined;
+    faults?: FaultRecord;
     /** Share of requests that fail for no reason. */
     apiErrors: number;
     /** Share of evictions that something else than a budget refuses. */

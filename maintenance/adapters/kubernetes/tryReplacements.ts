@@ -1,0 +1,100 @@
+import type { V1Pod, V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { groupBy } from "../../../model/groupBy";
+import { errorLine } from "../../base/errorLine";
+import type { ReplacementResult } from "../../cluster/impact";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { EvictablePod } from "../../cluster/pods";
+import { type ApiCaller, ApiError, NoAnswerError } from "./apiCaller";
+import { createBody } from "./apiRead";
+import { type ClusterReads, readEach } from "./clusterReads";
+import { readOwner } from "./podOwners";
+
+/** No dry run starts beyond these. A webhook that hangs costs each one up to 30 s. */
+const LIMITS = { workloads: 500, time: Duration.seconds(15) };
+const PARALLEL = 4;
+const FORBIDDEN = 403;
+
+type Verdict = Omit<ReplacementResult, "workload">;
+
+/** Creates one replacement pod for each workload in a server-side dry run, and returns those that did not succeed. */
+export async function tryReplacements(
+    api: ApiCaller,
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+    limits: typeof LIMITS = LIMITS,
+): Promise<ReplacementResult[]> {
+    const samples = oneOfEachWorkload(pods);
+    const objects = await readEach(samples.slice(0, limits.workloads), (pod) => replacementOf(reads, pod));
+    const deadline = performance.now() + limits.time.milliseconds;
+    const reason = `dry runs are limited to ${limits.workloads} workloads and ${limits.time}`;
+    const limit = pLimit(PARALLEL);
+    const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
+        const workload = ownerKey(pod);
+        if (index >= objects.length || performance.now() > deadline) return [{ workload, kind: "unchecked", reason }];
+        const object = objects[index];
+        if (object === undefined) return [];
+        const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods`;
+        const verdict = await createBody(api, { path, query: { dryRun: "All" }, object }).then(
+            () => undefined,
+            verdictOf,
+        );
+        return verdict ? [{ workload, ...verdict }] : [];
+    };
+    return (await Promise.all(samples.map((pod, index) => limit(tryOne, pod, index)))).flat();
+}
+
+/** Admission mostly differs by namespace, so the first workload of every namespace comes before any second one. */
+function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
+    const replaced = pods.filter(({ owner, ending }) => owner !== "" && !ending);
+    const samples = [...new Map(replaced.map((pod) => [ownerKey(pod), pod])).values()];
+    return [...groupBy(samples, ({ namespace }) => namespace).values()]
+        .flatMap((own) => own.map((pod, rank) => ({ pod, rank })))
+        .sort((a, b) => a.rank - b.rank)
+        .map(({ pod }) => pod);
+}
+
+/** From the owner's template, which no webhook has mutated yet; without one, from the pod. Undefined if the pod is gone. */
+async function replacementOf(reads: ClusterReads, evicted: EvictablePod): Promise<object | undefined> {
+    const { namespace, name, owner } = evicted;
+    const pod = (await reads.read("v1/pods", name, namespace)) as V1Pod | undefined;
+    if (pod === undefined) return undefined;
+    const controller = (await (owner.startsWith("Job/")
+        ? reads.read("batch/v1/jobs", owner.slice("Job/".length), namespace)
+        : readOwner(reads, evicted))) as V1StatefulSet | undefined;
+    const { template, volumeClaimTemplates = [] } = controller?.spec ?? {};
+    const spec = template?.spec ?? withoutAssigned(pod.spec);
+    const claimed = new Set(volumeClaimTemplates.map(({ metadata }) => metadata?.name));
+    const volumes = [
+        ...(pod.spec?.volumes ?? []).filter((volume) => claimed.has(volume.name)),
+        ...(spec.volumes ?? []).filter((volume) => !claimed.has(volume.name)),
+    ];
+    const metadata = {
+        namespace,
+        generateName: pod.metadata?.generateName ?? `${name}-`,
+        labels: { ...pod.metadata?.labels, ...template?.metadata?.labels },
+        annotations: (template ?? pod).metadata?.annotations ?? {},
+        ownerReferences: pod.metadata?.ownerReferences ?? [],
+    };
+    return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
+}
+
+/** Set by the scheduler, by admission or by `kubectl debug`. */
+const ASSIGNED = ["nodeName", "priority", "preemptionPolicy", "overhead", "ephemeralContainers"];
+
+function withoutAssigned(spec: V1PodSpec | undefined): Partial<V1PodSpec> {
+    return Object.fromEntries(Object.entries(spec ?? {}).filter(([key]) => !ASSIGNED.includes(key)));
+}
+
+function verdictOf(error: unknown): Verdict | undefined {
+    const refusal = error instanceof NoAnswerError ? error.refusals.at(-1) : error;
+    if (!(refusal instanceof ApiError)) return { kind: "unchecked", reason: errorLine(error) };
+    const reason = refusal.reason.replace(/^(pods "[^"]*" is forbidden|Internal error occurred): /, "");
+    // The old pod still counts against the quota, which is the last admission plugin.
+    if (reason.startsWith("exceeded quota")) return undefined;
+    if (/User ".*" cannot create resource "pods"/.test(reason))
+        return { kind: "unchecked", reason: "this kubeconfig may not create pods" };
+    const isAdmission = refusal.isDenial || refusal.code === FORBIDDEN || reason.includes("failed calling webhook");
+    return { kind: isAdmission ? "rejected" : "unchecked", reason };
+}

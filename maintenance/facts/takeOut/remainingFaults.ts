@@ -1,0 +1,63 @@
+import pLimit from "p-limit";
+import type { ClusterInventory } from "../../../model/inventory";
+import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { Disrupted } from "../../cluster/faultRecord";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { PodFault, PodReadings } from "../../cluster/pods";
+
+const PARALLEL = 20;
+
+/**
+ * The part of a run's disruption that is still worse than before the run, and the same in words. A host that is down and
+ * that the operator has removed or taken out of service is an accepted loss.
+ * @throws when the API cannot be read
+ */
+export async function remainingFaults(
+    disrupted: Disrupted,
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+): Promise<{ readonly remaining: Disrupted; readonly texts: readonly string[] }> {
+    const hosts = [...new Set([...disrupted.nodes, ...disrupted.workloads].map(({ host }) => host))];
+    if (hosts.length === 0) return { remaining: disrupted, texts: [] };
+    const { nodes, pods } = { ...ports, ...ports.survey?.() };
+    const [listed, faults] = await Promise.all([nodes.list({ withRequests: false }), pods.faults(hosts)]);
+    const ready = new Set(listed.filter((node) => node.ready).map(({ name }) => name));
+    const inService = new Set(inventory.hosts.map(({ name }) => name));
+    const limit = pLimit(PARALLEL);
+    const ofNodes = await Promise.all(
+        disrupted.nodes.map(async ({ host, unready }) => {
+            if (!inService.has(host)) return [];
+            if (!ready.has(host)) return [`node ${host} is not Ready`];
+            return limit(() => nodes.unreadyWork(host, undefined, unready));
+        }),
+    );
+    const ofWorkloads = await Promise.all(
+        disrupted.workloads.map(async (workload) =>
+            inService.has(workload.host) || ready.has(workload.host) ? limit(shortfall, workload, faults, pods) : [],
+        ),
+    );
+    const remaining = {
+        ...disrupted,
+        nodes: disrupted.nodes.filter((_, index) => ofNodes[index]?.length),
+        workloads: disrupted.workloads.filter((_, index) => ofWorkloads[index]?.length),
+    };
+    return { remaining, texts: [...new Set([...ofNodes, ...ofWorkloads].flat())] };
+}
+
+/** Queries the owner, because a pod that is pending, or was never created, is on no node. */
+async function shortfall(
+    workload: Disrupted["workloads"][number],
+    faults: readonly PodFault[],
+    pods: PodReadings,
+): Promise<readonly string[]> {
+    const { readyBefore = Infinity, isGuarded } = workload;
+    if (kindToAwait(workload.owner) !== undefined) {
+        // The owner counts a crash-looping pod as available for a moment after each restart.
+        const fault = faults.find(({ key, isDegraded }) => isDegraded && key === ownerKey(workload));
+        return fault && (fault.ready ?? 0) < readyBefore ? [fault.text] : pods.unsettled([workload]);
+    }
+    const { ready, unready } = await pods.replicas(workload);
+    if (ready >= readyBefore || !(unready > 0 || (isGuarded && ready > 0))) return [];
+    return [`${ownerLabel(workload)} has ${ready} of ${workload.readyBefore ?? ready + unready} pods ready`];
+}

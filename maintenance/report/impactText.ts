@@ -1,0 +1,45 @@
+import { cutTo, printable } from "../base/textWidth";
+import { IMPACT_RULES } from "../checks/takeOut/impactRules";
+import { ownerLabel } from "../cluster/awaitedOwners";
+import type { Impact } from "../cluster/impact";
+
+/** Headings and workloads together. With the title and the last line, they fit a terminal of 24 lines. */
+const MAX_LINES = 20;
+/** A summary does not wrap, except for the API server's reason for a rejection. */
+const COLUMNS = { summary: 120, wrapped: 360 };
+
+/**
+ * What users will notice, on one screen and without a final newline; empty if there is nothing.
+ * @param jsonOptions the options that print all of it
+ */
+export function impactText(impact: readonly Impact[], title: string, jsonOptions: string): string {
+    const sections = IMPACT_RULES.map((rule) => ({
+        rule,
+        all: impact.filter(({ check }) => check === rule.name),
+        shown: 0,
+    })).filter(({ all }) => all.length > 0);
+    if (sections.length === 0) return "";
+    const isSummary = sections.length + impact.length > MAX_LINES;
+    let free = MAX_LINES - sections.length;
+    for (let round = 0; round < MAX_LINES; round++) {
+        for (const section of sections) {
+            const next = section.all[round];
+            const isRepeated = isSummary && round > 0 && ["unknown", "not-replaced"].includes(section.rule.effect);
+            if (next !== undefined && !isRepeated && free-- > 0) section.shown++;
+        }
+    }
+    const lines = sections.flatMap(({ rule, all, shown }) => [
+        `  ${rule.heading}${shown < all.length ? ` (${shown} of ${all.length})` : ""}. Fix: ${rule.fix}.`,
+        ...all.slice(0, shown).map((each) => row(each, isSummary)),
+    ]);
+    return [title, ...lines, ...(isSummary ? [`  ${jsonOptions} lists all ${impact.length} findings.`] : [])].join(
+        "\n",
+    );
+}
+
+function row({ namespace, workload, pods, detail, effect }: Impact, isSummary: boolean): string {
+    const nodes = [...new Set(pods.map(({ node }) => node))].sort();
+    const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ");
+    const text = printable(`${ownerLabel({ namespace, owner: workload })} on ${where}: ${detail}`.replace(/\s+/g, " "));
+    return cutTo(`    ${text}`, COLUMNS[isSummary && effect !== "not-replaced" ? "summary" : "wrapped"]);
+}
