@@ -49,8 +49,11 @@ export interface HostReadings {
     /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;
-    /** What another installer's host lacks for a safe reboot, such as a kubelet that starts at boot; each with its fix. */
-    rebootObstacles(host: string): Promise<readonly string[]>;
+    /**
+     * Why the host would not come back as it is, such as a configuration that HAProxy rejects; each with its fix.
+     * @param boots false if at most its services restart
+     */
+    rebootObstacles(host: string, boots: boolean): Promise<readonly string[]>;
     /** The step of `pulumi up` that is at work on the host now; empty when none is. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
@@ -59,11 +62,6 @@ export interface HostReadings {
     unreadyApiServer(host: string): Promise<string>;
     /** What of a load balancer does not serve: units, frontends, its way to the API servers. Empty: it serves. */
     unservedByBalancer(host: string): Promise<readonly string[]>;
-    /**
-     * Pods of other nodes and the cluster's DNS answer the host, several times in a row (TRAPS 63, 64).
-     * @param before only what was reachable then, and still exists, is required
-     */
-    podNetworkProof(host: string, before?: Reachable): Promise<Proof>;
     /** Which of the targets of `podNetworkProof` respond now. */
     reachable(host: string): Promise<Reachable>;
     /** A known route answers through this very host's ingress, several times in a row (TRAPS 63). */
@@ -86,6 +84,12 @@ export interface StopOptions {
 
 /** What is done on them. */
 export interface HostChanges {
+    /**
+     * Pods of other nodes and the cluster's DNS respond to the host and to a pod on it, several times in a row (TRAPS 63, 64).
+     * Creates probe pods.
+     * @param before only what was reachable then, and still exists, is required
+     */
+    podNetworkProof(host: string, before?: Reachable): Promise<Proof>;
     /**
      * Ends the API server through its shutdown delay (TRAPS 66), and kubelet before it. After a boot both run again, whatever became
      * of us, and without one after 10 min.

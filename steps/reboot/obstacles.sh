@@ -1,4 +1,4 @@
-# Prints why another installer's host cannot be rebooted safely, one reason a line. Changes nothing.
+# Prints why a host cannot be rebooted safely, one reason a line. Changes nothing.
 for program in "${programs[@]}"; do
     command -v "$program" >/dev/null || echo "$program is missing: install it"
 done

@@ -37,9 +37,21 @@ export function bootIdScript(host: InventoryHost): string {
     );
 }
 
-/** Prints why another installer's host cannot be rebooted safely, one reason a line. @param units must start at boot */
+const CONFIGURATIONS = ["unitCommand.sh", "configurations.sh"].map((name) => loadScript(__dirname, name));
+
+/** Prints the services that would not survive a restart, one a line. @param units are checked even while they are stopped */
+export function restartObstaclesScript(units: readonly string[]): string {
+    return maintenanceScript("restart-obstacles", { units }, ...CONFIGURATIONS);
+}
+
+/** Prints why a host cannot be rebooted safely, one reason a line. @param units must start at boot */
 export function rebootObstaclesScript({ role }: InventoryHost, units: readonly string[]): string {
     // Without the first two, the API server would not be found, and so not be stopped before the reboot.
     const programs = [...(role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
-    return maintenanceScript("reboot-obstacles", { programs, units }, loadScript(__dirname, "obstacles.sh"));
+    return maintenanceScript(
+        "reboot-obstacles",
+        { programs, units },
+        loadScript(__dirname, "obstacles.sh"),
+        ...CONFIGURATIONS,
+    );
 }

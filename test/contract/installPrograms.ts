@@ -4,6 +4,7 @@ import { missingForLab } from "../runner/steps";
 import { loginPrograms } from "./maintenance/loginServer";
 import { promtool } from "./maintenance/promtool";
 import { balancerPrograms } from "./steps/balancerPrograms";
+import { servicePrograms } from "./steps/servicePrograms";
 
 /** Gets every program that a contract test needs. Without Linux and root, those tests skip themselves. */
 async function main(): Promise<void> {
@@ -13,7 +14,7 @@ async function main(): Promise<void> {
         new Progress(),
     );
     await loginPrograms();
-    await Promise.all([balancerPrograms(), promtool()]);
+    await Promise.all([balancerPrograms(), promtool(), servicePrograms()]);
 }
 
 void main();

@@ -13,6 +13,7 @@ import {
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
+    restartObstaclesScript,
 } from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
@@ -68,9 +69,10 @@ export function openHostControl(remote: Remote, { inventory, route, api }: HostC
         },
         packageState: async (host) =>
             parsePackageState(await run(host, SHOW_PACKAGE_STATE, "checking its packages", PACKAGES)),
-        async rebootObstacles(host) {
-            const script = rebootObstaclesScript(at(host), unitsOf(inventory, at(host)));
-            return (await run(host, script, "checking what starts at boot", PACKAGES)).split("\n").filter(Boolean);
+        async rebootObstacles(host, boots) {
+            const units = unitsOf(inventory, at(host));
+            const script = boots ? rebootObstaclesScript(at(host), units) : restartObstaclesScript(units);
+            return (await run(host, script, "checking its services", PACKAGES)).split("\n").filter(Boolean);
         },
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();

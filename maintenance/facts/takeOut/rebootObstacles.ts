@@ -9,7 +9,7 @@ export async function rebootObstacles(
     names: readonly string[],
 ): Promise<string[]> {
     if (installer === undefined) return [];
-    const { answers, failed } = await askEach(names, (name) => hosts.rebootObstacles(name));
+    const { answers, failed } = await askEach(names, (name) => hosts.rebootObstacles(name, true));
     return [
         ...names.flatMap((name) => (answers[name] ?? []).map((obstacle) => `${name}: ${obstacle}`)),
         ...Object.values(failed),
