@@ -17,8 +17,10 @@ import { unitsOf } from "../../steps/host/hostUnits";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
+import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
+import { type PodQuery, queryFromPods } from "./podNetwork";
 
 /** What a host has printed, by the keys of steps/doctor/examine.sh. */
 export interface HostState {
@@ -55,6 +57,8 @@ export interface Examination extends ApiObjects {
     readonly now: number;
     /** A text says why a host could not be examined. Workers that are out of service are absent. */
     readonly hosts: Readonly<Record<string, HostState | string>>;
+    /** Only from nodes that resolve names themselves. */
+    readonly podQueries?: readonly PodQuery[];
     /** Why the objects could not be read; empty if they could. */
     readonly apiError: string;
 }
@@ -81,7 +85,11 @@ export async function examine(inventory: ClusterInventory, remote: Remote, api: 
         ),
     ]);
     const read = typeof objects === "string" ? { ...NONE, apiError: objects } : { ...objects, apiError: "" };
-    return { inventory, now: Date.now(), hosts: Object.fromEntries(hosts), ...read };
+    const resolving = hosts.filter(([, state]) => typeof state !== "string" && state.lines["dns"] === undefined);
+    const queries = await Promise.all(
+        resolving.map(([name]) => limit(() => queryFromPods(inventory, remote, inventoryHost(inventory, name), read))),
+    );
+    return { inventory, now: Date.now(), hosts: Object.fromEntries(hosts), podQueries: queries.flat(), ...read };
 }
 
 interface Controller {

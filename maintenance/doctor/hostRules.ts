@@ -13,6 +13,7 @@ import { isReady } from "../adapters/kubernetes/podView";
 import { dialAddress } from "../adapters/ssh/remote";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
+import { podNetworkCause } from "./podNetwork";
 
 /** One host that could be examined. */
 interface Patient {
@@ -270,6 +271,7 @@ const RULES: readonly Rule[] = [
     kernelError,
     notReady,
     servicesUnreachable,
+    ({ host, cluster }) => podNetworkCause(host.name, cluster),
     uninitialized,
 ];
 

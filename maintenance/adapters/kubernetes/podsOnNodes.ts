@@ -1,11 +1,12 @@
 import type { Pod } from "./pod";
 import type { ClusterReads } from "./clusterReads";
+import { isProbePod } from "./probePod";
 
-/** All pods on these nodes, by one request. */
+/** All pods on these nodes except probe pods, by one request. */
 export async function podsOnNodes(reads: ClusterReads, nodes: readonly string[]): Promise<readonly Pod[]> {
     const [only, ...others] = nodes;
     if (only === undefined) return [];
-    if (others.length === 0) return reads.list("v1/pods", { node: only });
+    if (others.length === 0) return (await reads.list("v1/pods", { node: only })).filter((pod) => !isProbePod(pod));
     const wanted = new Set(nodes);
-    return (await reads.list("v1/pods")).filter(({ spec }) => wanted.has(spec?.nodeName ?? ""));
+    return (await reads.list("v1/pods")).filter((pod) => wanted.has(pod.spec?.nodeName ?? "") && !isProbePod(pod));
 }

@@ -1,4 +1,4 @@
-import { CoreV1Api, NetworkingV1Api, type V1Pod } from "@kubernetes/client-node";
+import { CoreV1Api, type V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
 import type { Proof, Reachable } from "../../cluster/hosts";
@@ -6,7 +6,9 @@ import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { isFinished, isReady } from "../kubernetes/podView";
+import { isProbePod } from "../kubernetes/probePod";
 import { execOk, type Remote } from "../ssh/remote";
+import { isolatedNamespaces, probeFromPod } from "./probeFromPod";
 
 /** Pods asked, each on another node: enough to see routes and tunnels, few enough for hundreds of nodes. */
 const MAX_TARGETS = 8;
@@ -19,9 +21,8 @@ const ANY_PORT = 1;
 type Target = NetworkTarget & { readonly node: string };
 
 /**
- * Asks pods on other nodes and the cluster's DNS service from the host: the way of its own pods' packets through routes or
- * tunnels, and of services through kube-proxy (TRAPS 63, 64). A refused connection is an answer, silence is not. One of both is
- * enough: a new cluster has its DNS alone. Where there is nothing to ask, nothing is proven.
+ * Probes pods on other nodes and the DNS Service, first from the host and then from a pod on it (TRAPS 63, 64). A refused connection
+ * counts as a response. One kind of target is enough: a new cluster has only its DNS.
  */
 export async function podNetworkProof(
     remote: Remote,
@@ -42,11 +43,19 @@ export async function podNetworkProof(
     }
     const failed = await probe(remote, inventory, host, targets, resolver);
     if (failed !== "") return { passed: false, seen: failed };
+    const fromPod = await probeFromPod(
+        { remote, inventory, api, host },
+        {
+            script: networkScript(targets, resolver, inventory.network.domain),
+            targets: [...targets.map(({ pod }) => `pod ${pod} at `), ...(resolver === undefined ? [] : ["DNS at "])],
+        },
+    );
+    if (!fromPod.passed) return fromPod;
     const asked = [
         ...(targets.length === 0 ? [] : [`${targets.length} pods on other nodes`]),
         ...(resolver === undefined ? [] : ["DNS"]),
     ];
-    return { passed: true, seen: `${asked.join(" and ")} responded ${ROUNDS} times in a row` };
+    return { ...fromPod, seen: `${asked.join(" and ")} responded ${ROUNDS} times in a row` };
 }
 
 /** Probes the same targets, and returns those that respond. The policies of a CNI plugin may drop the probes of others. */
@@ -132,10 +141,7 @@ function nothingToAsk(inventory: ClusterInventory, host: string): string {
 
 /** Reads no more of the cluster's pods than are needed to find enough targets. A NetworkPolicy may drop the probe. */
 async function targetsFor(api: ApiCaller, host: string, outOfService: readonly string[]): Promise<Target[]> {
-    const policies = await orUndefined(
-        api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
-    );
-    const isolated = new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
+    const isolated = await isolatedNamespaces(api);
     const pods: V1Pod[] = [];
     for (let next: string | undefined; ;) {
         const query = { limit: PAGE, ...(next ? { _continue: next } : {}) };
@@ -154,7 +160,7 @@ export function networkTargets(pods: readonly V1Pod[], host: string): Target[] {
     for (const pod of pods) {
         const node = pod.spec?.nodeName ?? host;
         const address = pod.status?.podIP;
-        if (node === host || address === undefined || pod.spec?.hostNetwork === true) continue;
+        if (node === host || address === undefined || pod.spec?.hostNetwork === true || isProbePod(pod)) continue;
         if (!isReady(pod) || isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined) continue;
         const ports = pod.spec?.containers.flatMap((container) => container.ports ?? []) ?? [];
         const port = ports.find(({ protocol = "TCP" }) => protocol === "TCP")?.containerPort ?? ANY_PORT;

@@ -138,6 +138,24 @@ export function doctorCases(lab: ClusterLab): void {
         });
     });
 
+    it("names a node that boots with a firewall that drops its pods' packets, which the reboot leaves cordoned", async () => {
+        const unit = "/etc/systemd/system/drop-forward.service";
+        const rules =
+            "add table inet site; add chain inet site forward { type filter hook forward priority 0; policy drop; }";
+        const text = `[Service]\nExecStart=nft "${rules}"\n[Install]\nWantedBy=multi-user.target`;
+        const cordon = async () =>
+            (await kubectlOk(lab, "get", "node", "w3", "-o", "jsonpath={.spec.unschedulable}")).trim();
+        await lab.on("w3", `echo '${text}' >${unit}; systemctl enable drop-forward`);
+        const { stderr } = await lab.quorate("reboot", "w3", "--yes", "--no-probe", "--ready-timeout", "60s");
+        assert.match(stderr, /w3 reaches the pod network, but its pod/);
+        assert.equal(await cordon(), "true");
+        assert.equal((await first("pod-traffic-dropped")).subject, "node w3");
+        await lab.on("w3", `systemctl disable drop-forward; rm ${unit}; nft delete table inet site`);
+        await succeeds(lab.quorate("resume", "--yes", "--no-probe"));
+        assert.equal(await cordon(), "");
+        await first(undefined);
+    });
+
     for (const [rule, subject, host, command] of BROKEN) {
         it(`names ${rule} first, and its advice fixes that`, async () => {
             await lab.on(host, command);

@@ -7,6 +7,7 @@ import { networkProof } from "../../../../maintenance/phases/node/proveNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { FakeRemote } from "../../../fakes/fakeRemote";
+import { withProbePods } from "../adapters/proofs/probedCluster";
 
 const pod = (name, nodeName) => ({
     metadata: { namespace: "shop", name },
@@ -29,13 +30,14 @@ function cluster(mode, silent) {
             return found;
         },
     };
-    const api = { call: async (_api, request) => request(core, {}) };
+    const probed = withProbePods(core);
+    const api = { call: async (_api, request) => request(probed, {}) };
     const failures = (script) =>
         state.silent.flatMap((name) => {
             if (name === "dns") return /^dns=10/m.test(script) ? ["DNS at 10.96.0.10 does not resolve"] : [];
             return script.includes(`shop/${name} `) ? [`pod shop/${name} at 10.244.1.7 does not respond`] : [];
         });
-    const remote = new FakeRemote({ ask_all: {} });
+    const remote = new FakeRemote({ sandbox: {}, ask_all: {} });
     const exec = remote.exec.bind(remote);
     remote.exec = async (host, script, options) => ({
         ...(await exec(host, script, options)),

@@ -4,6 +4,7 @@ import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/
 import { podNetworkProof } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { withProbePods } from "./probedCluster";
 
 const onW2: V1Pod = {
     metadata: { namespace: "shop", name: "shop-1" },
@@ -33,8 +34,9 @@ async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }
             return { spec: { clusterIP: dns } };
         },
     };
-    const call: ApiCaller["call"] = async (_api, request) => request(core as never, {} as never);
-    const remote = new FakeRemote({ ask_all: { stdout: silent } });
+    const probed = withProbePods(core);
+    const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
+    const remote = new FakeRemote({ sandbox: {}, ask_all: { stdout: silent } });
     return { proof: await podNetworkProof(remote, sampleInventory(), { call }, "w1"), remote };
 }
 
@@ -79,8 +81,14 @@ describe("the proof of a host's pod network", () => {
             },
             readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
         };
-        const call: ApiCaller["call"] = async (_api, request) => request(core as never, {} as never);
-        const proof = await podNetworkProof(new FakeRemote({ ask_all: {} }), sampleInventory(), { call }, "w1");
+        const probed = withProbePods(core);
+        const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
+        const proof = await podNetworkProof(
+            new FakeRemote({ sandbox: {}, ask_all: {} }),
+            sampleInventory(),
+            { call },
+            "w1",
+        );
         assert.deepEqual([proof.seen, read], ["8 pods on other nodes and DNS responded 5 times in a row", 3]);
     });
 

@@ -1,0 +1,143 @@
+import { CoreV1Api, NetworkingV1Api, type V1Pod } from "@kubernetes/client-node";
+import { hasOwnCni } from "../../../model/cluster/network";
+import { Duration } from "../../../model/duration";
+import { inService, inventoryNodes } from "../../../model/inventory";
+import { inPodScript } from "../../../steps/proofs/podScripts";
+import type { Proof } from "../../cluster/hosts";
+import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { controllerOf, isReady } from "../kubernetes/podView";
+import { canProbeFrom, isProbePod } from "../kubernetes/probePod";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk } from "../ssh/remote";
+import { type ProbeContext, removeProbePods, startProbePod } from "./probePods";
+
+/** Every cluster has them. Admission policies usually exempt the first. */
+const NAMESPACES = ["kube-system", "default", "kube-public"];
+const TIMEOUT = Duration.seconds(45);
+
+/** The probes that have succeeded from the host. */
+export interface HostProbes {
+    /** Prints a line for each target that does not respond. */
+    readonly script: string;
+    /** For each target, a text that only its line contains. */
+    readonly targets: readonly string[];
+}
+
+/**
+ * Repeats the host's probes from a pod's network namespace, whose packets the host must forward. After a failure the probe pod stays,
+ * for the next attempt and for `quorate doctor`.
+ */
+export async function probeFromPod(context: ProbeContext, probes: HostProbes): Promise<Proof> {
+    let proof: Proof | undefined;
+    try {
+        return (proof = await verify(context, probes));
+    } finally {
+        await removeProbePods(context, proof?.passed ? undefined : context.host);
+    }
+}
+
+/** The namespaces that have a NetworkPolicy. */
+export async function isolatedNamespaces(api: ApiCaller): Promise<ReadonlySet<string | undefined>> {
+    const policies = await orUndefined(
+        api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
+    );
+    return new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
+}
+
+async function verify(context: ProbeContext, { script, targets }: HostProbes): Promise<Proof> {
+    const { api, inventory, host } = context;
+    const inconclusive = (doubt: string): Proof => ({
+        passed: true,
+        seen: "",
+        doubt: `only the host was verified: ${doubt}`,
+    });
+    const isolated = await isolatedNamespaces(api);
+    const pod = await sourcePod(context, isolated);
+    if (typeof pod === "string")
+        return inconclusive(
+            `${host} has no pod on the pod network, and a probe pod is refused (${pod}); admit it in kube-system`,
+        );
+    const output = await run(context, pod, script);
+    const failed = targets.filter((target) => output.includes(target));
+    if (failed.length === 0) return { passed: true, seen: "" };
+
+    // Policies apply to the same pod on every node, so another node tells a policy from a fault.
+    const mayBePolicy = hasOwnCni(inventory) || isolated.size > 0;
+    const elsewhere = mayBePolicy ? await runOnOtherNodes(context, pod, script) : [];
+    const name = `${pod.metadata?.namespace}/${pod.metadata?.name}`;
+    const reachesNothing = failed.length === targets.length;
+    const isUnrestricted = !hasOwnCni(inventory) && !isolated.has(pod.metadata?.namespace);
+    const isFault = (target: string): boolean =>
+        // Only DNS may be in a namespace with a policy: other such targets are not probed.
+        (isUnrestricted && !(target.startsWith("DNS") && isolated.has("kube-system"))) ||
+        elsewhere.some((other) => !other.includes(target));
+    const fault = output.split("\n").find((line) => failed.some((target) => line.includes(target) && isFault(target)));
+    if (fault !== undefined) {
+        const seen =
+            `${host} reaches the pod network, but its pod ${name} does not (${fault}); ` +
+            `check the forward chains in \`nft list ruleset\`, and run \`quorate doctor node ${host}\``;
+        return { passed: false, seen };
+    }
+    if (!reachesNothing) return { passed: true, seen: "" };
+    return inconclusive(
+        `pod ${name} reaches nothing, and no such pod on another node does; allow it to query DNS in your network policies`,
+    );
+}
+
+/** A new probe pod, else a pod that runs on the node, else why the probe pod is refused. */
+async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | undefined>): Promise<V1Pod | string> {
+    const order = (a?: string, b?: string): number => Number(isolated.has(a)) - Number(isolated.has(b));
+    let refusal = "";
+    for (const namespace of NAMESPACES.toSorted(order)) {
+        const pod = await startProbePod(context, context.host, namespace);
+        if (typeof pod !== "string") return pod;
+        refusal ||= pod;
+    }
+    const running = await podsOn(context, context.host);
+    return running.sort((a, b) => order(a.metadata?.namespace, b.metadata?.namespace))[0] ?? refusal;
+}
+
+async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
+    const fieldSelector = `spec.nodeName=${node}`;
+    const { items } = await api.call(CoreV1Api, (core, options) =>
+        core.listPodForAllNamespaces({ fieldSelector }, options),
+    );
+    return items.filter(canProbeFrom);
+}
+
+/** The output in the same kind of pod on two nodes in service, because one may be broken too. @throws if errors leave no output */
+async function runOnOtherNodes(context: ProbeContext, like: V1Pod, script: string): Promise<string[]> {
+    const { api, inventory, host } = context;
+    const { items } = await api.call(CoreV1Api, (core, options) => core.listNode({}, options));
+    const ready = new Set(
+        items.filter((node) => isReady(node) && !node.spec?.unschedulable).map(({ metadata }) => metadata?.name),
+    );
+    const nodes = inventoryNodes(inService(inventory))
+        .filter(({ name }) => name !== host && ready.has(name))
+        .filter((_, index, all) => index === 0 || index === all.length - 1);
+    const owner = controllerOf(like)?.uid;
+    const results = await Promise.allSettled(
+        nodes.map(async ({ name }) => {
+            const pod = isProbePod(like)
+                ? await startProbePod(context, name, like.metadata?.namespace ?? "")
+                : (await podsOn(context, name)).find(
+                      (each) => owner !== undefined && controllerOf(each)?.uid === owner,
+                  );
+            return typeof pod === "object" ? [await run(context, pod, script)] : [];
+        }),
+    );
+    const outputs = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
+    const failure = results.find((result) => result.status === "rejected");
+    if (outputs.length === 0 && failure !== undefined) throw failure.reason;
+    return outputs;
+}
+
+function run({ remote, inventory }: ProbeContext, { spec, status }: V1Pod, script: string): Promise<string> {
+    const options = { timeout: TIMEOUT, what: "probing from a pod's network namespace" };
+    return execOk(
+        remote,
+        inventoryHost(inventory, spec?.nodeName ?? ""),
+        inPodScript(status?.podIP ?? "", script),
+        options,
+    );
+}

@@ -1,0 +1,102 @@
+import { createHash } from "node:crypto";
+import { CoreV1Api, type V1Pod } from "@kubernetes/client-node";
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import { SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
+import { systemClock } from "../../base/clock";
+import { until } from "../../base/until";
+import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "../kubernetes/apiCaller";
+import { isFinished } from "../kubernetes/podView";
+import { PROBE_LABEL, probePod } from "../kubernetes/probePod";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk, type Remote } from "../ssh/remote";
+
+const STARTUP = Duration.seconds(20);
+const DEFAULT_IMAGE = "registry.k8s.io/pause:3.10";
+/** Reasons of kubelet's admission that waiting does not change. */
+const REJECTED = /^(OutOf|NodeAffinity)/;
+
+/** The cluster, and the node whose network is verified. */
+export interface ProbeContext {
+    readonly remote: Remote;
+    readonly inventory: ClusterInventory;
+    readonly api: ApiCaller;
+    readonly host: string;
+}
+
+/** A node's name may be too long for a label. */
+const shortHash = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 10);
+
+/**
+ * A probe pod with an IP address on this node, or why it is not admitted. Reuses the pod of an earlier attempt.
+ * @throws DeadlineError if it gets no address
+ */
+export async function startProbePod(context: ProbeContext, node: string, namespace: string): Promise<V1Pod | string> {
+    const { api, host } = context;
+    const name = `quorate-network-probe-${shortHash(`${host} ${node}`)}`;
+    const read = () => api.call(CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options));
+    if ((await orUndefined(read())) === undefined) {
+        const refusal = await create(context, node, namespace, name);
+        if (refusal !== "") return refusal;
+    }
+    const pod = await until({
+        what: `a new pod on ${node} to get an IP address`,
+        deadline: STARTUP,
+        interval: Duration.milliseconds(250),
+        clock: systemClock,
+        observe: read,
+        satisfied: (found) => isFinished(found) || Boolean(found.status?.podIP),
+        describe: () => `it has none; run \`kubectl -n ${namespace} describe pod ${name}\``,
+    });
+    if (!isFinished(pod)) return pod;
+    await remove(api, pod);
+    const reason = pod.status?.reason ?? "";
+    if (REJECTED.test(reason)) return `kubelet rejects it: ${reason}`;
+    throw new Error(`the probe pod on ${node} has terminated (${reason}), and is recreated`);
+}
+
+/** @returns why it is refused; empty if it exists now */
+async function create(
+    { remote, inventory, api, host }: ProbeContext,
+    node: string,
+    namespace: string,
+    name: string,
+): Promise<string> {
+    const listing = { timeout: Duration.seconds(30), what: "listing its images" };
+    const image = (await execOk(remote, inventoryHost(inventory, node), SHOW_SANDBOX_IMAGE, listing)).trim();
+    const body = probePod(name, shortHash(host), node, image || DEFAULT_IMAGE);
+    try {
+        await api.call(CoreV1Api, (core, options) => core.createNamespacedPod({ namespace, body }, options), {
+            isAdmitted: true,
+        });
+        return "";
+    } catch (error) {
+        const response = error instanceof NoAnswerError ? error.refusals[0] : error;
+        if (!(response instanceof ApiError)) throw error;
+        const isRefused =
+            response.isDenial || [400, 403, 404, 422].includes(response.code) || response.reason.includes("webhook");
+        if (isRefused) return response.reason;
+        if (response.code === CONFLICT) return "";
+        throw error;
+    }
+}
+
+/** Deletes the probe pods of this node's check, also those of a killed run. @param keptOn a node whose pod stays */
+export async function removeProbePods({ api, host }: ProbeContext, keptOn?: string): Promise<void> {
+    const labelSelector = `${PROBE_LABEL}=${shortHash(host)}`;
+    const { items } = await api.call(CoreV1Api, (core, options) =>
+        core.listPodForAllNamespaces({ labelSelector }, options),
+    );
+    await Promise.all(items.filter(({ spec }) => spec?.nodeName !== keptOn).map((pod) => remove(api, pod)));
+}
+
+/** A pod whose deletion is forbidden stops at its deadline. */
+async function remove(api: ApiCaller, { metadata: { namespace = "", name = "" } = {} }: V1Pod): Promise<void> {
+    try {
+        await api.call(CoreV1Api, (core, options) => core.deleteNamespacedPod({ namespace, name }, options), {
+            isAdmitted: true,
+        });
+    } catch (error) {
+        if (!(error instanceof ApiError && (error.isDenial || [403, 404].includes(error.code)))) throw error;
+    }
+}

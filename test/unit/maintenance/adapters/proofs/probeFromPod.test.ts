@@ -1,0 +1,107 @@
+import assert from "node:assert/strict";
+import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { podsOnNodes } from "../../../../../maintenance/adapters/kubernetes/podsOnNodes";
+import { networkTargets, podNetworkProof } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { withProbePods } from "./probedCluster";
+
+const conditions = [{ type: "Ready", status: "True" }];
+const agent = (nodeName) => ({
+    metadata: { namespace: "logs", name: `agent-${nodeName}`, ownerReferences: [{ uid: "a", controller: true }] },
+    spec: { nodeName, containers: [] },
+    status: { phase: "Running", podIP: "10.244.1.7", conditions },
+});
+const POD = "pod logs/agent-w3 at 10.244.1.7 does not respond on port 1\n";
+const ALL = `${POD}DNS at 10.96.0.10 does not resolve\n`;
+const refuse = (code, reason) => () => {
+    throw new ApiError(code, reason, []);
+};
+
+/** Every host reaches everything; `fromPods` has what the pods of a node do not reach. */
+function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent("w3")], admit }) {
+    const inventory = { ...sampleInventory(), network: { ...sampleInventory().network, mode } };
+    const probes = [];
+    const reads = {
+        listNetworkPolicyForAllNamespaces: () => ({
+            items: isolated.map((namespace) => ({ metadata: { namespace } })),
+        }),
+        listPodForAllNamespaces: ({ fieldSelector }) => ({
+            items: pods.filter(({ spec }) => fieldSelector?.endsWith(spec.nodeName) ?? true),
+        }),
+        listNode: () => ({
+            items: inventory.hosts.map(({ name }) => ({ metadata: { name }, status: { conditions } })),
+        }),
+        readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
+    };
+    const api = { call: async (_api, request) => request(withProbePods(reads, probes, admit), {}) };
+    async function exec({ name }, script) {
+        const outputs = { "in-pod": fromPods[name], "show-sandbox-image": "mirror.test/pause:3.9\n" };
+        const stdout = outputs[/^# quorate: (.*)/.exec(script)[1]] ?? "";
+        if (stdout instanceof Error) throw stdout;
+        return { code: 0, stdout, stderr: "" };
+    }
+    return { probes, verify: () => podNetworkProof({ exec }, inventory, api, "w1") };
+}
+
+describe("the network check from a pod", () => {
+    for (const mode of ["host-gw", "none"])
+        it(`fails on a drained node that forwards nothing, until that is fixed (mode ${mode})`, async () => {
+            const fromPods = { w1: ALL, cp1: ALL };
+            const { probes, verify } = cluster({ mode, fromPods });
+            const { passed, seen } = await verify();
+            assert.equal(passed, false);
+            assert.match(seen, /w1 reaches the pod network, but its pod kube-system\/quorate-network-probe/);
+            assert.deepEqual(
+                probes.map(({ spec }) => [spec.nodeName, spec.containers[0].image]),
+                [["w1", "mirror.test/pause:3.9"]],
+            );
+            fromPods.w1 = "";
+            assert.deepEqual(await verify(), {
+                passed: true,
+                seen: "1 pods on other nodes and DNS responded 5 times in a row",
+            });
+            assert.deepEqual(probes, []);
+        });
+
+    it("excuses what a policy denies on every node, and warns if that is everything", async () => {
+        const denied = (output, options) =>
+            cluster({ ...options, fromPods: { w1: output, cp1: output, w3: output } }).verify();
+        const some = await denied(POD, { mode: "none" });
+        assert.deepEqual([some.passed, some.doubt], [true, undefined]);
+        for (const options of [{ mode: "none" }, { isolated: ["kube-system", "default", "kube-public"] }])
+            assert.match((await denied(ALL, options)).doubt, /only the host was verified/);
+        assert.equal((await denied(ALL, { isolated: ["kube-system"] })).passed, false);
+    });
+
+    it("does not take an error for a policy or a refusal", async () => {
+        const error = new Error("no SSH");
+        await assert.rejects(cluster({ mode: "none", fromPods: { w1: ALL, cp1: error, w3: error } }).verify(), error);
+        await assert.rejects(cluster({ admit: refuse(500, "etcdserver: no leader") }).verify(), /no leader/);
+    });
+
+    it("uses another namespace, or a running pod, if admission refuses", async () => {
+        const admit = ({ metadata }) => (metadata.namespace === "default" ? undefined : refuse(403, "quota")());
+        assert.match((await cluster({ admit, fromPods: { w1: ALL } }).verify()).seen, /its pod default\/quorate/);
+        const closed = { mode: "none", admit: refuse(403, "no"), pods: [agent("w1"), agent("w3")] };
+        assert.match((await cluster({ ...closed, fromPods: { w1: ALL } }).verify()).seen, /its pod logs\/agent-w1/);
+    });
+
+    it("warns, and does not block, if there can be no pod", async () => {
+        for (const admit of [refuse(500, "failed calling webhook"), () => ({ phase: "Failed", reason: "OutOfpods" })]) {
+            const { passed, doubt } = await cluster({ admit }).verify();
+            assert.equal(passed, true);
+            assert.match(doubt, /a probe pod is refused \(.*(webhook|OutOfpods)\)/);
+        }
+    });
+
+    it("leaves a pod that no drain and no other check sees, and replaces it when it has expired", async () => {
+        const { probes, verify } = cluster({ fromPods: { w1: ALL } });
+        await verify();
+        probes[0].status.conditions = conditions;
+        assert.deepEqual(await podsOnNodes({ list: async () => probes }, ["w1"]), []);
+        assert.deepEqual(networkTargets(probes, "w2"), []);
+        probes[0].status = { phase: "Failed", reason: "DeadlineExceeded" };
+        await assert.rejects(verify(), /is recreated/);
+        assert.equal((await verify()).passed, false);
+    });
+});
