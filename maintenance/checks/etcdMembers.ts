@@ -46,7 +46,7 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
                     subject: "etcd",
                     found: `member ${id} is on no host of the inventory`,
                     expected: "only declared members",
-                    next: `declare its host, or ${removal(id)} while all others are healthy`,
+                    next: `declare its host; only if that host is retired or permanently lost, ${removal(id)} while all others are healthy`,
                 }),
             ),
     ];

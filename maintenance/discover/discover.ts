@@ -199,11 +199,9 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
     const read = results.filter((result) => typeof result !== "string");
     const list = read[0]?.list ?? [];
     const hostOf = (id: string) => read.find(({ status }) => status.id === id)?.host;
-    refuseAny(
-        list
-            .filter(({ id }) => hostOf(id) === undefined)
-            .map(({ id, peerUrls }) => `etcd member ${id} at ${peerUrls.join()} is on none of the hosts`),
-        "remove a stale member with `etcdctl member remove`; list any other in the API servers' --etcd-servers",
+    refuseOtherMembers(
+        list.filter(({ id }) => hostOf(id) === undefined),
+        inventory,
     );
     const members = new Map(
         list.map(({ id, name, clientUrls, peerUrls }) => [
@@ -212,6 +210,30 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
         ]),
     );
     return { members, version: read[0]?.status.version ?? "" };
+}
+
+/** A member that discovery has not found may be healthy, and needed for quorum. @throws RefusedError if there is any */
+function refuseOtherMembers(
+    members: readonly { readonly id: string; readonly peerUrls: readonly string[] }[],
+    { hosts }: ClusterInventory,
+): void {
+    const onWorkers = members.flatMap(({ id, peerUrls }) =>
+        hosts
+            .filter(({ role, address }) => role === "worker" && peerUrls.some((url) => url.includes(`//${address}:`)))
+            .map(({ name }) => `etcd member ${id} is on the worker ${name}`),
+    );
+    refuseAny(
+        onWorkers,
+        "quorate does not support etcd on workers; keep the member, which counts toward quorum, and maintain this cluster with its installer",
+    );
+    refuseAny(
+        members.map(
+            ({ id, peerUrls }) =>
+                `etcd member ${id} at ${peerUrls.join()} is on none of the control planes or etcd hosts`,
+        ),
+        "run `etcdctl endpoint health --cluster`, and keep every healthy member: quorate needs all members on the control planes, " +
+            "or all on hosts that are no nodes and are listed in --etcd-servers; remove a member only if it is permanently lost",
+    );
 }
 
 function encryptionWarning({ entry, found }: FoundHost): string[] {

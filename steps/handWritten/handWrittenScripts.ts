@@ -28,6 +28,11 @@ export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS,
 /** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
 export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
 
+/** Prints the status of /readyz at each `ADDRESS:PORT`. */
+export function tryReadyzScript(servers: readonly string[]): string {
+    return maintenanceScript("try-readyz", { servers }, load("tryReadyz.sh"));
+}
+
 /** Stops keepalived, which returns by itself within seconds. @param unit undefined for a pod */
 export function stopKeepalivedScript(unit: string | undefined): string {
     const settings = { ...TIMERS, unit: unit ?? "", early_seconds: EARLY_SECONDS, return_seconds: RETURN_SECONDS };

@@ -2,7 +2,7 @@
 # ownServers.sh.
 for pid in $(own_servers '([^ ]*/)?kube-apiserver'); do
     printf 'api-server\tyes\n'
-    tr '\0' '\n' <"/proc/$pid/cmdline" | grep -E '^--(shutdown-|anonymous-auth)' | sed 's/^/flag\t/'
+    tr '\0' '\n' <"/proc/$pid/cmdline" | grep '^--shutdown-' | sed 's/^/flag\t/'
 done
 grep -sE '^ *(- kube-apiserver|terminationGracePeriodSeconds:)' "$manifests/kube-apiserver.yaml" | sed 's/^/line\t/'
 ! pgrep -x kube-vip >/dev/null || printf 'kube-vip\tyes\n'

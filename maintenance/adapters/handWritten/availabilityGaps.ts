@@ -5,11 +5,12 @@ import { errorLine } from "../../base/errorLine";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
-import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers } from "./balancerGaps";
+import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
 import { describedBy } from "./described";
 import { readHaproxy, type Resolver, resolverOn } from "./haproxySetup";
 import { readKeepalived } from "./keepalivedSetup";
-import { isAnonymous, otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+import { otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+import { tryReadyz } from "./readyzCheck";
 
 const unresolved: Resolver = (name) => name;
 
@@ -45,29 +46,34 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
                 const haproxy = await readHaproxy(remote, host, port);
                 // Slow DNS must not hide the other gaps.
                 const resolve = haproxy ? await resolverOn(remote, host, haproxy).catch(() => unresolved) : unresolved;
-                return { balancer, haproxy, resolve, keepalived: await readKeepalived(remote, host, address) };
+                const readyz = await tryReadyz(remote, host, haproxy ? withoutReadyz(balancer, haproxy) : [], resolve);
+                return { balancer, haproxy, resolve, readyz, keepalived: await readKeepalived(remote, host, address) };
             });
         });
     const nodes = (await Promise.all(readingNodes)).flat();
     const balancers = (await Promise.all(readingBalancers)).flat();
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
-    const anonymous = nodes.every(({ node }) => isAnonymous(node));
+    const hasLocalProxy = nodes.some(({ node }) => node.has("local-proxy"));
     const names = controlPlanes.map(({ name }) => name);
     const others = nodes
         .flatMap(({ host, node }) => otherBalancerGaps(host.name, node, names))
         // Next to keepalived, kube-vip serves only Services.
         .filter(({ id }) => id !== "kube-vip" || inventory.endpoint.kind === "external");
     return merged([
-        ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names)),
+        ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names, hasLocalProxy)),
         ...others,
-        ...balancerGaps(balancers, anonymous),
+        ...balancerGaps(balancers),
         ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, installer)),
         ...unknown,
     ]);
 }
 
-function endpointGaps(inventory: ClusterInventory, controlPlanes: readonly string[]): AvailabilityGap[] {
+function endpointGaps(
+    inventory: ClusterInventory,
+    controlPlanes: readonly string[],
+    hasLocalProxy: boolean,
+): AvailabilityGap[] {
     const { endpoint, loadBalancers, balancerHook, hosts } = inventory;
     if (endpoint.kind !== "external" || balancerHook !== undefined) return [];
     const gap = (id: string, affects: readonly string[], problem: string, next: string) => [
@@ -75,7 +81,8 @@ function endpointGaps(inventory: ClusterInventory, controlPlanes: readonly strin
     ];
     const only = hosts.find(({ address }) => address === endpoint.address)?.name;
     if (only !== undefined) {
-        const problem = `the endpoint is the address of ${only}, so every request fails while that host is down`;
+        const workers = hasLocalProxy ? "; workers use their node-local proxy instead" : "";
+        const problem = `the endpoint is the address of ${only}, so API clients that use it fail while that host is down${workers}`;
         return gap("single-endpoint", [only], problem, "serve the endpoint with HAProxy and keepalived on two hosts");
     }
     if (loadBalancers.length > 0) {

@@ -1,6 +1,6 @@
 import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
-import type { ConfigLine, Supervisor } from "./described";
+import type { ConfigLine, Described, Supervisor } from "./described";
 import {
     backendsOf,
     configuredServers,
@@ -22,6 +22,7 @@ import {
     OWNER_PRIORITY,
     takesVipBack,
 } from "./keepalivedSetup";
+import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "./readyzCheck";
 
 /** A hand-written load balancer as it runs now. */
 export interface BalancerSetup {
@@ -30,17 +31,17 @@ export interface BalancerSetup {
     readonly keepalived: KeepalivedSetup | undefined;
     /** For the names in HAProxy's configuration. */
     readonly resolve: Resolver;
+    /** The result of `tryReadyz` for {@link withoutReadyz}. */
+    readonly readyz: Described;
 }
 
 const INDENT = "    ";
-/** Directives that select or define a health check. */
-const CHECK = /^(option (httpchk|ssl-hello-chk|tcp-check)|http-check|tcp-check)( |$)/;
 
-/** The gaps of the load balancers. Pure. @param isAnonymous whether API servers answer `/readyz` without credentials */
-export function balancerGaps(setups: readonly BalancerSetup[], isAnonymous: boolean): AvailabilityGap[] {
+/** The gaps of the load balancers. Pure. */
+export function balancerGaps(setups: readonly BalancerSetup[]): AvailabilityGap[] {
     const all = setups.flatMap(({ keepalived }) => keepalived ?? []);
-    return setups.flatMap(({ balancer, haproxy, keepalived }) => [
-        ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, isAnonymous)] : []),
+    return setups.flatMap(({ balancer, haproxy, keepalived, resolve, readyz }) => [
+        ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, resolve, readyz)] : []),
         ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
         ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
     ]);
@@ -129,15 +130,21 @@ function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): Ava
     ];
 }
 
-function readyzCheck(balancer: InventoryHandWritten, haproxy: HaproxySetup, isAnonymous: boolean): AvailabilityGap[] {
-    const blind = declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
+/** The API backends that do not check /readyz. */
+export function withoutReadyz(balancer: InventoryHandWritten, haproxy: HaproxySetup): Section[] {
+    return declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
+}
+
+function readyzCheck(
+    balancer: InventoryHandWritten,
+    haproxy: HaproxySetup,
+    resolve: Resolver,
+    tried: Described,
+): AvailabilityGap[] {
+    const blind = withoutReadyz(balancer, haproxy);
     if (blind.length === 0) return [];
-    const lines = [
-        "option httpchk GET /readyz",
-        "http-check expect status 200",
-        "default-server check check-ssl verify none",
-    ];
-    const checks = ({ own }: Section) => own.filter(({ words }) => CHECK.test(words.join(" ")));
+    const obstacle = readyzObstacle(blind, resolve, tried);
+    const edit = (backend: Section) => below(backend.header, checkDirectives(backend.own), readyzLines(backend));
     return [
         {
             id: "readyz-check",
@@ -146,23 +153,10 @@ function readyzCheck(balancer: InventoryHandWritten, haproxy: HaproxySetup, isAn
             problem:
                 "HAProxy does not check /readyz, so it sends requests to an API server that is starting or shutting " +
                 "down, unless that server is drained; a restart of HAProxy forgets drains",
-            // Without anonymous access, this check would take every server out.
-            edits: isAnonymous ? blind.map((backend) => below(backend.header, checks(backend), lines)) : [],
-            next: isAnonymous
-                ? reload("HAProxy", haproxy.supervisor)
-                : "the API servers have --anonymous-auth=false; allow anonymous requests to /readyz first",
+            edits: obstacle ? [] : blind.map(edit),
+            ...(obstacle ?? { next: reload("HAProxy", haproxy.supervisor) }),
         },
     ];
-}
-
-/** The last `option` that selects a kind of check wins. */
-function checksReadyz(backend: Section): boolean {
-    const checks = backend.effective.filter(({ words }) => CHECK.test(words.join(" ")));
-    return (
-        find(checks, "option").at(-1)?.words[1] === "httpchk" &&
-        checks.some(({ words }) => words.some((word) => word.startsWith("/readyz"))) &&
-        configuredServers(backend).every(({ options }) => options.includes("check") || options.includes("track"))
-    );
 }
 
 function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {

@@ -28,11 +28,6 @@ function flagOf(node: Described, name: string): string | undefined {
     return node.values("flag").findLast((flag) => flag.split("=")[0] === `--${name}`);
 }
 
-/** Whether a node's API server accepts requests without credentials. */
-export function isAnonymous(node: Described): boolean {
-    return flagOf(node, "anonymous-auth") !== "--anonymous-auth=false";
-}
-
 /**
  * What a control plane's API server lacks to shut down gracefully; nothing if it is not running. Pure.
  * @param noticeSeconds until the load balancers take a server out that fails its checks
@@ -54,7 +49,7 @@ export function shutdownGaps(
     const item = (flag: string) => `${/^ */.exec(lineWith("- kube-apiserver") ?? "    ")?.[0] ?? ""}- ${flag}`;
     const changes = [
         ...(isShort ? [{ old: delayFlag, flag: `--${DELAY}=${delay}s` }] : []),
-        ...(retryFlag === undefined || retryFlag.endsWith("=false")
+        ...(retryFlag === undefined || /=(0|f|false)$/i.test(retryFlag)
             ? [{ old: retryFlag, flag: `--${RETRY_AFTER}=true` }]
             : []),
     ];
@@ -109,7 +104,7 @@ export function otherBalancerGaps(host: string, node: Described, controlPlanes: 
         affects: controlPlanes,
         problem: `workers reach the API through Kubespray's node-local ${program}, which quorate cannot drain: their requests in flight can fail when an API server stops`,
         edits: [],
-        next: "kubelet and kube-proxy retry; to avoid it, set loadbalancer_apiserver_localhost: false in Kubespray",
+        next: "keep the proxy: kubelet and kube-proxy retry, and it sends them to another API server",
     }));
     return [...(node.has("kube-vip") ? [kubeVip] : []), ...local];
 }

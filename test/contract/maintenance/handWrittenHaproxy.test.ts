@@ -29,7 +29,7 @@ import { skipWithoutRoot } from "../steps/startedForEachTest";
 const NETWORK = "127.90.45.";
 const VIP = `${NETWORK}10`;
 const [ENDPOINT_PORT, API_PORT, WEB_PORT, NODE_PORT] = [18451, 18452, 80, 18453];
-const TOOLS = "bash awk cat cut date grep sed sleep ss timeout tr wc readlink".split(" ");
+const TOOLS = "bash awk cat curl cut date grep sed sleep ss timeout tr wc readlink".split(" ");
 
 const STOCK = `global
     maxconn 500
@@ -258,6 +258,16 @@ describe("a hand-written HAProxy", function () {
         assert.deepEqual(await ids(), []);
         unready.push("cp1");
         await eventually("cp1 alone to be down", states, (seen) => /^cp1 ready down,cp2 ready up/.test(seen.join()));
+    });
+
+    it("gets no lines for a check that an API server fails, or that cannot be tried", async () => {
+        const gap = async () => (await availabilityGaps(remote, inventory)).find(({ id }) => id === "readyz-check")!;
+        unready.push("cp2");
+        assert.deepEqual((await gap()).edits, []);
+        assert.match((await gap()).next, /\.22:18452: HTTP 500/);
+        unready.pop();
+        rmSync(file("bin/curl"));
+        assert.deepEqual([(await gap()).edits, (await gap()).install], [[], "curl"]);
     });
 
     it("is drained through Perl or Python, and asks for socat where there is neither", async () => {

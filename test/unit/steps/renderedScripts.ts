@@ -292,6 +292,7 @@ export const SENT: readonly string[] = [
     handWritten.showHaproxyScript(6443),
     handWritten.SHOW_KEEPALIVED,
     handWritten.SHOW_NODE,
+    handWritten.tryReadyzScript(["192.0.2.21:6443"]),
     handWritten.stopKeepalivedScript("keepalived"),
     handWritten.POSTPONE_KEEPALIVED,
     handWritten.startKeepalivedScript("keepalived"),

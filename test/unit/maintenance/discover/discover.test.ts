@@ -172,7 +172,12 @@ describe("a cluster of another installer", () => {
             [
                 "a member on no host",
                 () => cluster.staleMembers.push("https://192.0.2.9:2380"),
-                /192\.0\.2\.9:2380 is on none/,
+                /192\.0\.2\.9:2380 is on none.*keep every healthy member.*only if it is permanently lost/s,
+            ],
+            [
+                "a member on a worker, without the advice to remove it",
+                () => cluster.staleMembers.push(`https://${cluster.machine("w1").address}:2380`),
+                /^(?!.*remove).*is on the worker w1.*keep the member/s,
             ],
             [
                 "a path with shell syntax",

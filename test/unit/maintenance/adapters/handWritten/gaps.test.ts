@@ -59,7 +59,7 @@ vrrp_instance VI_1 {
 const UNWEIGHTED = FILES[KEEPALIVED]!.replace("  weight -2\n", "");
 
 /** Hosts that all have these files, as the scripts describe them. */
-function cluster(more: Record<string, string> = {}) {
+function cluster(more: Record<string, string> = {}, readyz: Record<string, string> = {}) {
     const files: Record<string, string> = { ...FILES };
     const lines = (file: string) => [`file\t${file}`, ...files[file]!.split("\n").map((line) => `line\t${line}`)];
     const output = (host: string, script: string): string[] => {
@@ -69,6 +69,8 @@ function cluster(more: Record<string, string> = {}) {
             return ["api-server\tyes", ...flags, ...lines(MANIFEST)];
         }
         if (!host.startsWith("lb")) return [];
+        if (script === "try-readyz")
+            return CONTROL_PLANES.map(({ name, address }) => `${address}:6443\t${readyz[name] ?? 200}`);
         const keepalived = lines(`${host}:${KEEPALIVED}` in files ? `${host}:${KEEPALIVED}` : KEEPALIVED);
         if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...keepalived];
         const socket = files[HAPROXY]!.includes("stats socket") ? ["socket\t/run/haproxy.sock"] : [];
@@ -219,9 +221,58 @@ describe("availability gaps", () => {
         assert.match(files[KEEPALIVED]!, /VI_1\n\{\n +state BACKUP\n +nopreempt\n +priority 101/);
     });
 
-    it("print no health check that would take every API server out", async () => {
-        const gaps = await cluster({ cp2: "flag\t--anonymous-auth=false" }).gaps();
-        assert.deepEqual(gaps.find(({ id }) => id === "readyz-check")!.edits, []);
+    for (const [status, next] of Object.entries({
+        401: /allow anonymous/,
+        403: /allow anonymous/,
+        "000": /no response/,
+    })) {
+        it(`print no health check that an API server fails with ${status}`, async () => {
+            const gap = (await cluster({}, { cp2: status }).gaps()).find(({ id }) => id === "readyz-check")!;
+            assert.deepEqual(gap.edits, []);
+            assert.match(gap.next, next);
+        });
+    }
+
+    it("print no health check that could not be tried", async () => {
+        const { gaps, remote } = cluster();
+        const { exec } = remote;
+        remote.exec = (host, command) =>
+            command.startsWith("# quorate: try-readyz") ? Promise.reject(new Error("timed out")) : exec(host, command);
+        assert.deepEqual((await gaps()).find(({ id }) => id === "readyz-check")!.edits, []);
+    });
+
+    for (const [line, printed] of Object.entries({
+        "default-server check-ssl ca-file /ca.crt": "default-server check check-ssl",
+        "default-server ca-file /ca.crt\n http-check connect ssl\n option httpchk": "default-server check check-ssl",
+        "default-server ca-file /ca.crt": undefined,
+        "default-server ca-file /ca.crt\n http-check connect ssl sni api\n option httpchk": undefined,
+        "default-server port 8080": undefined,
+        "default-server send-proxy-v2": undefined,
+    })) {
+        it(`neither weaken nor break a check with ${JSON.stringify(line)}`, async () => {
+            const { files, gaps } = cluster();
+            files[HAPROXY] = FILES[HAPROXY]!.replace(/option httpchk[^]*fall 2/, line);
+            const { edits } = (await gaps()).find(({ id }) => id === "readyz-check")!;
+            assert.equal(edits[0]?.add.at(-1)?.trim(), printed);
+        });
+    }
+
+    it("advise keeping Kubespray's node-local proxy, which does not depend on the endpoint", async () => {
+        const { remote } = cluster({ [WORKER.name]: "local-proxy\tnginx" });
+        const inventory = inventoryWith({});
+        const endpoint = { ...inventory.endpoint, address: CONTROL_PLANES[0]!.address };
+        const text = gapsText(await availabilityGaps(remote, { ...inventory, endpoint }));
+        assert.doesNotMatch(text, /loadbalancer_apiserver_localhost|every request/);
+        assert.match(text, /address of cp1, so API clients that use it fail.*workers use their node-local proxy/);
+        assert.match(text, /keep the proxy/);
+    });
+
+    it("read a boolean flag as the API server does", async () => {
+        for (const value of ["False", "0", "True"]) {
+            const { files, gaps } = cluster();
+            files[MANIFEST] += `    - --shutdown-send-retry-after=${value}\n`;
+            assert.equal(gapsText(await gaps()).includes("retry-after=true"), value !== "True", value);
+        }
     });
 
     it("name kube-vip, Kubespray's nginx and an unknown load balancer", async () => {

@@ -26,7 +26,7 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, w
     [
         "a healthy member on no host",
         { etcd: unknownMember },
-        /etcd: member cp3 is on no host of the inventory: declare its host, or remove it/,
+        /etcd: member cp3 is on no host of the inventory: declare its host; only if that host is retired or permanently lost, remove/,
     ],
     [
         "a control plane without a member",
