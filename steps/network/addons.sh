@@ -1,4 +1,4 @@
-# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs addonChanges.sh.
+# Applies the add-ons that every node needs; server-side, so that fields of other owners stay. Needs addonChanges.sh and deleteAddon.sh.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 apply_objects "$manifest" before_change
 after_change "$manifest"
@@ -30,9 +30,8 @@ for item in "${enabled[@]}"; do
 done
 rm -f $foreign
 
-# The APIService goes first: without a backend, it would break API discovery.
-for addon in "${disabled[@]}"; do
-    rm -f "${manifest%.yaml}-$addon.yaml"{,.applied}
-    wait_for 120 "$addon to be deleted" kubectl delete --request-timeout=30s --namespace kube-system --wait=false -l "$addon_label=$addon" \
-        apiservices,deployments,daemonsets,poddisruptionbudgets,services,rolebindings,clusterrolebindings,clusterroles,serviceaccounts
+for item in "${disabled[@]}"; do
+    read -ra words <<<"$item"
+    rm -f "${manifest%.yaml}-${words[0]}.yaml"{,.applied}
+    delete_addon "${words[@]}"
 done

@@ -27,9 +27,15 @@ const SCRIPTS = [
     "../release/rolloutCanary.sh",
     "applyObjects.sh",
     "addonChanges.sh",
+    "deleteAddon.sh",
     "addons.sh",
     "kubeProxy.sh",
 ];
+
+function objectNames(config: ClusterConfig, addon: OptionalAddon["name"]): string[] {
+    const objects = OBJECTS[addon](config, "") as readonly { kind: string; metadata: { name: string } }[];
+    return objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+}
 
 /** The step that applies flannel, CoreDNS, kube-proxy's settings and the enabled optional add-ons through the API, and deletes the disabled ones. */
 export function renderAddons(config: ClusterConfig): HostScript {
@@ -47,7 +53,9 @@ export function renderAddons(config: ClusterConfig): HostScript {
             // Reruns the step when a revert of the staged keys activates the images that were staged with them.
             release: releaseLines(declaredRelease(config)),
             enabled: enabled.map(({ name, key }) => `${name} ${key} ${imageOf(name)}`),
-            disabled: addons.flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name])),
+            disabled: addons.flatMap(({ name, isEnabled }) =>
+                isEnabled ? [] : [[name, ...objectNames(config, name)].join(" ")],
+            ),
             addon_label: ADDON_LABEL,
             pod_network: !hasOwnCni(config),
             ...networkSettings(dnsAddress(config), config.network.domain),

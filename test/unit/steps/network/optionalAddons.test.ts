@@ -36,13 +36,4 @@ describe("the optional add-ons", () => {
         assert.match(stderr, /warning: kube-network-policies was not installed: the bundle or mirror has no/);
         assert.equal(run({ metricsServer: true }, { hasImages: false }).code, 1);
     });
-
-    it("are deleted by quorate's label only", () => {
-        run({ metricsServer: false });
-        const [deletion, ...others] = host()
-            .calls()
-            .filter((call) => call.startsWith("kubectl delete"));
-        assert.match(deletion!, / -l quorate\.dev\/addon=metrics-server apiservices,/);
-        assert.deepEqual(others, []);
-    });
 });
