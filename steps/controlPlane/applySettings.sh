@@ -1,4 +1,5 @@
-# Applies changed settings to a control plane's static pods, and rolls them back if one does not come up. Part of member.sh; needs apply.sh.
+# Applies changed settings to a control plane's static pods, and rolls them back if one does not come up. Part of member.sh; needs apply.sh
+# and leadership.sh.
 
 read_recorded() {
     as_admin kubectl --namespace kube-system get configmap kubeadm-config --ignore-not-found -o 'jsonpath={.data.ClusterConfiguration}' | recorded_release | keep recorded
@@ -54,6 +55,16 @@ widen_etcd_override() {
     write_output "$manifest_state/etcd-servers" echo "$override"
 }
 
+# Before the cluster is formed, admin.conf has no permissions, and there is no working instance to protect.
+verify_changed_leaders() {
+    local component written=() why
+    [ -e "$kubernetes/quorate/formed" ] || return 0
+    for component in kube-controller-manager kube-scheduler; do ! was_written "$component" || written+=("$component"); done
+    why=$(verify_leaders "${written[@]}") && return
+    revert_manifests
+    refuse "the new settings failed on the leader, so this control plane was rolled back; correct the configuration and run pulumi up again. $why"
+}
+
 apply_settings() {
     local lifts_override=false
     widen_etcd_override
@@ -65,6 +76,7 @@ apply_settings() {
         refuse "$failed did not become healthy with the new settings, so this control plane was rolled back; correct the configuration and run pulumi up again${failure_log:+. Its log ends with:
 $failure_log}"
     fi
+    verify_changed_leaders
     accept_settings "$rendered"
     ! $lifts_override || rm "$manifest_state/etcd-servers"
     renew_serving_certificate

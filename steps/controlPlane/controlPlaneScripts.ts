@@ -7,7 +7,7 @@ import { ETCD_CONFIG, MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "./etcdCerti
 import { machines } from "../machines";
 import { type HostScript, loadScript } from "../hostScript";
 import { RETRY } from "../maintenanceScript";
-import { APPLY_MANIFESTS, MANIFESTS } from "../manifests/manifestScripts";
+import { APPLY_MANIFESTS, MANIFESTS, VERIFY_LEADERS } from "../manifests/manifestScripts";
 import { proxyEnvironment } from "../proxy";
 import { SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
@@ -134,6 +134,7 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
         body: [
             RETRY,
             APPLY_MANIFESTS,
+            VERIFY_LEADERS,
             scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh"),
             scripts("declaredSettings.sh", "applySettings.sh"),
             ...beside,

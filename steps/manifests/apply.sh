@@ -4,13 +4,6 @@ previous=/etc/kubernetes/quorate/previous-manifests
 
 manifest_sum() { sha256sum "$manifests/$1.yaml" 2>/dev/null | cut -d' ' -f1 || :; }
 
-# process_of COMPONENT: its ID and start time.
-process_of() {
-    local pid
-    pid=$(server_process "$1")
-    printf '%s@%s' "$pid" "$(cut -d' ' -f22 "/proc/${pid:-none}/stat" 2>/dev/null)"
-}
-
 # A line for each component, durable before its manifest is written: its process, and its manifest until then. An interrupted step
 # leaves its lines, so the next one waits for the same components.
 note_manifests() {

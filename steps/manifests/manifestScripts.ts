@@ -17,3 +17,6 @@ export const IS_SERVING = [OWN_SERVERS.trimEnd(), load("serving.sh")].join("\n")
 
 /** For a step that changes manifests while kubelet runs. */
 export const APPLY_MANIFESTS = [MANIFESTS, IS_SERVING, load("apply.sh")].join("\n");
+
+/** The function `verify_leaders`. Needs steps.sh and {@link IS_SERVING}. */
+export const VERIFY_LEADERS = load("leadership.sh");

@@ -19,3 +19,10 @@ is_serving() {
 }
 
 server_process() { own_servers "$1" | tail -n 1 || :; }
+
+# process_of COMPONENT: its ID and start time.
+process_of() {
+    local pid
+    pid=$(server_process "$1")
+    printf '%s@%s' "$pid" "$(cut -d' ' -f22 "/proc/${pid:-none}/stat" 2>/dev/null)"
+}

@@ -4,6 +4,7 @@ import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { COMPONENTS, fakeKubelet, MANIFESTS, running } from "../manifests/fakeControlPlane";
+import { fakeElection } from "../manifests/fakeElection";
 import { config, cp1 } from "./fakePki";
 
 /** A member whose kubeadm renders manifests as `wanted` says. It is killed after it has installed one, if /break-off exists. */
@@ -169,6 +170,49 @@ describe("changed settings of a member", () => {
             apply(host());
             assertRolledBack();
         });
+    });
+
+    describe("that only a leader reads", function () {
+        this.timeout(60_000);
+        const transfers = () =>
+            host()
+                .calls()
+                .filter((call) => call.startsWith("kill -STOP")).length;
+        function change(manifest, component = "kube-controller-manager") {
+            prepare(host(), { [component]: manifest });
+            fakeElection(host(), component);
+            return apply(host());
+        }
+
+        for (const component of ["kube-controller-manager", "kube-scheduler"])
+            it(`are rolled back if ${component} exits as the leader`, () => {
+                const { code, stderr } = change("crashes", component);
+                assert.deepEqual([code, running(host(), component), host().read("/lease/verified")], [1, "old\n", ""]);
+                assert.match(stderr, /rolled back[^]*exited[^]*open \/missing/);
+            });
+
+        it("are tried once in a cluster, after the previous leader's Lease has expired", () => {
+            assert.equal(change("new").code, 0);
+            assert.match(
+                host().calls().join("\n"),
+                /^lease .*leaseDurationSeconds[^]*^systemd-run .*-CONT[^]*^kill -STOP[^]*^sleep 15$[^]*^lease .*patch[^]*^kill -CONT/m,
+            );
+            host().write("/lease/holder", "cp2_a");
+            host().write("/etc/kubernetes/quorate/applying", "kube-controller-manager 1@1 old\n");
+            assert.deepEqual([apply(host()).code, transfers()], [0, 1]);
+        });
+
+        it("are tried again if the leader only lost its Lease", () => {
+            assert.deepEqual([change("unlucky").code, transfers()], [0, 2]);
+        });
+
+        for (const manifest of ["slow", "hangs"])
+            it(`are rolled back if the instance never leads (${manifest}), until the operator skips the check`, () => {
+                const { stderr } = change(manifest);
+                assert.equal(running(host(), "kube-controller-manager"), "old\n");
+                host().run((/did not lead.*`(touch \S+)`/.exec(stderr) ?? assert.fail(stderr))[1]);
+                assert.equal(apply(host()).code, 0);
+            });
     });
 
     it("come to the same end when their turn is killed @simulation", function () {

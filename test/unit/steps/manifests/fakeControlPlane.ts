@@ -26,7 +26,16 @@ export function fakeKubelet(host: BashHost): void {
     );
     host.fake("ps", "echo /kubepods/pod0123456789abcdef0123456789abcdef");
     const others = host.exists("/fakes/kubectl") ? host.read("/fakes/kubectl").split("\n").slice(2).join("\n") : "";
-    host.fake("kubectl", `[ "$1 $2" != "label --local" ] || exec sed -n 's/^ *- //p' "$4"\n${host.moved(others)}`);
+    // Another control plane has led with the same manifest, unless a test calls `fakeElection`.
+    host.fake(
+        "lease",
+        `[[ $* =~ lease\\ ([a-z-]+) ]]; echo "15|||$(sha256sum <${host.at(MANIFESTS)}/\${BASH_REMATCH[1]}.yaml | cut -c-64)|cp2_a"`,
+    );
+    host.fake(
+        "kubectl",
+        `[[ $* != *" lease kube-"* ]] || exec lease "$@"
+        [ "$1 $2" != "label --local" ] || exec sed -n 's/^ *- //p' "$4"\n${host.moved(others)}`,
+    );
     host.run(`for component in ${COMPONENTS.join(" ")}; do pgrep "^($component) "; done`);
 }
 
