@@ -81,6 +81,8 @@ export interface ReleaseChanges {
     rollBack(host: string, runId: string, services: readonly Service[], reporter: Reporter): Promise<void>;
     /** @throws RemoteError unless a write, a read, a watch and a pod log succeed through the host's own API server */
     canary(controlPlane: string): Promise<void>;
+    /** Makes the host's controller manager and scheduler lead, once for each release. @throws RemoteError if one fails as the leader */
+    verifyLeaders(controlPlane: string, reporter: Reporter): Promise<void>;
     installUpdates(host: string, scope: PackageScope, report: Report): Promise<void>;
     /** Holds quorate's packages again after an interrupted installation. */
     holdPackages(host: string): Promise<void>;

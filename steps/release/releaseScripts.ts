@@ -11,7 +11,7 @@ import { loadScript, RELEASE_LIBRARY } from "../hostScript";
 import { SHOW_STAGED_FIELDS } from "../kubeletFields/kubeletFiles";
 import { LOOPBACK } from "../localBalancer/localBalancerConfig";
 import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
-import { IS_SERVING, MANIFESTS } from "../manifests/manifestScripts";
+import { IS_SERVING, MANIFESTS, VERIFY_LEADERS } from "../manifests/manifestScripts";
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
 
@@ -171,6 +171,13 @@ export function rollBackScript(runId: string, restarts: readonly Service[]): str
 /** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */
 export function canaryScript({ name, address }: InventoryHost): string {
     return maintenanceScript("canary", { name, address }, load("canary.sh"));
+}
+
+/** Fails unless the host's controller manager and scheduler work as leaders, or those of another host have with the same manifests. */
+export function verifyLeadersScript({ address }: InventoryHost): string {
+    const verify =
+        'why=$(verify_leaders kube-controller-manager kube-scheduler) || { paste -sd " " <<<"$why" >&2; exit 1; }';
+    return maintenanceScript("verify-leaders", { address }, STEP_FUNCTIONS, IS_SERVING, VERIFY_LEADERS, verify);
 }
 
 /** Prints the versions that are stored in the cluster. */

@@ -233,7 +233,10 @@ async function isToReboot(scope: Scope): Promise<boolean> {
     return isRequired === true;
 }
 
-/** Every component is healthy, has the new version and is not restarting; a control plane's API server also passes the canary. */
+/**
+ * Every component is healthy, has the new version and is not restarting. A control plane's API server also passes the canary, and a new
+ * controller manager and scheduler work as leaders.
+ */
 export const verifyRelease: Phase<Scope> = {
     name: "verify-release",
     purpose: "proof",
@@ -244,6 +247,11 @@ export const verifyRelease: Phase<Scope> = {
         if (scope.settings.upgrade.to === undefined) return awaitApiServer(scope);
         const failure = await verificationFailure(scope);
         if (failure !== "") throw releaseFailure(scope, failure);
+        const { from, to } = changeOf(scope);
+        if (scope.host.role === "control-plane" && from.kubernetes !== to.kubernetes)
+            await scope.ports.releases
+                .verifyLeaders(scope.host.name, scope.progress)
+                .catch(rethrowAsReleaseFailure(scope));
     },
 };
 

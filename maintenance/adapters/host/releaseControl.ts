@@ -135,6 +135,14 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 reporter,
             ),
         canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
+        verifyLeaders: (host, reporter) =>
+            detached(
+                host,
+                "verify-leaders",
+                "verifying the controller manager and the scheduler as leaders",
+                scripts.verifyLeadersScript(at(host)),
+                reporter,
+            ),
         async installUpdates(host, scope, report) {
             await reportLockHolder(host, report);
             const script = packageScript("install", scope, inventory, at(host));

@@ -33,7 +33,7 @@ export interface SimInstallation {
     /** Of its API server. */
     startedAt: number;
     /** How the staged release fails there. */
-    fault?: "crash-loop" | "canary" | "activation" | "restart" | "pod network" | "kubelet settings";
+    fault?: "crash-loop" | "canary" | "leader" | "activation" | "restart" | "pod network" | "kubelet settings";
 }
 
 export interface SimReleases {
@@ -296,6 +296,9 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             canary: script((_own, name) => {
                 if (!isReady(world, world.hosts.get(name)!) || hasFault(world, name, "canary"))
                     throw failed(name, "verifying its API server");
+            }),
+            verifyLeaders: script((_own, name) => {
+                if (hasFault(world, name, "leader")) throw failed(name, "verifying the leaders");
             }),
             installUpdates: script((own, name) => {
                 if (own.updates.length === 0) return;

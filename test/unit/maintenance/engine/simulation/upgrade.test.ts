@@ -116,6 +116,19 @@ const isKilled = (run: Promise<unknown>) =>
         },
     );
 
+describe("an upgrade", () => {
+    for (const title of ["a minor version", "a patch version"])
+        it(`rolls back ${title} whose controller manager fails only as the leader`, async () => {
+            const world = smallWorld("stacked");
+            prepare(world, SCENARIOS[title]!);
+            for (const host of Object.values(world.releases!.hosts)) host.fault = "leader";
+            const { run } = await upgradeOf(world, SCENARIOS[title]!.options);
+            assert.equal((await run()).kind, "failed");
+            assertConsistent(world);
+            assert.deepEqual(hostsWith(world, world.releases!.staged), []);
+        });
+});
+
 describe("a simulated upgrade @simulation", function () {
     this.timeout(0);
 
