@@ -84,7 +84,26 @@ const replaceSchema = z.object({
     replacements: z.array(z.object({ host: hostSchema, successor: hostSchema })),
 });
 
-const schema = z.discriminatedUnion("purpose", [leaveSchema, destroySchema, changeSchema, replaceSchema]);
+const drainApiSchema = z.object({
+    ...accessShape,
+    /** A control plane's settings are about to be applied. */
+    purpose: z.literal("drain-api"),
+    host: hostSchema,
+    loadBalancers: z.array(hostSchema),
+    /** HAProxy's backend for the API, and the port of its frontend. */
+    backend: nameSchema,
+    port: z.number().int(),
+    /** Hash of the settings. */
+    configuration: z.string(),
+});
+
+const schema = z.discriminatedUnion("purpose", [
+    leaveSchema,
+    destroySchema,
+    changeSchema,
+    replaceSchema,
+    drainApiSchema,
+]);
 
 /** The machine that takes over a host's name at another address. */
 export interface Successor {
@@ -99,6 +118,7 @@ export type HostLeaveRequest = z.output<typeof leaveSchema> & { readonly success
 export type ReplaceRequest = z.output<typeof replaceSchema>;
 export type DestroyRequest = z.output<typeof destroySchema>;
 export type ChangeRequest = z.output<typeof changeSchema>;
+export type DrainApiRequest = z.output<typeof drainApiSchema>;
 export type RequestingCluster = z.output<typeof clusterSchema>;
 export type LeavingHost = z.output<typeof hostSchema>;
 

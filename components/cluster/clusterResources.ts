@@ -90,6 +90,8 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         {
             config,
             access,
+            cluster,
+            turn,
             first,
             joining,
             recordedCaHash: formed?.caHash,

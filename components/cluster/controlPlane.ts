@@ -1,6 +1,6 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import {
     renderFinalize,
     renderFound,
@@ -14,12 +14,12 @@ import { operatorKubeconfig } from "../../steps/controlPlane/operatorKubeconfig"
 import { renderEtcdWatchdog } from "../../steps/etcd/watchdogScript";
 import { renderMakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
 import type { HostScript } from "../../steps/hostScript";
-import { type ClusterAccess, answer, hostCommand } from "../command/hostCommand";
+import { answer, hostCommand } from "../command/hostCommand";
 import { rendered } from "../command/rendered";
+import { apiDrain } from "./apiDrain";
+import type { TurnArgs } from "./turn";
 
-export interface ControlPlaneArgs {
-    readonly access: ClusterAccess;
-    readonly config: ClusterConfig;
+export interface ControlPlaneArgs extends TurnArgs {
     /** The control plane that keeps the cluster's identity: a member since before this run, or the first of a new cluster. */
     readonly first: HostConfig;
     /** Names of the hosts that have still to join: only they are given what the identity's step prints now. */
@@ -184,15 +184,18 @@ export class ControlPlane extends pulumi.ComponentResource {
     private turns(
         hosts: readonly HostConfig[],
         founded: Steps,
-        { config, access }: ControlPlaneArgs,
+        args: ControlPlaneArgs,
         before: readonly pulumi.Resource[],
     ): Steps {
+        const { config, access } = args;
         return hosts.reduce<Steps>((turns, host) => {
             const previous = turns.size === 0 ? before : [...turns.values()].slice(-1);
+            const dependsOn = [...of(founded, host), ...previous];
+            const drained = apiDrain(host, args, { parent: this, dependsOn });
             const turn = hostCommand(
                 `${host.name}-member`,
                 { host, access, script: () => renderMember(config, host) },
-                { parent: this, dependsOn: [...of(founded, host), ...previous] },
+                { parent: this, dependsOn: [...dependsOn, ...drained] },
             );
             return new Map([...turns, [host.name, turn]]);
         }, new Map());

@@ -31,7 +31,7 @@ const script = (name: string) => loadScript(__dirname, name);
 const scripts = (...names: readonly string[]) => names.map(script).join("\n");
 
 /** Hash over everything that control planes are configured with; a change is applied to one after the other. */
-function configurationHash(config: ClusterConfig, host: HostConfig): string {
+export function configurationHash(config: ClusterConfig, host: HostConfig): string {
     const text = [...settingsFiles(config, host).map((file) => file.content), ...proxyEnvironment(config)];
     return createHash("sha256").update(text.join("\n")).digest("hex").slice(0, 16);
 }

@@ -10,6 +10,7 @@ import { privateKeyProblem } from "../../../model/privateKey";
 import { admitChange } from "../../actions/leave/admitChange";
 import { ChangingCluster } from "../../actions/leave/changingCluster";
 import { destroy } from "../../actions/leave/destroy";
+import { drainApiServer } from "../../actions/leave/drainApiServer";
 import { leaveHost } from "../../actions/leave/leaveHost";
 import { replaceHosts } from "../../actions/leave/replaceHosts";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";
@@ -56,6 +57,7 @@ export async function runLeave({ timeout }: { readonly timeout: Duration }, io: 
             return await replaceHosts(request, (host) => openHostTeardown(remote).traces(host), leave);
         const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
         if (request.purpose === "change") await admit(remote, request, { report, warn }, stop, io);
+        else if (request.purpose === "drain-api") await drainApiServer(request, remote, { report, warn });
         else await destroy(request, openHostTeardown(remote, report), session);
         return EXIT.ok;
     } finally {

@@ -54,6 +54,24 @@ describe("the turn of a pulumi up", () => {
         assert.ok(program.inTurn(TURN, "lb3-load-balancer"));
     });
 
+    it("drains each API server right before its step, and again after an up that has not finished", async () => {
+        const { program } = await settledCluster();
+        const order = [
+            "lb2-load-balancer",
+            ...["cp1", "cp2", "cp3"].flatMap((host) => [`${host}-api-drain`, `${host}-member`]),
+        ];
+        for (const [index, name] of order.slice(1).entries())
+            assert.ok(program.get(name).dependsOn.includes(order[index]), name);
+        const drain = (of: RecordedProgram) => plain<string>(of.get("cp2-api-drain").inputs["stdin"]);
+        const request = parseLeaveRequest(drain(program));
+        assert.ok(request.purpose === "drain-api");
+        assert.deepEqual(
+            [request.host, ...request.loadBalancers].map(({ name }) => name),
+            ["cp2", "lb1", "lb2"],
+        );
+        assert.notEqual(drain((await record(undefined, { joining: [], recorded: RECORDED })).program), drain(program));
+    });
+
     describe("comes once more", () => {
         let turn: string | undefined;
         let asked: string;

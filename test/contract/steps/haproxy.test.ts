@@ -1,15 +1,19 @@
 import assert from "node:assert/strict";
-import { type ChildProcess, execSync, spawn } from "node:child_process";
+import { type ChildProcess, execFile, execSync, spawn } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { Agent as PlainAgent, get } from "node:http";
 import { Agent, createServer, request, type Server } from "node:https";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
+import { drainScript } from "../../../steps/apiDrain/apiDrainScripts";
+import { ADMIN } from "../../../steps/connections/connectionScripts";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { CHROOT, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { testAuthority } from "../../fakes/testCertificates";
 import { configWith } from "../../unit/model/sampleConfig";
+import { bashHost } from "../../unit/steps/bashHost";
 import { balancerPrograms } from "./balancerPrograms";
 import { killAndWait } from "./killAndWait";
 import { onLoopback } from "./onLoopback";
@@ -159,6 +163,62 @@ describe("HAProxy before the API", function () {
     function overload(): void {
         delays.set("cp1", SLOW_MS).set("cp2", DEADLINE_MS).set("cp3", SLOW_MS);
     }
+
+    describe("with a drain by pulumi up", () => {
+        const host = bashHost();
+        const socket = path.join(folder, "/run/haproxy/admin.sock");
+        // Not synchronous: this process serves the health checks.
+        const bash = async (script) =>
+            (
+                await promisify(execFile)("bash", [
+                    "--norc",
+                    "-c",
+                    `PATH=${host().at("/fakes")}:$PATH\n${host().moved(script)}`,
+                ])
+            ).stdout;
+        const admin = (command) => bash(`admin_socket=${socket}\n${ADMIN}\nadmin <<<"${command}"`);
+        const set = (name, state) => admin(`set server k8s-api/${name} state ${state}`);
+        const state = async () => /^k8s-api,cp1,.*/m.exec(await admin("show stat"))[0].split(",")[17];
+        const drain = (seconds) => bash(drainScript(socket, "k8s-api", "cp1", seconds));
+        const unitExit = () => bash("flock /run/unit true");
+
+        beforeEach(() => {
+            host().write("/run/unit", "");
+            host().fake("systemctl");
+            host().fake("systemd-run", `flock ${host().at("/run/unit")} "\${@:4}" &>/dev/null &`);
+        });
+        afterEach(() => Promise.all(NAMES.map((name) => set(name, "ready"))));
+
+        it("returns the server to rotation after its restart", async () => {
+            await drain(120);
+            assert.match(await state(), /^DRAIN/);
+            unready.add("cp1");
+            await unitExit();
+            assert.match(await state(), /^DOWN/);
+            unready.clear();
+            await untilReady(3);
+            assert.match(await state(), /^UP/);
+        });
+
+        it("returns the server to rotation if no restart follows", async () => {
+            await drain(3);
+            await unitExit();
+            assert.match(await state(), /^UP/);
+        });
+
+        it("keeps an operator's drain", async () => {
+            await set("cp1", "drain");
+            await drain(1);
+            await unitExit();
+            assert.match(await state(), /^DRAIN/);
+        });
+
+        it("does not drain the last server in rotation", async () => {
+            await Promise.all([set("cp2", "drain"), set("cp3", "drain")]);
+            await assert.rejects(drain(3), { stderr: "no other API server is in rotation\n" });
+            assert.match(await state(), /^UP/);
+        });
+    });
 
     it("ends the sessions of an API server that is out, and those of no other", async () => {
         assert.deepEqual(await endedWhen(() => unready.add("cp2")), ["cp2"]);

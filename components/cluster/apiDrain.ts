@@ -1,0 +1,29 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { balancerHosts, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { configurationHash } from "../../steps/controlPlane/controlPlaneScripts";
+import { apiBackend } from "../../steps/loadBalancer/haproxyConfig";
+import { quorateCommand, reachable } from "../command/quorateCommand";
+import type { TurnArgs } from "./turn";
+
+/**
+ * Comes before a control plane's `member` step, and drains its API server if that step will restart it. It is a resource of its own
+ * because a control plane cannot log in to the load balancers. There is none without managed load balancers or a second API server.
+ */
+export function apiDrain(
+    host: HostConfig,
+    { config, cluster, access, turn }: TurnArgs,
+    options: pulumi.CustomResourceOptions,
+): pulumi.Resource[] {
+    if (balancerHosts(config).length === 0 || hostsWithRole(config, "control-plane").length === 1) return [];
+    const request = (): object => ({
+        purpose: "drain-api",
+        host: reachable(host, access),
+        loadBalancers: balancerHosts(config).map((balancer) => reachable(balancer, access)),
+        backend: apiBackend(config).name,
+        port: config.endpoint.port,
+        configuration: configurationHash(config, host),
+        // Not read: it reruns the drain when a failed `pulumi up` is repeated.
+        turn,
+    });
+    return [quorateCommand(`${host.name}-api-drain`, { on: "create", request, hosts: [], cluster, access }, options)];
+}
