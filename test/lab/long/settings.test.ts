@@ -7,6 +7,7 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { run } from "../../../lab/process";
 import { labNetwork } from "../../../lab/topology";
+import { until } from "../../../lab/wait";
 import { memberNames } from "../cluster/changed";
 import { kubeletConfig } from "../cluster/cis";
 import { applyObjects, succeeds } from "../cluster/hardened";
@@ -20,6 +21,9 @@ import { API, APPLICATION, RATE, ROUTE, underLoad, whileProbing } from "../probi
 
 const VIP = labNetwork.virtualAddress;
 const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light), ...API];
+const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
+const MANIFEST = "/etc/kubernetes/manifests/kube-controller-manager.yaml";
+const RECYCLER = "pv-recycler-pod-template-filepath-nfs";
 const SCHEDULER = `apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 clientConnection: { kubeconfig: /etc/kubernetes/scheduler.conf }
@@ -73,6 +77,9 @@ describe("a cluster with extra settings", function () {
             pools: [{ name: "default", kubelet: { eventBurst: 77 } }],
         }));
         await whileProbing(lab, "new settings", async () => void (await applied(lab)), LOAD);
+        const log = await lab.on("lb1", "journalctl --unit haproxy --output cat");
+        for (const host of CONTROL_PLANES) assert.match(log, new RegExp(`k8s-api/${host} enters drain state`));
+        await healthy(lab);
         assert.match(await commandOf("cp3", "kube-apiserver"), /plugins=NodeRestriction,DenyServiceExternalIPs\b/);
         assert.match(
             await lab.on("cp3", "cat /proc/$(pgrep -f '^kube-scheduler ')/root/etc/kubernetes/extra/*"),
@@ -119,6 +126,40 @@ describe("a cluster with extra settings", function () {
         assert.match(said, /cp1: kube-apiserver did not become healthy .* rolled back[^]*unknown flag: --no-such-flag/);
         assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
         assert.deepEqual(await others(), before);
+    });
+
+    it("rolls back a flag that stops the controller manager only as the leader", async () => {
+        const controllerManager = { extraArgs: { [RECYCLER]: "/missing" } };
+        const said = await refused("wrong leader flag", (cluster) => ({ ...cluster, controllerManager }));
+        assert.match(said, /cp1: the new settings failed on the leader.* rolled back[^]*\/missing/);
+        for (const host of CONTROL_PLANES) assert.doesNotMatch(await lab.on(host, `cat ${MANIFEST}`), /missing/);
+        await applied(lab);
+        await healthy(lab);
+    });
+
+    it("reports the crash loop when that flag is added by hand", async () => {
+        const edit = (script) =>
+            Promise.all(
+                CONTROL_PLANES.map((host) =>
+                    lab.on(
+                        host,
+                        `sed '${script}' ${MANIFEST} >/etc/kubernetes/edited && cat /etc/kubernetes/edited >${MANIFEST} && rm /etc/kubernetes/edited`,
+                    ),
+                ),
+            );
+        await edit(`s|^\\( *- \\)kube-controller-manager$|&\\n\\1--${RECYCLER}=/missing|`);
+        try {
+            await until({
+                what: "status to report a crash loop",
+                deadlineMs: 180_000,
+                observe: () => lab.quorate("status"),
+                satisfied: ({ status, stdout }) => status === 4 && stdout.includes("crash-looping"),
+                describe: ({ stdout }) => stdout,
+            });
+        } finally {
+            await edit(`/${RECYCLER}/d`);
+        }
+        await healthy(lab);
     });
 
     it("rolls back a field that stops the first kubelet, and fails no request", async () => {
@@ -242,6 +283,23 @@ describe("a cluster with extra settings", function () {
         assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
         await nothingLeft(lab);
         await noDrift(lab);
+    });
+
+    it("deletes metrics-server, but not an APIService that now points at another Service", async () => {
+        const patch = JSON.stringify({ spec: { service: { namespace: "monitoring", name: "adapter" } } });
+        await succeeds(lab.kubectl("patch", "apiservice", "v1beta1.metrics.k8s.io", "--type=merge", "--patch", patch));
+        lab.configure((cluster) => ({ ...cluster, metricsServer: false }));
+        await applied(lab);
+        const ours = [
+            "apiservices,deployments,services,clusterroles,clusterrolebindings",
+            "--namespace=kube-system",
+            "--selector=quorate.dev/addon=metrics-server",
+        ];
+        assert.equal(
+            await succeeds(lab.kubectl("get", ...ours, "-o", "jsonpath={.items[*].metadata.name}")),
+            "v1beta1.metrics.k8s.io system:aggregated-metrics-reader",
+        );
+        await succeeds(lab.kubectl("delete", ...ours));
     });
 
     it("adds a control plane in the same pulumi up that changes the API server's files", async () => {

@@ -10,6 +10,7 @@ import * as certificates from "../../../steps/certificates/certificateScripts";
 import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
+import { drainScript, restartPendingScript } from "../../../steps/apiDrain/apiDrainScripts";
 import { adminScript, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
 import * as handWritten from "../../../steps/handWritten/handWrittenScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
@@ -233,6 +234,7 @@ export const SENT: readonly string[] = [
     release.restartScript(release.SERVICES),
     release.rollBackScript("1", release.SERVICES),
     release.canaryScript(controlPlane),
+    release.verifyLeadersScript(controlPlane),
     release.SHOW_ACTIVE,
     activateKubeletScript({ runId: "1", hasNewReleaseSettings: false }),
     rollBackKubeletScript({ runId: "1", hasNewReleaseSettings: false }),
@@ -287,6 +289,8 @@ export const SENT: readonly string[] = [
     teardown.resetScript(["sample", "0f1e"]),
     teardown.STOP_KUBELET,
     teardown.STOP_KEEPALIVED,
+    restartPendingScript("0a"),
+    drainScript("/run/haproxy/admin.sock", "k8s-api", "cp1"),
     endApiConnectionsScript("/run/haproxy/admin.sock", [{ backend: "k8s-api", server: "cp1", ports: [6443] }], 15),
     adminScript("/run/haproxy/admin.sock"),
     handWritten.showHaproxyScript(6443),
