@@ -21,9 +21,8 @@ export function checkArguments(quorate: Command, args: readonly string[]): void 
     refuseSecrets(command, args);
     if (command === quorate) return;
     const warn = (text: string): void => quorate.configureOutput().writeErr?.(`quorate: warning: ${text}\n`);
-    warnOfAmbiguity(command, words, warn);
     for (const [index, word] of words.entries()) {
-        if (word === "--") return;
+        if (word === "--") break;
         const next = words[index + 1];
         if (VERSION_FLAG.test(word)) {
             if (next !== undefined || word.includes("=")) command.error(`error: ${ABOUT_VERSION}`);
@@ -37,6 +36,7 @@ export function checkArguments(quorate: Command, args: readonly string[]): void 
             command.error(`error: option '${option.flags}' argument missing: '${flag}' is an option; ${remedy}`);
         }
     }
+    warnOfAmbiguity(command, words, warn);
 }
 
 function refuseSecrets(command: Command, args: readonly string[]): void {
