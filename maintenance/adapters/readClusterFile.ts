@@ -1,6 +1,7 @@
 import { parseDocument } from "yaml";
 import { CLUSTER_FILE_KIND, type ClusterFile, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
 import { ConfigError } from "../../model/configError";
+import { droppedTagProblems } from "../../model/yamlTags";
 import { readTextFile } from "../base/textFile";
 import type { StackOutputs } from "./pulumi/stackOutputs";
 
@@ -43,6 +44,7 @@ function parseYaml(text: string, subject: string): object {
         path: `line ${linePos?.[0].line}`,
         message: `is not valid YAML (${code.toLowerCase().replaceAll("_", " ")}); fix that line`,
     }));
+    problems.push(...droppedTagProblems(text));
     if (problems.length > 0) throw new ConfigError(subject, problems);
     let data: unknown;
     try {

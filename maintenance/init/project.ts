@@ -1,11 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../model/configError";
+import { PROJECT_FILES, stackFilePath } from "../../model/stackFilePath";
 import { readTextFile } from "../base/textFile";
-
-/** In the order in which Pulumi looks for them. */
-const PROJECT_FILES = ["Pulumi.json", "Pulumi.yaml", "Pulumi.yml"];
 
 /** What a Pulumi project's own file says about its stacks. */
 export interface Project {
@@ -22,12 +20,10 @@ export function readProject(folder: string): Project {
     const document = parseDocument(name === undefined ? "" : readTextFile(join(folder, name), kind));
     const textAt = (...paths: (readonly string[])[]) =>
         paths.map((path) => document.getIn(path)).find((value) => typeof value === "string");
-    // `config` as a path is the older name of `stackConfigDir`.
-    const directory = textAt(["stackConfigDir"], ["config"]) ?? "";
     const runtime = textAt(["runtime"], ["runtime", "name"]) ?? "nodejs";
     const warning = `${name} has runtime ${runtime}, but quorate's components need a Node.js program, so \`pulumi up\` here will not create the cluster; install quorate in an empty directory and run init there`;
     return {
-        stackFile: (stack) => join(directory, `Pulumi.${stack}${extname(name ?? "Pulumi.yaml")}`),
+        stackFile: (stack) => stackFilePath(document, stack, name),
         ...(runtime !== "nodejs" && { warning }),
     };
 }

@@ -15,6 +15,7 @@ import { digestProblems } from "../../../steps/artifacts/digests";
 import type { ClusterAccess } from "../../command/hostCommand";
 import { rsaHostKeyProblems } from "./hostKeyTypes";
 import { checkedPrivateKey, type GivenKey, readPrivateKey } from "./sshKey";
+import { refuseDroppedTags } from "./stackFileTags";
 
 /** A cluster's configuration and its secrets. Those are in the clear, and must become secrets of every resource. */
 export interface ClusterSettings {
@@ -76,6 +77,7 @@ export function readClusterSettings(
 }
 
 function configuredCluster(): unknown {
+    refuseDroppedTags(pulumi.getRootDirectory(), pulumi.getStack());
     const stack = new pulumi.Config("quorate");
     const cluster = stack.getObject("cluster");
     if (cluster !== undefined) return cluster;
