@@ -7,7 +7,7 @@ import type { Io } from "../base/io";
 import { requireSnapshotPolicy, type SnapshotCluster } from "../cluster/findSnapshot";
 import { outputsSource } from "./clusterSource";
 import { openRemote } from "./openRemote";
-import { compareClusterFile, REFUSES, requireMatch } from "./matchClusterFile";
+import { matchedRemote, REFUSES } from "./matchClusterFile";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /** A cluster with open connections to its hosts alone: no API server needs to answer. */
@@ -25,12 +25,12 @@ export async function withHosts<T>(
     const source = outputsSource(options);
     const outputs = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
     const { inventory } = outputs;
-    const remote = await openRemote(options, io, inventory);
+    const ssh = await openRemote(options, io, inventory);
     try {
-        requireMatch(await compareClusterFile(outputs, remote, options, io), REFUSES.data, io);
+        const remote = await matchedRemote(outputs, ssh, options, io, REFUSES.data);
         return await work({ inventory, remote });
     } finally {
-        remote.close();
+        ssh.close();
     }
 }
 

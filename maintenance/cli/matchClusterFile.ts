@@ -2,11 +2,12 @@ import { Duration } from "../../model/duration";
 import { openApiCaller } from "../adapters/kubernetes/apiCaller";
 import { apiServers } from "../adapters/kubernetes/apiUrls";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
-import type { Remote } from "../adapters/ssh/remote";
+import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
 import { compareWithCluster, type Comparison } from "../discover/differences";
+import { identifyingRemote } from "../discover/identifyingRemote";
 import { accessTo } from "./clusterAccess";
 import type { ClusterOptions } from "./options/commonOptions";
 
@@ -30,12 +31,27 @@ export async function compareClusterFile(
     io: Io,
 ): Promise<Comparison> {
     const { inventory } = outputs;
-    if (inventory.installer === undefined) return { differences: [] };
+    if (inventory.installer === undefined) return { differences: [], verified: [] };
     const api = () => {
         const access = accessTo(outputs, options, io.environment);
         return openApiCaller(access, apiServers(access, inventory), options.explicitTimeout ?? API_TIMEOUT);
     };
     return compareWithCluster(inventory, { remote, api, timeout: options.timeout });
+}
+
+/** Compares a cluster file with its cluster, and returns connections that reach only identified hosts. @throws as {@link requireMatch} */
+export async function matchedRemote(
+    outputs: StackOutputs,
+    remote: Remote & Tunnels,
+    options: Omit<ClusterOptions, "format">,
+    io: Io,
+    refuses: (difference: FileDifference) => boolean,
+): Promise<Remote & Tunnels> {
+    const { inventory } = outputs;
+    if (inventory.installer === undefined) return remote;
+    const comparison = await compareClusterFile(outputs, remote, options, io);
+    requireMatch(comparison, refuses, io);
+    return identifyingRemote(remote, { inventory, comparison, timeout: options.timeout, refuses });
 }
 
 /** Reports a comparison. @throws RefusedError with the differences that `refuses` selects */

@@ -17,7 +17,7 @@ import { accessTo } from "./clusterAccess";
 import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { withHosts } from "./hostsOfCluster";
-import { compareClusterFile, REFUSES, requireMatch } from "./matchClusterFile";
+import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { withPoolHosts } from "./poolSelection";
 import { startProber } from "./proberProcess";
@@ -42,9 +42,9 @@ export async function withCluster<T>(
     const { timeout } = options;
     let opened: ClusterAccess | undefined;
     const access = () => (opened ??= accessTo(outputs, options, io.environment));
-    const remote = await openRemote(options, io, inventory);
+    const ssh = await openRemote(options, io, inventory);
     try {
-        requireMatch(await compareClusterFile(outputs, remote, options, io), refuses, io);
+        const remote = await matchedRemote(outputs, ssh, options, io, refuses);
         return await work({
             inventory,
             recovery: openRecoveryPorts(remote, inventory, timeout),
@@ -56,7 +56,7 @@ export async function withCluster<T>(
             ownCertificates: () => ownCertificates(access(), inventory.installer),
         });
     } finally {
-        remote.close();
+        ssh.close();
     }
 }
 

@@ -13,8 +13,11 @@ import { describeHost, type HostDescription, observedLayout } from "./hostDescri
 /** The result of comparing a cluster file with its cluster. */
 export interface Comparison {
     readonly differences: readonly FileDifference[];
+    /** Hosts whose machine has been identified and has no difference. */
+    readonly verified: readonly string[];
     /** Why the nodes were not compared. */
     readonly apiFailure?: string;
+    readonly nodes?: ClusterIdentity["nodes"];
 }
 
 /** An operator may choose another client certificate for etcd, so those keys are not compared. */
@@ -22,7 +25,7 @@ const COMPARED = ["apiPort", "pkiDirectory", "encryptionFile", "etcdUnit", "etcd
 
 /**
  * Compares the file with the Nodes, and with the processes on control planes and etcd hosts. Whatever is down is not compared, so this
- * never fails. The members of etcd are compared by the preflight checks of each run.
+ * never fails; `identifyingRemote` checks such a host later. The members of etcd are compared by the preflight checks of each run.
  */
 export async function compareWithCluster(
     inventory: ClusterInventory,
@@ -30,11 +33,22 @@ export async function compareWithCluster(
 ): Promise<Comparison> {
     const servers = inventory.hosts.filter(({ role }) => role === "control-plane" || role === "etcd");
     const identify = async () => readIdentity(api());
-    const compare = async (host: InventoryHost) =>
-        hostDifferences(inventory, host, await describeHost(remote, host, { timeout }).catch(() => ({})));
+    const verified: string[] = [];
+    const compare = async (host: InventoryHost) => {
+        const found = await describeHost(remote, host, { timeout }).catch(() => ({}));
+        const differences = hostDifferences(inventory, host, found);
+        if (differences.length === 0 && hasAddress(host, found)) verified.push(host.name);
+        return differences;
+    };
     const [live, ...onHosts] = await Promise.all([identify().catch(errorLine), ...servers.map(compare)]);
-    if (typeof live === "string") return { differences: onHosts.flat(), apiFailure: live };
-    return { differences: [...nodeDifferences(inventory, live), ...onHosts.flat()] };
+    if (typeof live === "string") return { differences: onHosts.flat(), verified, apiFailure: live };
+    return { differences: [...nodeDifferences(inventory, live), ...onHosts.flat()], verified, nodes: live.nodes };
+}
+
+/** Whether the machine has the host's address, or its API server advertises that address. */
+export function hasAddress({ address }: InventoryHost, found: HostDescription): boolean {
+    const own = found["addresses"]?.split(" ") ?? [];
+    return [found["api.advertise-address"], found["manifest.advertise-address"], ...own].includes(address);
 }
 
 function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIdentity): FileDifference[] {
@@ -64,7 +78,7 @@ function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIden
 }
 
 /** Why the machine that SSH reaches is not this host of this cluster; undefined if nothing says so. */
-function otherMachine(caHash: string, { address }: InventoryHost, found: HostDescription): string | undefined {
+export function otherMachine(caHash: string, { address }: InventoryHost, found: HostDescription): string | undefined {
     const advertised = found["api.advertise-address"] ?? found["manifest.advertise-address"] ?? "";
     if (isIPv4(advertised) && advertised !== address)
         return `SSH reaches a host whose API server is at ${advertised}, but the file has ${address}`;
@@ -84,7 +98,8 @@ function rootCaHashes(found: HostDescription): readonly string[] {
     }
 }
 
-function hostDifferences(
+/** How a machine differs from a host of the file. */
+export function hostDifferences(
     { etcd, caHash }: ClusterInventory,
     host: InventoryHost,
     found: HostDescription,

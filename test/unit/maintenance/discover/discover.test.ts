@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
-import { REFUSES, requireMatch } from "../../../../maintenance/cli/matchClusterFile";
+import { matchedRemote, REFUSES, requireMatch } from "../../../../maintenance/cli/matchClusterFile";
 import { compareWithCluster } from "../../../../maintenance/discover/differences";
 import { discover } from "../../../../maintenance/discover/discover";
+import { identifyingRemote } from "../../../../maintenance/discover/identifyingRemote";
 import { clusterFileInventory, parseClusterFile } from "../../../../model/clusterFile";
 import { Duration } from "../../../../model/duration";
 import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
@@ -215,7 +216,7 @@ describe("a cluster of another installer", () => {
         }
 
         it("has no difference while a control plane is down", async () => {
-            assert.deepEqual(await compared(() => (cluster.machine("cp2").reachedAt = [])), { differences: [] });
+            assert.deepEqual((await compared(() => (cluster.machine("cp2").reachedAt = []))).differences, []);
         });
 
         it("refuses a run for replaced workers, but only warns a restore and a resume", async () => {
@@ -227,6 +228,40 @@ describe("a cluster of another installer", () => {
             );
             for (const refuses of [REFUSES.data, REFUSES.none]) requireMatch(comparison, refuses, io);
             assert.equal(printed().err.match(/warning: w2/g)?.length, 2);
+        });
+
+        for (const [what, name, change, refuses, message] of [
+            ["another machine", "cp1", { "api.advertise-address": "192.0.2.99" }, "none", /is at 192\.0\.2\.99/],
+            ["another layout", "cp1", { "etcd.data-dir": "/data" }, "data", /etcdDataDirectory/],
+            ["another worker", "w1", { addresses: "192.0.2.99" }, "data", /without the address/],
+            ["a machine without addresses", "w1", { addresses: "" }, "data", /cannot be identified/],
+        ] as const)
+            it(`sends no command to ${what} after its identity query has timed out`, async () => {
+                const { saved: inventory } = await discovered();
+                const host = inventory.hosts.find((each) => each.name.startsWith(name));
+                const { prints } = cluster.machine(name);
+                cluster.machine(name).prints = { ...prints, ...change };
+                let [isSlow, changes] = [true, 0];
+                const exec = async (to, command) => {
+                    if (command === "change") return changes++;
+                    return isSlow ? Promise.reject(new Error("timed out")) : cluster.exec(to, command);
+                };
+                const options = { timeout, kubeconfig: "/dev/null" };
+                const remote = await matchedRemote({ inventory }, { exec }, options, fakeIo().io, REFUSES[refuses]);
+                await assert.rejects(remote.exec(host, "change"), /timed out/);
+                isSlow = false;
+                await assert.rejects(remote.exec(host, "change"), message);
+                cluster.machine(name).prints = prints;
+                await remote.exec(host, "change");
+                assert.equal(changes, 1);
+            });
+
+        it("identifies a worker behind NAT by its boot ID", async () => {
+            const { saved: inventory } = await discovered();
+            const comparison = await compared(() => (cluster.machine("w1").prints = { addresses: "10.0.0.5" }));
+            const ssh = { exec: cluster.exec.bind(cluster), connect: async () => "connected" };
+            const remote = identifyingRemote(ssh, { inventory, comparison, timeout, refuses: REFUSES.all });
+            assert.equal(await remote.connect(inventory.hosts.at(-1), 10248), "connected");
         });
 
         it("reports a changed address", async () => {
@@ -249,7 +284,7 @@ describe("a cluster of another installer", () => {
         it("refuses a snapshot and a restore on hosts that have become another cluster", async () => {
             const withCa = (pem: string) => compared(() => (cluster.machine("cp1").prints["root-ca"] = btoa(pem)));
             const other = testAuthority().pem;
-            assert.deepEqual(await withCa(other + authority.pem), { differences: [] });
+            assert.deepEqual((await withCa(other + authority.pem)).differences, []);
             const comparison = await withCa(other);
             assert.throws(() => requireMatch(comparison, REFUSES.data, fakeIo().io), /cp1\S+ .*another cluster/);
         });

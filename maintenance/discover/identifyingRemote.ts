@@ -1,0 +1,48 @@
+import type { Duration } from "../../model/duration";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { type Remote, RemoteError, type RemoteHost, type Tunnels } from "../adapters/ssh/remote";
+import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
+import { type Comparison, hasAddress, hostDifferences, otherMachine } from "./differences";
+import { describeHost, type HostDescription } from "./hostDescription";
+
+/** What hosts are checked against. */
+export interface Identification {
+    readonly inventory: ClusterInventory;
+    readonly comparison: Comparison;
+    readonly timeout: Duration;
+    /** Which differences in the layout block a host. Another machine always does. */
+    readonly refuses: (difference: FileDifference) => boolean;
+}
+
+/**
+ * For a cluster file, which need not pin host keys: sends nothing but the identity query to a machine until it has been identified as
+ * its host. If that query fails, the command fails with the same error, and the next command queries again.
+ */
+export function identifyingRemote(remote: Remote & Tunnels, wanted: Identification): Remote & Tunnels {
+    const verified = new Set(wanted.comparison.verified);
+    // Commands share no pending query: a fenced one checks the lock first, which may need a command on the same host.
+    const verify = async ({ name }: RemoteHost): Promise<void> => {
+        const host = wanted.inventory.hosts.find((each) => each.name === name);
+        if (host === undefined || verified.has(name)) return;
+        const why = mismatch(host, await describeHost(remote, host, { timeout: wanted.timeout }), wanted);
+        if (why !== undefined) throw new RemoteError(name, `${why}; ${UPDATE_FILE}`);
+        verified.add(name);
+    };
+    return {
+        exec: (host, command, options) => verify(host).then(() => remote.exec(host, command, options)),
+        connect: (host, port) => verify(host).then(() => remote.connect(host, port)),
+        close: () => remote.close(),
+    };
+}
+
+function mismatch(host: InventoryHost, found: HostDescription, wanted: Identification): string | undefined {
+    const { inventory, comparison, refuses } = wanted;
+    // A node behind NAT does not have its address.
+    const bootId = comparison.nodes?.find(({ name }) => name === host.name)?.bootId;
+    if (bootId === undefined || bootId !== found["boot-id"]) {
+        const other = otherMachine(inventory.caHash, host, found);
+        if (other !== undefined) return other;
+        if (!hasAddress(host, found)) return "cannot be identified, because `ip address` prints nothing there";
+    }
+    return host.role === "worker" ? undefined : hostDifferences(inventory, host, found).find(refuses)?.found;
+}
