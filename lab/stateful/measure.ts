@@ -5,6 +5,7 @@ import { lostRows, resetTable, writeRows } from "./writer";
 
 /** Ingress requests a second. The database and the operators need the CPU time that more would take. */
 export const STATEFUL_RATE = 20;
+const SHOWN_FAILURES = 20;
 
 /** What the clients of the database and of MetalLB noticed. */
 export interface StatefulFigures extends PrimaryChanges {
@@ -46,9 +47,15 @@ export function statefulFailures({ acknowledged, lost, failovers }: StatefulFigu
 /** The figures as lines of text. */
 export function renderStateful(figures: StatefulFigures): string {
     const { acknowledged, lost, longestPause, switchovers, failovers, metallb } = figures;
+    const onNew = metallb.failures.filter(({ connection }) => connection === "new").length;
+    const failures = metallb.failures
+        .slice(0, SHOWN_FAILURES)
+        .map(({ time, connection, error }) => `MetalLB failure:  ${time}, ${connection} connection, ${error}\n`);
     return (
+        failures.join("") +
         `Database rows:    ${acknowledged} acknowledged, ${lost} lost; longest pause of writes ${longestPause.toFixed(1)} s\n` +
         `Database primary: switchovers ${switchovers}, failovers ${failovers}\n` +
-        `MetalLB:          ${metallb.failed} of ${metallb.sent} requests failed\n`
+        `MetalLB:          ${metallb.failed} of ${metallb.sent} requests failed: ` +
+        `${onNew} on new connections, ${metallb.failed - onNew} on keep-alive connections\n`
     );
 }

@@ -26,11 +26,13 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
     async function maintain(command: string): Promise<void> {
         const { status, stdout, stderr } = await lab.program(...LAB, command);
         assert.equal(status, 0, stderr + stdout);
-        for (const line of [countedText(lab), ...stderr.trim().split("\n").slice(-3)]) console.log(`      ${line}`);
+        for (const line of [countedText(lab), ...(stderr.match(/^(Database|MetalLB)\b.*/gm) ?? [])])
+            console.log(`      ${line}`);
         assert.equal(countedInRun(lab).failed, 0);
         assert.match(stdout + stderr, /ingress\/\S*post/i);
         assert.match(stderr, /\d{3,} acknowledged, 0 lost/);
-        assert.match(stderr, /switchovers [1-9]\d*, failovers 0/);
+        assert.match(stderr, /switchovers 1, failovers 0/);
+        assert.match(stderr, /of \d{3,} requests failed: 0 on new connections/);
         await nothingLeft(lab);
         const pods = await kubectlOk(lab, "get", "pods", "--namespace=tenant");
         assert.match(pods, /^crash-loop-/m);

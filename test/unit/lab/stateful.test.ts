@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isHealthy } from "../../../lab/cluster/health";
-import { statefulFailures } from "../../../lab/stateful/measure";
+import { renderStateful, statefulFailures } from "../../../lab/stateful/measure";
 import { probeMetallb } from "../../../lab/stateful/metallbRequests";
 import { primaryChanges } from "../../../lab/stateful/primaryChanges";
 
@@ -48,19 +48,25 @@ describe("the measurements of the lab's stateful profile", () => {
         assert.match(statefulFailures({ ...good, acknowledged: 0 }).join(), /no row/);
     });
 
-    it("count an error status, a reset and a truncated response as failed requests", async () => {
+    it("count an error status, a reset and a truncated response as failures, by kind of connection", async () => {
         const stop = new AbortController();
-        let received = 0;
+        let [received, fresh, reused] = [0, 0, 0];
         const server = createServer((_, response) => {
             received++;
-            if (received === 1) response.writeHead(503).end();
-            else if (received === 2) response.destroy();
-            else if (received === 3) response.write("part", () => response.destroy());
-            else response.end(() => stop.abort());
+            const isReused = response.socket.bytesWritten > 0;
+            if (isReused) {
+                reused++;
+                response.destroy();
+                if (fresh > 3) stop.abort();
+            } else if (++fresh === 1) response.writeHead(503).end();
+            else if (fresh === 2) response.destroy();
+            else if (fresh === 3) response.write("part", () => response.destroy());
+            else response.end();
         });
         await once(server.listen(0, "127.0.0.1"), "listening");
         const counted = await probeMetallb(stop.signal, `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
         server.close();
-        assert.deepEqual(counted, { sent: received, failed: 3 });
+        const line = `${3 + reused} of ${received} requests failed: 3 on new connections, ${reused} on keep-alive`;
+        assert.match(renderStateful({ longestPause: 0, metallb: counted }), new RegExp(line));
     });
 });
