@@ -19,6 +19,7 @@ import { openPodControl } from "./kubernetes/podControl";
 import type { Remote } from "./ssh/remote";
 import { openRolloutControl } from "./kubernetes/rolloutControl";
 import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
+import { openServiceReadings } from "./kubernetes/serviceReadings";
 import { sharedReads } from "./kubernetes/sharedReads";
 import { openVirtualAddress } from "./keepalived/addressControl";
 
@@ -46,6 +47,7 @@ export function openClusterPorts(
         nodes: openNodeControl(api),
         pods: openPodControl(api),
         rollouts: openRolloutControl(api),
+        services: openServiceReadings(api, inventory),
         health: { results: () => healthResults(api, inventory.healthChecks) },
         leaders: openLeaders(api),
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),

@@ -1,6 +1,7 @@
 import { groupBy } from "../../model/groupBy";
 import type { InventoryLoadBalancer } from "../../model/inventory";
 import { settableBalancers, type ServerView } from "../cluster/balancers";
+import { hasNoPod } from "../cluster/services";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { answerOf, programWith, putBack, type BalancerProgram } from "./balancerWords";
 import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
@@ -17,6 +18,7 @@ interface Pool {
 /**
  * Every balancer that stays answers and runs the declared servers: one without them would refuse what is set for them, in the
  * middle of a turn. Those of hosts that stay are up, and none was left in maint or drain (TRAPS 20).
+ * A server that responds only while its node has a pod of the ingress controller may be down without one.
  */
 export const balancerServers: Check<SharedFacts> = {
     name: "balancer-servers",
@@ -112,9 +114,11 @@ function unused(pools: readonly Pool[]): Finding[] {
     );
 }
 
-function notServing(view: Going, { balancer, backend, servers }: Pool): Finding[] {
+function notServing(view: SharedFacts & Going, { balancer, backend, servers }: Pool): Finding[] {
     const staying = servers.filter(({ host }) => stays(view, host));
-    if (servers.length === 0 || staying.length > 0) return staying.flatMap(notUp);
+    const isIdle = (server: ServerView): boolean =>
+        server.administrative === "ready" && hasNoPod(view.movableIngress ?? [], server);
+    if (servers.length === 0 || staying.length > 0) return staying.filter((each) => !isIdle(each)).flatMap(notUp);
     return [against(`${balancer} has no other ${backend.purpose} server to send requests to`, "add one")];
 }
 

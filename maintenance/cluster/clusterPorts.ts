@@ -14,6 +14,7 @@ import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
 import type { ReleaseControl } from "./releases";
 import type { RolloutControl } from "./rollouts";
+import type { ServiceReadings } from "./services";
 
 /**
  * Everything of a cluster that maintenance talks to. Hosts are named as in the inventory; a node has its host's name. Readings
@@ -26,6 +27,7 @@ export interface ClusterPorts {
     readonly nodes: NodeControl;
     readonly pods: PodControl;
     readonly rollouts: RolloutControl;
+    readonly services: ServiceReadings;
     readonly health: HealthReadings;
     readonly leaders: LeaderReadings;
     readonly etcd: EtcdControl;

@@ -12,6 +12,7 @@ import type { PodReadings } from "../cluster/pods";
 import type { ReleaseReadings } from "../cluster/releases";
 import type { RolloutReadings } from "../cluster/rollouts";
 import type { RunMirror } from "../cluster/runStore";
+import type { ServiceReadings } from "../cluster/services";
 import type { Guard } from "./action";
 
 /** Every reading of each port. The compiler asks for each of them; whatever else a port can do changes something. */
@@ -21,6 +22,7 @@ interface Readings {
     readonly nodes: Names<NodeReadings>;
     readonly pods: Names<PodReadings>;
     readonly rollouts: Names<RolloutReadings>;
+    readonly services: Names<ServiceReadings>;
     readonly health: Names<HealthReadings>;
     readonly leaders: Names<LeaderReadings>;
     readonly etcd: Names<EtcdReadings>;
@@ -61,6 +63,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         unsettled: true,
     },
     rollouts: { singles: true, unfinished: true },
+    services: { movableIngress: true, loadBalanced: true },
     health: { results: true },
     leaders: { leases: true },
     etcd: { view: true },

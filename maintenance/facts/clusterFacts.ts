@@ -15,6 +15,7 @@ import type { ControlPlaneServices, UnitStates } from "../adapters/host/systemd"
 import type { Answer } from "./answer";
 import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
+import type { MovableIngress } from "../cluster/services";
 
 /** By the host's name in the inventory. */
 export type ByHost<T> = Readonly<Record<string, Answer<T>>>;
@@ -57,6 +58,8 @@ export interface ClusterFacts {
     /** Of the same hosts: the kubelet fields that wait for a drain. */
     readonly stagedKubeletFields: ByHost<readonly string[]>;
     readonly packages: ByHost<PackageState>;
+    /** Queried only if a server of a load balancer is down. */
+    readonly movableIngress?: Answer<readonly MovableIngress[]>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }
 

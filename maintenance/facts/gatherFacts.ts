@@ -13,7 +13,7 @@ import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
 import { balancerOn } from "../adapters/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
-import { answered, ask, type Answer } from "./answer";
+import { answered, ask, valueOf, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
 import type { ObservationPorts } from "./observationPorts";
@@ -73,8 +73,13 @@ export async function gatherFacts(
         lease: fromApi((server) => ports.api.lease(server)),
         sandboxFailures: fromApi((server) => ports.api.sandboxFailures(server)),
     };
+    const movable = pending.balancers.then(async (answers) => {
+        const all = Object.values(answers).flatMap((answer) => valueOf(answer) ?? []);
+        if (all.every(({ operational }) => operational === "up") || !(await pending.kubernetes).answered) return {};
+        return { movableIngress: await fromApi((server) => ports.api.movableIngress(server, inventory)) };
+    });
     const entries = await Promise.all(Object.entries(pending).map(async ([key, fact]) => [key, await fact] as const));
-    return { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>) };
+    return { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>), ...(await movable) };
 }
 
 type Resolved<T> = { readonly [Key in keyof T]: Awaited<T[Key]> };

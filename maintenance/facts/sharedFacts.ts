@@ -30,6 +30,7 @@ export interface SharedFacts extends Pick<
     | "etcd"
     | "apiServers"
     | "balancers"
+    | "movableIngress"
     | "addressOwners"
     | "rebooters"
     | "baseline"
@@ -60,6 +61,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
             const why = answer.answered ? "" : answer.why;
             return { balancer: balancer.host, unreachable: why, servers: serverViews(valueOf(answer) ?? [], balancer) };
         }),
+        movableIngress: valueOf(facts.movableIngress),
         addressOwners: ownersOf(facts, inventory.endpoint.address),
     };
 }

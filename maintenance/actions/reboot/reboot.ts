@@ -50,7 +50,7 @@ export const REBOOT_SEQUENCES = {
     worker: {
         away: [[before], ...DRAIN, [again]],
         change: rebootHost,
-        back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [restoreIngress], [uncordon]],
+        back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [uncordon], [restoreIngress]],
     },
     "control-plane": {
         away: [
@@ -66,9 +66,9 @@ export const REBOOT_SEQUENCES = {
         back: [
             [nodeReady],
             [nodeBack, balancerBack, proveNetwork, proveIngress],
+            [uncordon],
             [restoreIngress, restoreApi],
             [takeAddressBack],
-            [uncordon],
         ],
     },
     etcd: {

@@ -1,9 +1,12 @@
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
 import type { LeaseRecord } from "../../cluster/runStore";
+import type { MovableIngress } from "../../cluster/services";
 import { openApiCaller, type ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import type { ClusterAccess } from "./kubeconfig";
+import { movableIngress } from "./movableIngress";
 import { openRunLease } from "./runRecords";
 
 /** A pending pod for which the kubelet could not create a sandbox. */
@@ -22,6 +25,7 @@ export interface SandboxFailure {
 export interface ApiInspection {
     /** The cluster lock's Lease, if it exists. */
     lease(server: string): Promise<LeaseRecord | undefined>;
+    movableIngress(server: string, inventory: ClusterInventory): Promise<readonly MovableIngress[]>;
     sandboxFailures(server: string): Promise<readonly SandboxFailure[]>;
 }
 
@@ -33,6 +37,7 @@ export function openApiInspection(access: ClusterAccess, timeout: Duration): Api
     const at = (server: string) => openApiCaller(access, [server], timeout);
     return {
         lease: (server) => openRunLease(at(server)).read(),
+        movableIngress: (server, inventory) => movableIngress(at(server), inventory),
         sandboxFailures: (server) => sandboxFailures(at(server)),
     };
 }

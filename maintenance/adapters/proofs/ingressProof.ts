@@ -2,8 +2,10 @@ import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import { settableBalancers } from "../../cluster/balancers";
 import type { IngressRoute, Proof } from "../../cluster/hosts";
+import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
 import { errorLine } from "../../base/errorLine";
 import type { ApiCaller } from "../kubernetes/apiCaller";
+import { movableIngress } from "../kubernetes/movableIngress";
 import { httpRoutes } from "./httpRoutes";
 import { ingressRoutes } from "./ingressRoutes";
 import { ANSWERS, ingressChoiceScript, ingressScript, type IngressTarget } from "../../../steps/proofs/ingressScripts";
@@ -26,9 +28,10 @@ export interface IngressProofOptions {
  * Has a balancer host send real requests to the ingress ports of one host (TRAPS 63), or another node where the balancer is the user's. A route of the user's must answer
  * below 400. Without one, a route of some Ingress or HTTPRoute is asked for, and must answer as it does through another host: one that
  * is answered there otherwise than a name that nobody has. Where none is, the proof passes with a doubt.
+ * Ports that cannot respond, because the drain has moved their pods, are left out.
  */
 export async function ingressProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof> {
-    const targets = await targetsOf(options, host);
+    const targets = await targetsOf(options, host, await readMovable(options));
     const output = await askedBy(
         askers(options.inventory, host),
         remote,
@@ -54,10 +57,12 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
 
 /** Why the proof would pass with a doubt, as the cluster is now; empty when it would not. */
 export async function ingressDoubt(remote: Remote, options: IngressProofOptions): Promise<string> {
-    const servers = ingressBackends(options.inventory).flatMap((backend) => backend.servers);
+    if (options.route !== undefined) return "";
+    const movable = await readMovable(options);
+    const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);
     const host = servers.at(-1)?.name;
-    if (host === undefined || options.route !== undefined) return "";
-    const targets = (await targetsOf(options, host)).filter(({ reference }) => reference !== undefined);
+    if (host === undefined) return "";
+    const targets = (await targetsOf(options, host, movable)).filter(({ reference }) => reference !== undefined);
     if (targets.length === 0) return "";
     const script = ingressChoiceScript(targets);
     const output = await askedBy(askers(options.inventory, host), remote, script, "the ingress for a route");
@@ -70,11 +75,14 @@ export function ingressTargets(
     host: string,
     routes: readonly IngressRoute[],
     isGiven: boolean,
+    movable: readonly MovableIngress[] = [],
 ): IngressTarget[] {
-    return ingressBackends(inventory).flatMap(({ protocol, proxyProtocol, servers }) => {
+    return ingressBackends(inventory, movable).flatMap(({ name, protocol, proxyProtocol, servers }) => {
         const own = servers.find((server) => server.name === host);
         if (own === undefined) return [];
-        const other = servers.find((server) => server.name !== host);
+        // The only node with a pod shows by itself which routes differ from an unknown host name.
+        const alone = movable.some(({ backend }) => backend === name) ? own : undefined;
+        const other = servers.find((server) => server.name !== host) ?? alone;
         const scheme = protocol === "tcp" ? "https" : "http";
         const through = `${own.address}:${own.port}`;
         return [
@@ -89,16 +97,29 @@ export function ingressTargets(
     });
 }
 
-async function targetsOf({ inventory, route, api }: IngressProofOptions, host: string): Promise<IngressTarget[]> {
-    if (route !== undefined) return ingressTargets(inventory, host, [route], true);
-    const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
-    // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
-    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false);
+/** If the query fails, every port has to respond. */
+function readMovable({ api, inventory }: IngressProofOptions): Promise<readonly MovableIngress[]> {
+    return movableIngress(api, inventory).catch(() => []);
 }
 
-function ingressBackends(inventory: ClusterInventory) {
+async function targetsOf(
+    { inventory, route, api }: IngressProofOptions,
+    host: string,
+    movable: readonly MovableIngress[],
+): Promise<IngressTarget[]> {
+    if (route !== undefined) return ingressTargets(inventory, host, [route], true, movable);
+    const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
+    // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
+    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false, movable);
+}
+
+function ingressBackends(inventory: ClusterInventory, movable: readonly MovableIngress[]) {
     const [balancer] = settableBalancers(inventory);
-    return balancer?.backends.filter(({ purpose, unprobed }) => purpose === "ingress" && !unprobed) ?? [];
+    const probed = balancer?.backends.filter(({ purpose, unprobed }) => purpose === "ingress" && !unprobed) ?? [];
+    return probed.map((backend) => ({
+        ...backend,
+        servers: backend.servers.filter(({ name }) => !hasNoReadyPod(movable, { backend: backend.name, host: name })),
+    }));
 }
 
 function doubtOf(targets: readonly IngressTarget[]): string {

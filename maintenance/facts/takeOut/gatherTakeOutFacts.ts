@@ -70,6 +70,9 @@ export async function gatherTakeOutFacts(
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
     const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
+    const isIngressDown = balancers
+        .flatMap(({ servers }) => servers)
+        .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
     const unreachable = { ...sentinels.failed, ...boots.failed };
     const whoSays = (answer: boolean | undefined) =>
         sentinelOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
@@ -86,6 +89,7 @@ export async function gatherTakeOutFacts(
             ...view,
             servers: view.servers.filter(({ host }) => isInService(host)),
         })),
+        ...(isIngressDown && { movableIngress: await ports.services.movableIngress() }),
         addressOwners,
         rebooters,
         ...podFacts,

@@ -8,6 +8,7 @@ import type { SinglePod } from "../../cluster/rollouts";
 import type { HealthResult } from "../../cluster/health";
 import type { RunBaseline } from "../../cluster/runBaseline";
 import type { PodRisks, ReplacementResult } from "../../cluster/impact";
+import type { MovableIngress } from "../../cluster/services";
 
 /** A pod whose eviction the API server would refuse now. */
 export interface BlockedPod {
@@ -34,6 +35,8 @@ export interface TakeOutFacts {
     /** By control plane, why its API server is not ready, as it says itself; empty when it is. */
     readonly apiServers: Readonly<Record<string, string>>;
     readonly balancers: readonly BalancerView[];
+    /** Queried only if a server is down. Without it, every server has to be up. */
+    readonly movableIngress?: readonly MovableIngress[] | undefined;
     /** Load balancers that have the virtual address. */
     readonly addressOwners: readonly string[];
     /** On quorate's own clusters, only before a plan. */

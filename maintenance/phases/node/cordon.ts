@@ -3,8 +3,12 @@ import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
 import { recordWorkloads } from "../pods/workloadRecord";
+import { withdrawOrDefer } from "../traffic/entryPoint";
+import { serviceAddresses } from "../traffic/serviceAddresses";
 import { untilTaken } from "../untilTaken";
 import { uncordon } from "./uncordon";
+
+const NEXT = "check that these credentials can patch nodes and that admission control allows it, then run again";
 
 /**
  * Keeps new pods away from the node, and remembers that it was this run (TRAPS 36). A node that cannot be cordoned is put back,
@@ -15,13 +19,13 @@ export const cordon: Phase<HostScope> = {
     purpose: "pods",
     title: ({ host }) => `cordon ${host.name}`,
 
-    run: (scope) => cordonNode(scope, { exclude: false }),
+    run: cordonNode,
     undo: (scope) => uncordon.run(scope),
 };
 
 /**
  * The same before a drain. It first records the node's workloads, because operators react to the cordon at once, and it
- * excludes the node from the load balancers of Services.
+ * excludes the node from the load balancers of Services, unless no other node could serve one of them yet.
  */
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
@@ -29,20 +33,24 @@ export const cordonForDrain: Phase<HostScope> = {
         await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>
             recordWorkloads(scope, scope.settings.baseline),
         );
-        await cordonNode(scope, { exclude: true });
+        await cordonNode(scope);
+        await blockAtTimeout(scope, NEXT, () => withdrawOrDefer(scope, serviceAddresses));
     },
 };
 
-function cordonNode(scope: HostScope, options: { readonly exclude: boolean }): Promise<void> {
+function cordonNode(scope: HostScope): Promise<void> {
     const { host, ports, runId } = scope;
-    const next = "check that these credentials can patch nodes and that admission control allows it, then run again";
-    return orRollBack(scope, `${host.name} to be cordoned`, next, () => ports.nodes.cordon(host.name, runId, options));
+    return orRollBack(scope, `${host.name} to be cordoned`, NEXT, () => ports.nodes.cordon(host.name, runId));
 }
 
-async function orRollBack(scope: HostScope, what: string, next: string, attempt: () => Promise<void>): Promise<void> {
-    const { host, action, settings } = scope;
+function orRollBack(scope: HostScope, what: string, next: string, attempt: () => Promise<void>): Promise<void> {
+    const deadline = scope.settings.deadlines.drain;
+    return blockAtTimeout(scope, next, () => untilTaken(scope, { what, deadline }, attempt));
+}
+
+async function blockAtTimeout({ host, action }: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
     try {
-        await untilTaken(scope, { what, deadline: settings.deadlines.drain }, attempt);
+        await wait();
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
         throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);

@@ -6,6 +6,7 @@ import type { SinglePod } from "../../cluster/rollouts";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { retryWithdrawals } from "../traffic/moveTraffic";
 import { untilTaken } from "../untilTaken";
 import { orBlocked, podsThere } from "./evictPods";
 import { timeToEnd } from "./timeToEnd";
@@ -105,6 +106,8 @@ async function awaitRollouts(scope: HostScope, pods: readonly (SinglePod | Surge
     const chosen = (there: readonly EvictablePod[]) => there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
     const deadline = timeToEnd(scope, chosen(await podsThere(scope)));
     const missing = async () => {
+        // The rollout stops the old pod as soon as the new one is ready.
+        await retryWithdrawals(scope);
         const unfinished = await ports.rollouts.unfinished(pods);
         if (unfinished.length > 0 || !gone) return unfinished;
         const left = chosen(await ports.pods.evictable([host.name]));

@@ -203,6 +203,7 @@ export class RebootingHost {
                     return Promise.resolve(next(this.unsettled));
                 },
             },
+            services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
             rollouts: {
                 singles: (pods: readonly EvictablePod[]) =>
                     Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),

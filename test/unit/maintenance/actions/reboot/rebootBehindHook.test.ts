@@ -44,7 +44,7 @@ describe("a reboot behind a balancer of the user's own", () => {
         assert.deepEqual(world.violations, []);
         assert.deepEqual(
             [...new Set(fake.told)],
-            ["drain ingress-http/cp1", "drain k8s-api/cp1", "ready ingress-http/cp1", "ready k8s-api/cp1"],
+            ["drain ingress-http/cp1", "drain k8s-api/cp1", "ready k8s-api/cp1", "ready ingress-http/cp1"],
         );
     });
 

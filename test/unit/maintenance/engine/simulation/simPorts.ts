@@ -70,6 +70,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         nodes: nodes(world, request),
         pods: pods(world, random, request),
         rollouts: rollouts(world, request),
+        services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {
             results: request(() => {
                 settle(world);

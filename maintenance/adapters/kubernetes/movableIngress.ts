@@ -1,0 +1,46 @@
+import type { V1Service } from "@kubernetes/client-node";
+import type { ClusterInventory } from "../../../model/inventory";
+import { settableBalancers } from "../../cluster/balancers";
+import type { MovableIngress } from "../../cluster/services";
+import type { ApiCaller } from "./apiCaller";
+import { type ClusterReads, freshReads, readEach } from "./clusterReads";
+import { labelTest } from "./labelSelector";
+import { optionalList } from "./optionalList";
+import type { Pod } from "./pod";
+import { belongsToNode, hostPorts, isFinished, isReady } from "./podView";
+
+/** The inventory's ingress backends whose servers go up and down as pods move. A DaemonSet's backend is not among them. */
+export async function movableIngress(api: ApiCaller, inventory: ClusterInventory): Promise<MovableIngress[]> {
+    const firstServers = new Map(
+        settableBalancers(inventory)
+            .flatMap(({ backends }) => backends)
+            .flatMap(({ name, purpose, servers: [first] }) => (purpose === "ingress" && first ? [[name, first]] : [])),
+    );
+    if (firstServers.size === 0) return [];
+    const reads = freshReads(api);
+    const services = await optionalList<V1Service>(api, "/api/v1/services");
+    const found = await readEach([...firstServers], async ([backend, { name, port }]) => {
+        const service = services.find(({ spec }) => spec?.ports?.some(({ nodePort }) => nodePort === port));
+        const all = await (service ? localPods(reads, service) : hostPortPods(reads, name, port));
+        if (all.length === 0 || all.some(belongsToNode)) return [];
+        const pods = all
+            .filter((pod) => !isFinished(pod) && pod.metadata?.deletionTimestamp === undefined)
+            .map((pod) => ({ uid: pod.metadata?.uid ?? "", node: pod.spec?.nodeName, ready: isReady(pod) }));
+        return [{ backend, pods }];
+    });
+    return found.flat();
+}
+
+async function localPods(reads: ClusterReads, { metadata, spec }: V1Service): Promise<Pod[]> {
+    if (spec?.externalTrafficPolicy !== "Local" || spec.selector === undefined) return [];
+    const isSelected = labelTest({ matchLabels: spec.selector });
+    const pods = await reads.list("v1/pods", { namespace: metadata?.namespace });
+    return pods.filter((pod) => isSelected(pod.metadata?.labels ?? {}));
+}
+
+/** One node's pods are enough to recognize a DaemonSet, which saves listing all pods of the cluster. */
+async function hostPortPods(reads: ClusterReads, node: string, port: number): Promise<Pod[]> {
+    const hasPort = (pod: Pod): boolean => hostPorts(pod).includes(port);
+    const onNode = (await reads.list("v1/pods", { node })).filter(hasPort);
+    return onNode.some(belongsToNode) ? onNode : (await reads.list("v1/pods")).filter(hasPort);
+}

@@ -1,0 +1,10 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import type { ServiceReadings } from "../../cluster/services";
+import type { ApiCaller } from "./apiCaller";
+import { loadBalancedServices } from "./loadBalancedServices";
+import { movableIngress } from "./movableIngress";
+
+/** Services over the Kubernetes API. */
+export function openServiceReadings(api: ApiCaller, inventory: ClusterInventory): ServiceReadings {
+    return { movableIngress: () => movableIngress(api, inventory), loadBalanced: () => loadBalancedServices(api) };
+}

@@ -1,0 +1,48 @@
+import type { Duration } from "../../../model/duration";
+import { DeadlineError } from "../../base/until";
+import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
+import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostScope } from "../hostScope";
+import { CONVERGENCE } from "./entryPoint";
+
+/**
+ * Prepares an uncordoned host for backends whose pods move: waits for a pod that was waiting for the node, or else until the load
+ * balancers know that it has none. A timeout is a warning.
+ * @returns those backends
+ */
+export async function awaitLocalIngress(scope: HostScope): Promise<readonly MovableIngress[]> {
+    const { host, ports, settings } = scope;
+    let movable: readonly MovableIngress[] = [];
+    const isUnserved = ({ backend }: { readonly backend: string }): boolean =>
+        hasNoReadyPod(movable, { backend, host: host.name });
+    await waitOrWarn(scope, `the ingress controller on ${host.name}`, settings.deadlines.ready, async () => {
+        movable = await ports.services.movableIngress();
+        return movable
+            .filter((each) => isUnserved(each) && each.pods.some(({ node = host.name }) => node === host.name))
+            .map(({ backend }) => `a pod of backend ${backend} is not ready`);
+    });
+    if (!movable.some(isUnserved)) return movable;
+    // HAProxy counts a server that leaves maint as up until a check fails. In drain, it is checked and gets no requests.
+    await ports.balancers.setIngress(host.name, "drain");
+    await waitOrWarn(scope, `the health checks of ${host.name}`, CONVERGENCE, async () => {
+        movable = await ports.services.movableIngress();
+        return (await ports.balancers.ingressServers(host.name))
+            .filter((server) => server.up && isUnserved(server))
+            .map(({ backend, balancer }) => `${backend}/${host.name} has no pod, but is still up on ${balancer}`);
+    });
+    return movable;
+}
+
+async function waitOrWarn(
+    scope: HostScope,
+    what: string,
+    deadline: Duration,
+    missing: () => Promise<readonly string[]>,
+): Promise<void> {
+    try {
+        await awaitNothingLeft(scope, { what, deadline, missing });
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        scope.progress.warn(error.message);
+    }
+}

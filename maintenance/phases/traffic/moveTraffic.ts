@@ -1,0 +1,71 @@
+import { BlockedError } from "../../base/blockedError";
+import { untilOrLast } from "../../base/until";
+import type { EvictablePod } from "../../cluster/pods";
+import type { HostScope } from "../hostScope";
+import { podsThere } from "../pods/evictPods";
+import {
+    CONVERGENCE,
+    dependentsOf,
+    type EntryPoint,
+    isDeferred,
+    namesOf,
+    withdrawNow,
+    withdrawOrDefer,
+} from "./entryPoint";
+import { serviceAddresses } from "./serviceAddresses";
+import { ingressRotation } from "./withdrawIngress";
+
+function deferred(scope: HostScope): EntryPoint[] {
+    return [serviceAddresses, ingressRotation].filter((entry) => isDeferred(scope, entry));
+}
+
+/** Makes the deferred withdrawals that no longer cut off traffic. Queries nothing if none was deferred. */
+export async function retryWithdrawals(scope: HostScope): Promise<void> {
+    for (const entry of deferred(scope)) await withdrawOrDefer(scope, entry);
+}
+
+/**
+ * If the node has all pods behind an address, moves one of them, and then the traffic. The other pods serve meanwhile.
+ * @param move evicts pods, and waits for their replacements
+ * @throws BlockedError if the traffic does not follow a replacement
+ */
+export async function moveTraffic(
+    scope: HostScope,
+    move: (pods: readonly EvictablePod[]) => Promise<void>,
+): Promise<void> {
+    await retryWithdrawals(scope);
+    if (deferred(scope).length === 0) return;
+    const dependents = async () => (await Promise.all(deferred(scope).map((each) => dependentsOf(scope, each)))).flat();
+    const local = await podsThere(scope);
+    const isElsewhere = (uid: string): boolean => !local.some((pod) => pod.uid === uid);
+    const first = (await dependents())
+        .filter(({ pods }) => !pods.some(isElsewhere))
+        .flatMap(({ pods }) => local.find(({ uid }) => pods.includes(uid)) ?? []);
+    await move(first);
+    const stuck = await untilOrLast({
+        deadline: CONVERGENCE,
+        clock: scope.ports.clock,
+        observe: async () => (await dependents()).filter(({ pods }) => pods.some(isElsewhere)),
+        satisfied: (found) => found.length === 0,
+        describe: (found) => `no other node serves ${namesOf(found)} yet`,
+        report: (line) => scope.progress.report(line),
+    });
+    // In a batch, the other pods may be on nodes that are being drained, too.
+    if (stuck.length > 0 && scope.together.length === 1 && scope.settings.policy !== "force")
+        throw new BlockedError(
+            `${scope.action.noun} of ${scope.host.name}`,
+            [`${namesOf(stuck)} has a ready pod on another node, but only ${scope.host.name} receives its traffic`],
+            "restrict its pods to nodes that its load balancer uses (`kubectl get pods -A -o wide`), then run again",
+        );
+    await retryWithdrawals(scope);
+}
+
+/** At the end of a drain, makes the withdrawals that are still deferred. */
+export async function finishWithdrawals(scope: HostScope): Promise<void> {
+    for (const entry of deferred(scope)) {
+        const dependents = await dependentsOf(scope, entry);
+        if (dependents.length > 0)
+            scope.progress.warn(`no other node can serve ${namesOf(dependents)} while ${scope.host.name} is down`);
+        await withdrawNow(scope, entry);
+    }
+}
