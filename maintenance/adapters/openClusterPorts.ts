@@ -17,6 +17,7 @@ import { openLeaders } from "./kubernetes/leaderLeases";
 import { openNodeControl } from "./kubernetes/nodeControl";
 import { openPodControl } from "./kubernetes/podControl";
 import type { Remote } from "./ssh/remote";
+import { openReplacementPods } from "./kubernetes/replacementPods";
 import { openRolloutControl } from "./kubernetes/rolloutControl";
 import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
 import { openServiceReadings } from "./kubernetes/serviceReadings";
@@ -46,6 +47,7 @@ export function openClusterPorts(
         virtualAddress: openVirtualAddress(remote, inventory, clock, warn),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
+        replacementPods: openReplacementPods(api),
         rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
         health: { results: () => healthResults(api, inventory.healthChecks) },

@@ -13,6 +13,7 @@ import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
 import type { ReleaseControl } from "./releases";
+import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
 import type { ServiceReadings } from "./services";
 
@@ -26,6 +27,7 @@ export interface ClusterPorts {
     readonly virtualAddress: AddressControl;
     readonly nodes: NodeControl;
     readonly pods: PodControl;
+    readonly replacementPods: ReplacementPodReadings;
     readonly rollouts: RolloutControl;
     readonly services: ServiceReadings;
     readonly health: HealthReadings;

@@ -10,6 +10,7 @@ import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
 import type { ReleaseReadings } from "../cluster/releases";
+import type { ReplacementPodReadings } from "../cluster/replacementPods";
 import type { RolloutReadings } from "../cluster/rollouts";
 import type { RunMirror } from "../cluster/runStore";
 import type { ServiceReadings } from "../cluster/services";
@@ -21,6 +22,7 @@ interface Readings {
     readonly virtualAddress: Names<AddressReadings>;
     readonly nodes: Names<NodeReadings>;
     readonly pods: Names<PodReadings>;
+    readonly replacementPods: Names<ReplacementPodReadings>;
     readonly rollouts: Names<RolloutReadings>;
     readonly services: Names<ServiceReadings>;
     readonly health: Names<HealthReadings>;
@@ -62,6 +64,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         lacking: true,
         unsettled: true,
     },
+    replacementPods: { unscheduled: true, unschedulable: true, evidence: true },
     rollouts: { singles: true, unfinished: true },
     services: { movableIngress: true, loadBalanced: true },
     health: { results: true },

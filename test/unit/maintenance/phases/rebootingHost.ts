@@ -203,6 +203,11 @@ export class RebootingHost {
                     return Promise.resolve(next(this.unsettled));
                 },
             },
+            replacementPods: {
+                unscheduled: () => Promise.resolve([]),
+                unschedulable: () => Promise.resolve([]),
+                evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
+            },
             services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
             rollouts: {
                 singles: (pods: readonly EvictablePod[]) =>

@@ -70,6 +70,11 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         nodes: nodes(world, request),
         pods: pods(world, random, request),
         rollouts: rollouts(world, request),
+        replacementPods: {
+            unscheduled: () => Promise.resolve([]),
+            unschedulable: () => Promise.resolve([]),
+            evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
+        },
         services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {
             results: request(() => {
