@@ -1,11 +1,16 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { Duration } from "../../model/duration";
+import { errorLine } from "../base/errorLine";
 import { streamedBytes } from "../base/textFile";
 import type { Prober } from "../engine/session";
+import { parseProbeReport } from "../probe/reportShape";
+import { availabilityDetails } from "../report/availabilityTable";
+import { noColours } from "../report/paint";
+import { runVerdict } from "../report/runVerdict";
 import type { RunOptions } from "./options/runOptions";
 
 /**
@@ -33,8 +38,7 @@ export function startProber(folder: string, options: RunOptions, write: (text: s
     ) as ChildProcessWithoutNullStreams;
     piped.forEach(({ bytes }, index) => (child.stdio[3 + index] as Writable).on("error", () => undefined).end(bytes));
     child.stdin.on("error", () => undefined);
-    let summary = "";
-    child.stdout.setEncoding("utf8").on("data", (text: string) => (summary += text));
+    child.stdout.resume();
     const ended = new Promise<number>((resolve) => child.on("close", (code) => resolve(code ?? -1)));
     // Before its first request it does not look at its input.
     process.once("exit", () => child.kill("SIGTERM"));
@@ -45,7 +49,12 @@ export function startProber(folder: string, options: RunOptions, write: (text: s
             resolve({
                 async stop() {
                     child.stdin.end();
-                    return { code: await ended, summary, report: join(out, "report.html") };
+                    const code = await ended;
+                    return {
+                        code,
+                        summary: summaryOf(join(out, "report.json"), options),
+                        report: join(out, "report.html"),
+                    };
                 },
             });
         });
@@ -58,6 +67,15 @@ export function startProber(folder: string, options: RunOptions, write: (text: s
             ),
         );
     });
+}
+
+function summaryOf(path: string, { verbose }: RunOptions): string {
+    try {
+        const report = parseProbeReport(readFileSync(path, "utf8"), path);
+        return `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;
+    } catch (error) {
+        return `Availability is unknown: the prober left no readable report (${errorLine(error)})\n`;
+    }
 }
 
 /** Where the report goes: `availability`, and `availability-2` and so on for each time that a run is resumed. */

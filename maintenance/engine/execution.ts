@@ -137,6 +137,7 @@ async function execute<C extends Context>(
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
+    if (isRolling && measured === undefined) io.stderr.write("quorate: availability was not measured (--no-probe)\n");
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
 }
 
@@ -159,12 +160,13 @@ async function startProber<C extends Context>(
 
 /** The prober's verdict decides the exit status of a run that has succeeded. */
 function judgeMeasurement({ code, summary, report }: Measured, exitCode: number, { io, format }: Session): number {
-    if (format === undefined) io.stdout.write(summary);
-    io.stderr.write(`quorate: the report is ${report}\n`);
-    if (code === 0) return exitCode;
-    const why =
-        code === 1 ? "more requests failed, or for longer, than the budget allows" : "the measurement is inconclusive";
-    io.stderr.write(`quorate: ${why}; see ${report}\n`);
+    (format === undefined ? io.stdout : io.stderr).write(summary);
+    if (code === 0) {
+        io.stderr.write(`quorate: the report is ${report}\n`);
+        return exitCode;
+    }
+    const why = code === 1 ? "the error budget is exceeded" : "the measurement is inconclusive";
+    io.stderr.write(`quorate: ${why}; the report is ${report}\n`);
     return exitCode === EXIT.ok ? EXIT.overBudget : exitCode;
 }
 

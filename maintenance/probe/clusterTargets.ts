@@ -98,7 +98,8 @@ function directly(name: string, { backendRate }: ProbePlan) {
     return { name, connection: "new", channels: 1, rate: backendRate, counted: false } as const;
 }
 
-function questionOf(text: string, host: string | undefined): Question {
+/** The request for a URL and a Host header. @throws ConfigError when the text is no HTTP URL */
+export function questionOf(text: string, host: string | undefined): Question {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url === undefined || !/^https?:$/.test(url.protocol)) {
         // The text may hold a password or a token.

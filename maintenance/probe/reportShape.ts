@@ -49,6 +49,9 @@ const timelineSeries = z.object({
     worst: z.array(z.number()),
 });
 
+/** `verified`: a GET has succeeded. */
+const suggestedApplication = z.object({ url: z.string(), hostHeader: z.string().optional(), verified: z.boolean() });
+
 /** report.json. Times are milliseconds since 1970 UTC unless they are ISO 8601 text; lengths are milliseconds. */
 export const probeReportSchema = z.object({
     schemaVersion: z.literal(PROBE_SCHEMA_VERSION),
@@ -66,6 +69,8 @@ export const probeReportSchema = z.object({
     exceeded: z.array(z.string()),
     budget: z.object({ failed: count, outage: z.number().nullable(), minRate: z.number() }),
     targets: z.array(targetReport),
+    /** From the cluster's routes, if no application was measured. */
+    suggestedApplication: suggestedApplication.optional(),
     closedLoop: z.array(z.object({ target: z.string(), requests: count, failed: count })),
     /** Null when the API was not probed. A gap is from a watch's end to its re-opening. */
     watch: z.object({ opened: count, gaps: z.array(pause) }).nullable(),
@@ -108,4 +113,5 @@ export type ProbeReport = z.output<typeof probeReportSchema>;
 export type TargetReport = z.output<typeof targetReport>;
 export type ReportedFailure = z.output<typeof failure>;
 export type TimelineSeries = z.output<typeof timelineSeries>;
+export type SuggestedApplication = z.output<typeof suggestedApplication>;
 export type Pause = z.output<typeof pause>;

@@ -3,6 +3,7 @@ import { answersInWords } from "./answersInWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
+import { applicationAdvice, isApiOnly, verdictInWords } from "./runVerdict";
 import { totals } from "./totals";
 
 /** Failures shown one by one; the files have all. */
@@ -10,10 +11,17 @@ const SHOWN = 10;
 
 /** The summary of a run for people: targets, failures, one line with the verdict. Ends without a newline. */
 export function availabilityTable(report: ProbeReport, paint: Paint): string {
-    return [targetTable(report, paint), ...failureLines(report, paint), ...notes(report), verdict(report, paint)].join(
-        "\n\n",
-    );
+    const advice = printable(applicationAdvice(report, "--ingress-url", "--ingress-host-header"));
+    const scope = isApiOnly(report) ? `Only the API was measured, no application; ${advice}\n` : "";
+    return `${availabilityDetails(report, paint)}\n\n${scope}${verdict(report, paint)}`;
 }
+
+/** The same without the verdict. */
+export function availabilityDetails(report: ProbeReport, paint: Paint): string {
+    return [targetTable(report, paint), ...failureLines(report, paint), ...notes(report)].join("\n\n");
+}
+
+const DIRECT = "* One server, probed directly. It fails while it is out of rotation, so the error budget excludes it.";
 
 const COLUMNS = [
     "target",
@@ -26,19 +34,23 @@ const COLUMNS = [
     "p99",
     "max",
     "retried",
-    "unjudged",
-    "answers",
+    "inconclusive",
+    "status codes",
 ];
 
 function targetTable({ targets }: ProbeReport, paint: Paint): string {
     const rows = targets.map((target) => row(target, paint));
-    return `${paint.title("Requests")} ${paint.faint("(times in ms)")}\n${plainTable(COLUMNS, rows, paint, ["target", "answers"])}`;
+    return [
+        `${paint.title("Requests")} ${paint.faint("(times in ms)")}`,
+        plainTable(COLUMNS, rows, paint, ["target", "status codes"]),
+        ...(targets.every(({ counted }) => counted) ? [] : [paint.faint(DIRECT)]),
+    ].join("\n");
 }
 
 function row({ latency, ...target }: TargetReport, paint: Paint): string[] {
     const failed = target.failed === 0 ? paint.good : target.counted ? paint.bad : paint.warn;
     return [
-        target.counted ? target.name : `${target.name} ${paint.faint("(not counted)")}`,
+        target.counted ? target.name : `${target.name} *`,
         String(target.planned),
         String(target.sent),
         failed(String(target.failed)),
@@ -87,7 +99,7 @@ function standstills(report: ProbeReport): string[] {
     const waited = cost.waitedSeconds === null ? "" : `; it waited ${cost.waitedSeconds.toFixed(1)} s for CPU time`;
     return [
         `It stalled ${times}, for ${longest} ms at most and ${(whole / 1000).toFixed(1)} s in all${waited}.`,
-        `${notJudged} requests are inconclusive and not judged; an outage shorter than ${longest} ms may have gone unseen.`,
+        `${notJudged} requests are inconclusive; an outage shorter than ${longest} ms may have gone unseen.`,
     ];
 }
 
@@ -101,5 +113,5 @@ function verdict(report: ProbeReport, paint: Paint): string {
     const figure = `${failed} of ${judged} requests failed in ${Math.round((report.end - report.start) / 1000)} s`;
     const words = { "within budget": paint.good, "over budget": paint.bad, invalid: paint.warn };
     const reasons = [...report.invalid, ...report.exceeded].map((reason) => `\n  ${reason}`).join("");
-    return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](report.verdict)}${reasons}`;
+    return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](verdictInWords(report))}${reasons}`;
 }

@@ -14,6 +14,7 @@ import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
 import type { ProbeReport } from "../../probe/reportShape";
 import { openSampleLog } from "../../probe/sampleLog";
+import { suggestApplication } from "../../probe/suggestApplication";
 import type { Target } from "../../probe/target";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { availabilityPage } from "../../report/availabilityPage";
@@ -72,7 +73,12 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         started: (targets) => io.stderr.write(`quorate: ${startLine(targets, options)}\n`),
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
     }).finally(() => log.close());
-    const report = probeReport({ ...measured, events: readEvents(events) }, budgetOf(options));
+    const suggestedApplication =
+        access && plan.ingressUrl === undefined && (await suggestApplication(outputs.inventory, access));
+    const report = {
+        ...probeReport({ ...measured, events: readEvents(events) }, budgetOf(options)),
+        ...(suggestedApplication && { suggestedApplication }),
+    };
     if (out !== undefined) writeReport(out, report);
     return report;
 }

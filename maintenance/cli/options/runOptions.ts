@@ -22,6 +22,7 @@ export type SessionOptions = ChangeOptions & Partial<RunOptions>;
 export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly pool?: readonly string[];
     readonly notify?: string;
+    readonly verbose?: boolean;
     readonly probe: boolean;
     readonly probeIngress?: string;
     readonly probeIngressHost?: string;
@@ -99,7 +100,10 @@ const PROBER_OPTIONS: readonly Option[] = [
 
 /** What resumed and aborted runs take as well. */
 export const RUN_OPTIONS: readonly Option[] = [
-    ...inGroup("The run:", [notifyOption()]),
+    ...inGroup("The run:", [
+        notifyOption(),
+        new Option("--verbose", "list the phases in the plan, and each probed target in the result"),
+    ]),
     ...inGroup("Measurement:", [
         new Option("--no-probe", "do not measure availability during the run"),
         ...PROBER_OPTIONS,

@@ -1,4 +1,5 @@
 import type { ProbeReport } from "../../probe/reportShape";
+import { isApiOnly, verdictInWords } from "../runVerdict";
 import { totals } from "../totals";
 import { markup, nothing, type Markup } from "./markup";
 import { countInWords, lengthInWords, plural } from "./words";
@@ -12,10 +13,11 @@ const LOOKS: Readonly<Record<ProbeReport["verdict"], string>> = {
 /** The verdict in words, with its reasons, and the figures it was made from. */
 export function header(report: ProbeReport): Markup {
     const { judged, failed } = totals(report);
-    const reasons = [...report.invalid, ...report.exceeded];
+    const scope = isApiOnly(report) ? ["Only the API was measured, no application."] : [];
+    const reasons = [...scope, ...report.invalid, ...report.exceeded];
     return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b></p>
 <h1><span class="number">${countInWords(failed)}</span> of ${plural(judged, "request")} failed</h1>
-<p class="verdict ${LOOKS[report.verdict]}"><strong>${report.verdict}</strong> ${period(report)}</p>
+<p class="verdict ${LOOKS[report.verdict]}"><strong>${verdictInWords(report)}</strong> ${period(report)}</p>
 ${reasons.length === 0 ? nothing : markup`<ul class="reasons">${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
 <dl class="tiles">${tiles(report).map(({ term, value, note }) => markup`<div><dt>${term}</dt><dd>${value}</dd><dd class="note">${note}</dd></div>`)}</dl></header>`;
 }
@@ -60,7 +62,7 @@ function tiles(report: ProbeReport): Tile[] {
             note: stalled === 0 ? "at most; it never stalled" : `at most; it stalled for ${lengthInWords(stalled)}`,
         },
         {
-            term: "Not judged",
+            term: "Inconclusive",
             value: countInWords(totals(report).notJudged),
             note: "requests that the prober itself delayed",
         },

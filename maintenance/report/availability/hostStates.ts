@@ -50,7 +50,7 @@ function balancers(servers: readonly ServerSpan[]): HostState[] {
         name: "balancer",
         spans: mergeLanes(
             groupBy(spans, ({ backend, host: server }) => `${backend}/${server}`),
-            (values) => (values.every(({ value }) => stateLook(value) === "silent") ? "no answer" : "answers"),
+            (values) => (values.every(({ value }) => stateLook(value) === "silent") ? "no answer" : "reachable"),
         ),
     }));
 }

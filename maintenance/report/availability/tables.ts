@@ -56,7 +56,7 @@ function informative({ targets }: ProbeReport): Markup {
         ({ name, failed, sent, longestOutage }) =>
             markup`<li>${name}: ${failed} of ${sent}, unavailable for ${lengthInWords(longestOutage)} at most</li>`,
     );
-    return markup`<details><summary>Servers probed directly, which no user does (not counted)</summary><ul>${items}</ul></details>`;
+    return markup`<details><summary>Servers probed directly, which the error budget excludes</summary><ul>${items}</ul></details>`;
 }
 
 const HEADS = [
@@ -70,7 +70,7 @@ const HEADS = [
     "p99",
     "Slowest",
     "Sent again",
-    "Not judged",
+    "Inconclusive",
 ];
 
 /** Every target with its totals. */
@@ -91,8 +91,8 @@ export function targetTable({ targets }: ProbeReport): Markup {
         const look = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
         return markup`<tr class="${look}"><th scope="row">${target.name}</th>${cells}<td>${answersInWords(target)}</td></tr>`;
     });
-    return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Answers</th></tr></thead><tbody>${rows}</tbody></table></div>
-<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, and the request went over a fresh one, as every HTTP client does. "Not judged": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
+    return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>
+<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, and the request went over a fresh one, as every HTTP client does. "Inconclusive": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
 }
 
 /** The bars of the chart as text. */

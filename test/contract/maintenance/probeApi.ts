@@ -20,6 +20,8 @@ interface ConfigMap {
 export class ApiState {
     readonly objects = new Map<string, ConfigMap>();
     readonly watches = new Set<ServerResponse>();
+    /** Undefined if they may not be listed. */
+    ingresses: object[] | undefined;
     patches = 0;
     /** Of each write by its number, the name of the object. */
     readonly written = new Map<number, string>();
@@ -91,6 +93,11 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     const name = url.pathname.split("/")[6];
     const say = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
+    if (url.pathname.startsWith("/apis/")) {
+        response.setHeader("content-type", "application/json");
+        const items = url.pathname.endsWith("/ingresses") ? state.ingresses : undefined;
+        return say(items ? 200 : 403, { items });
+    }
     if (request.method === "POST" && state.objects.size >= state.quota) return say(403, { message: "exceeded quota" });
     if (request.method === "POST") return say(201, state.make(JSON.parse(body) as ConfigMap));
     if (name === undefined) return state.watch(url.searchParams.get("resourceVersion"), response);

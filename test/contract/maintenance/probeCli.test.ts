@@ -112,7 +112,7 @@ describe("quorate probe", function () {
         const limits = ["--max-in-flight", "10", "--timeout", "2s"];
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", ...limits);
         assert.equal(code, 2);
-        assert.match(stdout, /: invalid\n(.*\n)* {2}\d+ requests could not be sent: too many were in flight/);
+        assert.match(stdout, /: inconclusive\n(.*\n)* {2}\d+ requests could not be sent: too many were in flight/);
     });
 
     it("notices writes of which the watch does not tell, although they succeed", async () => {

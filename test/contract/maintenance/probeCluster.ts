@@ -2,12 +2,13 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import type { TestAuthority } from "../../fakes/testCertificates";
 
-/** The sample cluster with one load balancer, whose only servers listen on loopback. */
+/** The sample cluster with one load balancer, whose endpoint and only servers are on loopback. */
 export function loopbackInventory({ web, api }: { readonly web: number; readonly api: number }): ClusterInventory {
     const inventory = { ...sampleInventory(), caHash: "" };
     const port = (purpose: "api" | "ingress") => (purpose === "api" ? api : web);
     return {
         ...inventory,
+        endpoint: { ...inventory.endpoint, address: "127.0.0.1" },
         loadBalancers: inventory.loadBalancers.slice(0, 1).map((balancer) => ({
             ...balancer,
             frontends: balancer.frontends.map((frontend) => ({

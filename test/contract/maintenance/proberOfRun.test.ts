@@ -50,6 +50,40 @@ describe("the prober beside a run", function () {
         assert.match(summary, /: within budget\n$/);
     });
 
+    async function verdictWith(options = {}): Promise<string> {
+        const { folder, outputs } = cluster;
+        const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
+        const prober = await startProber(
+            folder,
+            { ...given, maxStall: Duration.seconds(60), ...options },
+            () => undefined,
+        );
+        const { answered } = cluster.api.state;
+        while (cluster.api.state.answered < answered + 12) await pause(20);
+        return (await prober.stop()).summary;
+    }
+
+    it("says that only the API was measured, and suggests a route that then measures the application", async () => {
+        const rules = ["gone", "shop"].map((name) => ({
+            host: `${name}.example.org`,
+            http: { paths: [{ path: "/cart" }] },
+        }));
+        cluster.api.state.ingresses = [{ spec: { rules } }];
+        cluster.web.manner = ({ request, response }) =>
+            void response
+                .writeHead(`${request.headers.host}${request.url}` === "shop.example.org/cart" ? 200 : 404)
+                .end();
+        const first = await verdictWith();
+        assert.match(first, /^Application: not measured; .*\nKubernetes API: 0 of \d+ .*\n.*only the API.*\n$/);
+        const [, probeIngress, probeIngressHost] = /--probe-ingress (\S+) --probe-ingress-host (\S+)/.exec(first)!;
+        const second = await verdictWith({ probeIngress, probeIngressHost, probeRate: 20 });
+        assert.match(second, /^Application: 0 of \d+ requests failed \(GET\)\n.*\n.*\n$/);
+    });
+
+    it("prints every target before the verdict with --verbose, and needs no permission to list routes", async () => {
+        assert.match(await verdictWith({ verbose: true }), /api-read\/new[^]*\nApplication: .*--probe-ingress URL\n/);
+    });
+
     it("gets the outputs that the run has read from a pipe", async () => {
         const { folder, outputs } = cluster;
         const pipe = join(folder, "outputs.pipe");

@@ -69,6 +69,20 @@ describe("a run with everything around it", () => {
         assert.equal(printed().out, "");
     });
 
+    it("says that it measured nothing without a prober", async () => {
+        const { execution, printed } = await start(quietWorld(sampleInventory()));
+        await carryOut(execution);
+        assert.match(printed().err, /availability was not measured \(--no-probe\)\n$/);
+    });
+
+    it("prints the verdict on standard error when standard output is JSON", async () => {
+        const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
+        const startProber = async () => ({ stop: async () => ({ code: 1, summary: "Verdict\n", report: "r.html" }) });
+        assert.equal(await carryOut({ ...execution, session: { ...execution.session, startProber } }), 5);
+        assert.match(printed().err, /\nVerdict\nquorate: the error budget is exceeded; the report is r.html\n$/);
+        assert.doesNotMatch(printed().out, /Verdict/);
+    });
+
     it("resumes with a stored window whose zone is ambiguous, and says which zone applies", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
         assert.equal(await carryOut(execution), 0);

@@ -40,7 +40,7 @@ describe("the availability page", () => {
         assert.match(pageOf(every(100)), /No request failed/);
         assert.match(pageOf(failing), /class="verdict bad"><strong>over budget/);
         const stalled = pageOf(every(100), { stalls: [{ at: 1, milliseconds: 9000 }] });
-        assert.match(stalled, /class="verdict warn"><strong>invalid/);
+        assert.match(stalled, /class="verdict warn"><strong>inconclusive/);
         assert.match(stalled, /<li>the prober itself stalled for 9s/);
     });
 

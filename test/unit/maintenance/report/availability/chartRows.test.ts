@@ -60,7 +60,7 @@ describe("the states of a host below its phases", () => {
             ...lane("balancer-server", `lb1/k8s-api/${host}`, "up", "no answer", "up"),
             ...lane("balancer-server", `lb2/k8s-api/${host}`, "up", "up", "up"),
         ]);
-        assert.deepEqual(said(lanes), ["lb1 balancer: 0 answers, 1 no answer, 2 answers"]);
+        assert.deepEqual(said(lanes), ["lb1 balancer: 0 reachable, 1 no answer, 2 reachable"]);
     });
 
     it("say no answer of a server when no balancer answers", () => {
