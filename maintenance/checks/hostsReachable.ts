@@ -3,6 +3,9 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
 
+/** The login had worked, and then a command timed out. */
+const SLOW = /timed out after \S+ running/;
+
 /** Every host of the inventory answers SSH with its pinned key. One that is down already is one out. */
 export const hostsReachable: Check<SharedFacts> = {
     name: "hosts-reachable",
@@ -16,7 +19,9 @@ export const hostsReachable: Check<SharedFacts> = {
                     subject: host.name,
                     found: withoutName(unreachable[host.name] ?? "", host.name),
                     expected: `SSH ${loginText(host)}`,
-                    next: "check its power, console and network; if it is permanently lost, remove it from the configuration",
+                    next: SLOW.test(unreachable[host.name] ?? "")
+                        ? "it may only be slow: check its load and network, or raise --timeout"
+                        : "check its power, console and network; if it is permanently lost, remove it from the configuration",
                 }),
             ),
 };

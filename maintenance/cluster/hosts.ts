@@ -44,8 +44,9 @@ export interface HostReadings {
     /**
      * @throws UnreachableError while the host does not answer
      * @throws RemoteError for a host that is not a node, if the machine that SSH reaches does not have its address
+     * @param timeout by default `--timeout`
      */
-    bootId(host: string): Promise<string>;
+    bootId(host: string, timeout?: Duration): Promise<string>;
     /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;

@@ -38,8 +38,6 @@ import { parseTraces } from "./restoreOutput";
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */
 const PACKAGES = Duration.seconds(90);
-/** Asked again and again while a host boots; one that hangs is asked anew. */
-const BOOT_ID_TIMEOUT = Duration.seconds(2);
 
 const START: Omit<DetachedStep, "script"> = {
     unit: START_API_SERVER_UNIT,
@@ -53,16 +51,18 @@ export interface HostControlOptions {
     readonly route: IngressRoute | undefined;
     /** For what only the cluster knows, such as the addresses of pods. */
     readonly api: ApiCaller;
+    /** `--timeout` */
+    readonly timeout: Duration;
 }
 
 /** Hosts over SSH. */
-export function openHostControl(remote: Remote, { inventory, route, api }: HostControlOptions): HostControl {
+export function openHostControl(remote: Remote, { inventory, route, api, timeout }: HostControlOptions): HostControl {
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
     const at = (name: string) => inventoryHost(inventory, name);
     return {
-        bootId: async (host) =>
-            (await run(host, bootIdScript(at(host)), "reading its boot id", BOOT_ID_TIMEOUT)).trim(),
+        bootId: async (host, limit = timeout) =>
+            (await run(host, bootIdScript(at(host)), "reading its boot id", limit)).trim(),
         async rebootRequired(host) {
             const answer = (await run(host, REBOOT_REQUIRED, "checking whether it needs a reboot", PACKAGES)).trim();
             return answer === "unknown" ? undefined : answer === "yes";

@@ -12,6 +12,9 @@ import {
     UnreachableError,
     type Remote,
 } from "../../../../../maintenance/adapters/ssh/remote";
+import { hostsReachable } from "../../../../../maintenance/checks/hostsReachable";
+import { runCommand } from "../../../../../maintenance/adapters/ssh/runCommand";
+import { Duration } from "../../../../../model/duration";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
@@ -30,6 +33,16 @@ const scripted = (script: Script) => open(new FakeRemote(script));
 describe("hosts over SSH", () => {
     it("reads the boot id", async () => {
         assert.equal(await scripted({ boot_id: { stdout: "6f1c-1\n" } }).bootId("w1"), "6f1c-1");
+    });
+
+    it("gives the boot ID query --timeout, and does not call a slow host lost", async () => {
+        const hanging = { start: () => ({ exit: new Promise(() => undefined), abort: () => undefined }) };
+        const exec = (host, command, { timeout }) => runCommand(hanging, { host, command, timeout });
+        const hosts = openHostControl({ exec }, { inventory, timeout: Duration.milliseconds(7) });
+        const w1 = await hosts.bootId("w1").catch(({ message }) => message);
+        const [{ found, next }] = hostsReachable.findings({ inventory, unreachable: { w1 } });
+        assert.match(found, /timed out after 7ms/);
+        assert.match(next, /^it may only be slow.*--timeout$/);
     });
 
     it("tells whether a host needs a reboot, as far as the host can", async () => {
