@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { FAULT_DELAY } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
+import { isOwnMachine } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
@@ -43,6 +44,8 @@ const EXPIRY = Duration.seconds(15);
 const STEADY = Duration.seconds(3);
 /** Hosts that are asked whether they can have a fault. */
 const MAX_CANDIDATES = 7;
+/** Faults that quorate could not observe or record from the same host. */
+const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"];
 
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
@@ -66,6 +69,8 @@ export async function chooseHosts(
     let first: string | undefined;
     for (const hosts of candidates(target, facts, seed).slice(0, MAX_CANDIDATES)) {
         const obstacle = async (host: string) => {
+            if (DISABLING.includes(fault.kind) && isOwnMachine(facts.bootIds[host]))
+                return [`${host}: quorate runs on it; run this drill from another machine`];
             const why = await faults.obstacle(host, faultOn(host, fault, facts.inventory));
             return why === "" ? [] : [`${host}: ${why}`];
         };

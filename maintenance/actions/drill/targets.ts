@@ -13,6 +13,7 @@ import { seeded } from "../../probe/seeded";
 /** The cluster just before a drill. */
 export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;
+    readonly bootIds: Readonly<Record<string, string>>;
     readonly leases: readonly LeaseFacts[];
     /** The one that the prober measures. */
     readonly application: Application | undefined;

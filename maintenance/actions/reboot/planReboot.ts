@@ -1,4 +1,5 @@
 import type { InventoryHost } from "../../../model/inventory";
+import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { PODS } from "../../checks/checks";
 import { judge } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
@@ -39,7 +40,15 @@ export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
     if (objections.length > 0) return { kind: "refused", objections };
     const going = steps.flatMap(({ hosts }) => hosts);
     const surged = surge ? surgingPods(asked, going) : [];
-    return { kind: "plan", plan: { steps, skipped, ...(surged.length === 0 ? {} : { surged }) }, warnings };
+    // A run that starts without confirmation does not show its skipped hosts.
+    const own = skipped.flatMap(({ host, why }) =>
+        why === ownMachineAdvice(host) ? [`${host} is skipped: ${why}`] : [],
+    );
+    return {
+        kind: "plan",
+        plan: { steps, skipped, ...(surged.length === 0 ? {} : { surged }) },
+        warnings: [...warnings, ...own],
+    };
 }
 
 function selected(facts: TakeOutFacts, { selection, policy, runId }: PlanOptions) {
@@ -47,6 +56,7 @@ function selected(facts: TakeOutFacts, { selection, policy, runId }: PlanOptions
     const meant = selectedHosts(facts.inventory, hosts, roles);
     const reasonToSkip = ({ name }: InventoryHost): string | undefined => {
         if (onlyRequired && !mayNeedReboot(facts, name)) return "needs no reboot";
+        if (isOwnMachine(facts.bootIds[name])) return ownMachineAdvice(name);
         if (policy !== "skip") return undefined;
         const findings = judge(PODS, { ...facts, runId, going: [name] });
         return findings.length === 0 ? undefined : findings.map(({ found }) => found).join("; ");

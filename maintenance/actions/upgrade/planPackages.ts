@@ -17,7 +17,7 @@ export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeWishes): Tu
             // Both are stopped before it is known whether the host reboots.
             restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
             ...(updates.length > 0 && { packages: wishes.packages }),
-            reboot: needsReboot ? "always" : wishes.reboot,
+            reboot: needsReboot ? "always" : (facts.reboot ?? wishes.reboot),
             isIrreversible: false,
         };
         return [{ ...facts, updates, sequence: host.role, work }];

@@ -120,7 +120,7 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
             restarts,
             ...(kubeletFields.length > 0 && { kubeletFields }),
             ...(updates.length > 0 && { packages: wishes.packages }),
-            reboot: needsReboot ? "always" : isOutOfService ? wishes.reboot : "never",
+            reboot: needsReboot ? "always" : isOutOfService ? (facts.reboot ?? wishes.reboot) : "never",
             isIrreversible: false,
         };
         return [{ ...facts, updates, sequence: isOutOfService ? host.role : inPlace, work }];

@@ -5,6 +5,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
+import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
@@ -34,6 +35,8 @@ export interface HostFacts {
     /** Why updates may be missing. */
     readonly updateWarnings?: readonly string[];
     readonly needsReboot: boolean;
+    /** Replaces the requested mode on the machine that runs quorate. */
+    readonly reboot?: "never";
     /** Missing unless the host is selected. */
     readonly packageState?: PackageState | undefined;
 }
@@ -108,7 +111,10 @@ async function askPackages(
         isSelected &&
         (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
     const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
-    return { host, updates, updateWarnings, needsReboot, packageState };
+    const facts = { host, updates, updateWarnings, needsReboot, packageState };
+    if (!isSelected || reboot === "never" || !isOwnMachine(await ports.hosts.bootId(host.name))) return facts;
+    const omitted = needsReboot || updates.length > 0 ? [`it is not rebooted: ${ownMachineAdvice(host.name)}`] : [];
+    return { ...facts, needsReboot: false, reboot: "never", updateWarnings: [...updateWarnings, ...omitted] };
 }
 
 async function askHost(

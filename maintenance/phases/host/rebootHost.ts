@@ -3,6 +3,7 @@ import { isNode } from "../../../model/hosts";
 import type { HostScope } from "../hostScope";
 import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
+import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
@@ -13,6 +14,8 @@ import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 /** The boot id before the reboot, in the notes. From then on the reboot may have been ordered. */
 export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
+/** While a host boots, a query that hangs is sent again. */
+const POLL_TIMEOUT = Duration.seconds(2);
 /** One question may go wrong. */
 const ANSWER = Duration.seconds(10);
 /** For an API server to respond, while one that hangs is given up on. */
@@ -88,6 +91,11 @@ async function isStillToReboot(scope: HostScope): Promise<boolean> {
 async function noteBootId(scope: HostScope): Promise<string> {
     const seen = await answer(scope);
     if ("silent" in seen) throw new Error(unasked(scope.host.name, seen.silent));
+    // Plans leave it out, but a resumed plan may come from an older version or another machine.
+    if (isOwnMachine(seen.bootId))
+        throw new Error(
+            `${scope.host.name} was not rebooted: ${ownMachineAdvice(scope.host.name)}, after \`quorate abort\` here`,
+        );
     if (isNode(scope.host)) await verifyNode(scope, seen.bootId);
     await scope.notes.write(BOOT_ID_NOTE, seen.bootId);
     return seen.bootId;
@@ -129,7 +137,7 @@ async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
             deadline: settings.deadlines.boot,
             interval: INTERVAL,
             clock: ports.clock,
-            observe: async () => (last = await look(scope)),
+            observe: async () => (last = await look(scope, POLL_TIMEOUT)),
             satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
             describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.silent),
             report: (line) => progress.report(line),
@@ -152,9 +160,9 @@ async function answer(scope: HostScope): Promise<Seen> {
 }
 
 /** @throws HostKeyError when another host answers, which no waiting mends */
-async function look({ host, ports }: HostScope): Promise<Seen> {
+async function look({ host, ports }: HostScope, timeout?: Duration): Promise<Seen> {
     try {
-        return { bootId: await ports.hosts.bootId(host.name) };
+        return { bootId: await ports.hosts.bootId(host.name, timeout) };
     } catch (error) {
         if (error instanceof HostKeyError) throw error;
         return { silent: errorLine(error) };

@@ -10,6 +10,7 @@ import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { run } from "../../../../../maintenance/engine/run";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
+import { runOn } from "../../../../fakes/ownMachine";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
@@ -64,6 +65,14 @@ describe("quorate drill", () => {
     it("requires --yes when it cannot ask", async () => {
         const { drill, calls } = setUp();
         await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
+        assert.deepEqual(calls, []);
+    });
+
+    it("neither resets nor isolates its own machine", async function () {
+        const { drill, ports, calls } = setUp();
+        runOn(this, ports, (await ports.etcd.view()).leader);
+        for (const name of ["etcd-leader-reset", "etcd-leader-isolated"])
+            await assert.rejects(drill([name]), /quorate runs on it/);
         assert.deepEqual(calls, []);
     });
 
