@@ -1,6 +1,7 @@
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
+import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
 import type { Report } from "../../cluster/report";
 import type { Sequences } from "../../engine/action";
@@ -17,7 +18,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../engine/settings";
 import { settleBefore } from "../../engine/settle";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { handOverAddress } from "../../phases/address/handOverAddress";
@@ -162,7 +163,8 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
     const run = { action: UPGRADE, settings: asked, request, needs: isSelectedWorker(request) };
     return leaseJob(cluster, run, io, async (context, runId, report) => {
         const { inventory, ports } = context;
-        const selected = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
+        const named = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
+        const selected = await withoutOwnNode(named, context, io);
         const prepare = inventory.installer === undefined ? prepareWithRelease : prepareWithoutRelease;
         const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
@@ -184,6 +186,16 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             text: upgradeText(planned.plan),
         };
     });
+}
+
+/** In a pod, quorate would evict itself. On the host itself, it survives everything but a reboot. */
+async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io): Promise<string[]> {
+    if (io.environment["KUBERNETES_SERVICE_HOST"] === undefined) return hosts;
+    const { answers } = await askEach(hosts, (name) => ports.hosts.bootId(name));
+    const own = hosts.find((name) => isOwnMachine(answers[name]));
+    if (own !== undefined)
+        io.stderr.write(`quorate: warning: ${own} is skipped: ${ownMachineAdvice(own, "upgrade")}\n`);
+    return hosts.filter((name) => name !== own);
 }
 
 /** The hosts that have work, and the plan for a cluster of the given health. */
