@@ -40,7 +40,7 @@ export function openClusterPorts(
 ): ClusterPorts {
     const { inventory, route, clock, timeout, warn = () => undefined } = options;
     const api = openApiCaller(access, apiServers(access, inventory), timeout);
-    const hosts = openHostControl(remote, { inventory, route, api });
+    const hosts = openHostControl(remote, { inventory, route, api, timeout });
     const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
         balancers: openBalancers(remote, inventory),
