@@ -23,6 +23,7 @@ class Trio implements Remote {
     /** The backups' checks fail. */
     isFaulty = false;
     nopreempt = true;
+    hasBackups = true;
     /** Commands until the quorate process is killed. */
     life = Infinity;
 
@@ -75,6 +76,7 @@ class Trio implements Remote {
         }
         if (script === "show-haproxy") return "pid\t7\n";
         if (script === "close-connections") return "0\n";
+        if (script === "show-keepalived" && host !== "cp1" && !this.hasBackups) return "";
         if (script === "show-keepalived")
             return `supervisor\tpod\nline\tvrrp_instance a { ${this.nopreempt ? "nopreempt" : "state MASTER"}\nline\tvirtual_ipaddress { ${VIP} } }`;
         if (script !== "addresses") return undefined;
@@ -103,6 +105,13 @@ describe("the VIP of a hand-written keepalived", () => {
         assert.deepEqual([trio.owner, [...trio.stopped], [...trio.timers]], ["cp3", ["cp1"], ["late"]]);
         assert.deepEqual([...trio.forwarding, ...trio.serving, ...trio.warnings], []);
         await trio.open().release("cp1", { now: false });
+        assertAsBefore(trio);
+    });
+
+    it("stays, and its keepalived keeps running, if no other host runs one", async () => {
+        const trio = Object.assign(new Trio(), { hasBackups: false });
+        await assert.rejects(trio.open().handOver("cp1"), { name: "RefusedError", message: /cp3: no keepalived/ });
+        assert.equal(trio.owner, "cp1");
         assertAsBefore(trio);
     });
 
