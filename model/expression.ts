@@ -70,8 +70,13 @@ export function compileCondition(text: string): (object: Fields) => string | und
  * @param path for example `status.phase`
  */
 export function fieldText(object: Fields, path: string): string | undefined {
-    const value = path.split(".").reduce<unknown>((parent, key) => (parent as Fields)?.[key], variablesOf(object));
+    const value = fieldValue(object, path);
     return value === undefined ? undefined : brief(value).slice(0, MAX_LENGTH);
+}
+
+/** A field by its path; undefined if it is missing. */
+export function fieldValue(object: Fields, path: string): unknown {
+    return path.split(".").reduce<unknown>((parent, key) => (parent as Fields)?.[key], variablesOf(object));
 }
 
 function brief(value: unknown): string {

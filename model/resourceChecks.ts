@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { Duration } from "./duration";
+import { type Fields, fieldValue } from "./expression";
 import { parses, storedName, storedText } from "./storedValues";
 
 /** An entry of `healthChecks`, as the inventory stores it. */
@@ -11,44 +12,37 @@ export const storedResourceCheck = z.object({
     namespace: z.string().exactOptional(),
     objectName: z.string().exactOptional(),
     selector: z.record(z.string(), z.string()).exactOptional(),
+    allowEmpty: z.boolean().exactOptional(),
     expression: z.string().exactOptional(),
     updateField: z.string().exactOptional(),
     timeout: storedText("a duration", (text) => parses(() => Duration.parse(text))).exactOptional(),
 });
 
 type Declared = z.output<typeof storedResourceCheck>;
-type Definition = Declared & Required<Pick<Declared, "apiVersion" | "kind" | "expression">>;
+type Definition = Declared &
+    Required<Pick<Declared, "apiVersion" | "kind" | "expression">> & {
+        /** Only of a built-in check: what is wrong with an object that meets the expression. A run stops for a new one. */
+        readonly warnings?: ((object: Fields) => string[]) | undefined;
+    };
 
 /** A condition that Kubernetes objects must meet before a node is drained. */
 export interface ResourceCheck extends Omit<Definition, "timeout"> {
     readonly timeout: Duration;
-    /** It applies only if the cluster serves its kind. */
+    /** It selects the objects of a built-in check, so it applies only if the cluster has any. */
     readonly isBuiltIn: boolean;
 }
 
 /** How long a run waits by default for a health check, and for a pod that is bound to its node. */
 export const HEALTH_TIMEOUT = Duration.parse("30m");
 
-/** Ceph health codes that say nothing about missing copies or daemons. */
-const HARMLESS_CEPH_WARNINGS = [
-    "AUTH_INSECURE_GLOBAL_ID_RECLAIM",
-    "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED",
-    "BLUESTORE_SLOW_OP_ALERT",
-    "LARGE_OMAP_OBJECTS",
-    "MANY_OBJECTS_PER_PG",
-    "MON_DISK_LOW",
-    "OSDMAP_FLAGS",
-    "OSD_FLAGS",
-    "PG_NOT_DEEP_SCRUBBED",
-    "PG_NOT_SCRUBBED",
-    "POOL_APP_NOT_ENABLED",
-    "POOL_TOO_FEW_PGS",
-    "POOL_TOO_MANY_PGS",
-    "RECENT_CRASH",
-    "RECENT_MGR_MODULE_CRASH",
-    "TOO_FEW_PGS",
-    "TOO_MANY_PGS",
-];
+/** Parts of the Ceph health codes for a missing copy or daemon, or for a recovery that cannot finish. */
+const CEPH_DEGRADED =
+    "_DOWN|DEGRADED|DAMAGE|UNFOUND|UNREACHABLE|NETSPLIT|AVAILABILITY|REDUNDANCY|(_|BACKFILL)FULL|TOO_FEW_OSDS|FAILED_MDS|INSUFFICIENT_STANDBY|LESS_THAN_MAX";
+/** Parts of the CloudNativePG phases in which an instance is down or about to stop, whatever the count says. */
+const POSTGRES_DISRUPTED = "Switchover|Failing over|Upgrading|being restarted|to become active|unrecoverable";
+
+/** The keys that say which objects a check reads. */
+const SELECTING = ["apiVersion", "kind", "namespace", "objectName", "selector"] as const;
 
 /** The checks that need no configuration. */
 export const BUILT_IN_CHECKS: readonly Definition[] = [
@@ -58,22 +52,29 @@ export const BUILT_IN_CHECKS: readonly Definition[] = [
         kind: "CephCluster",
         expression: `status.ceph.health == "HEALTH_OK" || status.ceph.health == "HEALTH_WARN" &&
             size(status.ceph.?details.orValue({})) > 0 &&
-            status.ceph.details.all(code, code in ${JSON.stringify(HARMLESS_CEPH_WARNINGS)} &&
+            status.ceph.details.all(code, !code.matches("${CEPH_DEGRADED}") &&
                 !status.ceph.details[code].?message.orValue("").matches("noup|nodown|norecover|nobackfill|pause"))`,
+        warnings: (object) => Object.keys(fieldValue(object, "status.ceph.details") ?? {}),
         updateField: "status.ceph.lastChecked",
     },
     {
         name: "longhorn",
         apiVersion: "longhorn.io/v1beta2",
         kind: "Volume",
-        expression: '!(status.?robustness.orValue("") in ["degraded", "faulted"])',
+        expression: `status.?robustness.orValue("") == "healthy" ||
+            status.?state.orValue("") != "attached" && !(status.?robustness.orValue("") in ["degraded", "faulted"])`,
     },
     {
         name: "cloudnative-pg",
         apiVersion: "postgresql.cnpg.io/v1",
         kind: "Cluster",
-        expression: `status.?readyInstances.orValue(0) == spec.instances && status.phase == "Cluster in healthy state" ||
+        expression: `status.?readyInstances.orValue(0) == spec.instances && !status.phase.matches("${POSTGRES_DISRUPTED}") &&
+            status.?currentPrimary.orValue("") == status.?targetPrimary.orValue("") ||
             metadata.?annotations[?"cnpg.io/hibernation"].orValue("") == "on"`,
+        warnings(object) {
+            const phase = fieldValue(object, "status.phase");
+            return typeof phase === "string" && phase !== "Cluster in healthy state" ? [phase] : [];
+        },
     },
 ];
 
@@ -84,6 +85,8 @@ export function resourceChecks(declared: readonly Declared[] = []): ResourceChec
         const [builtIn, own] = [BUILT_IN_CHECKS, declared].map((all) => all.find((check) => check.name === name));
         const check = { name, apiVersion: "", kind: "", expression: "", ...builtIn, ...own };
         const timeout = check.timeout === undefined ? HEALTH_TIMEOUT : Duration.parse(check.timeout);
-        return check.enabled === false ? [] : [{ ...check, timeout, isBuiltIn: builtIn !== undefined }];
+        const isBuiltIn = builtIn !== undefined && SELECTING.every((key) => check[key] === builtIn[key]);
+        const warnings = own?.expression === undefined ? builtIn?.warnings : undefined;
+        return check.enabled === false ? [] : [{ ...check, timeout, isBuiltIn, warnings }];
     });
 }

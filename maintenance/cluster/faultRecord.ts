@@ -6,6 +6,8 @@ export const faultRecordSchema = z.record(
     z.object({
         /** Nodes that the run took out of service, with the DaemonSet and static pods that were not ready before. */
         nodes: z.array(z.object({ host: z.string(), unready: z.array(z.string()) })),
+        /** Warnings of health checks: those from before the run and, once it has ended, those that it left. */
+        warnings: z.object({ before: z.array(z.string()), left: z.array(z.string()).optional() }).optional(),
         workloads: z.array(
             z.object({
                 /** The last node that the run evicted it from. */

@@ -5,12 +5,13 @@ import { errorLine } from "../base/errorLine";
 import { AFTER_SLEEP } from "../base/until";
 import { kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
 import type { ClusterPorts } from "../cluster/clusterPorts";
-import { healthFailures, requireUpdates } from "../cluster/health";
+import { healthFailures, newWarnings, requireUpdates } from "../cluster/health";
 import { ownerKey } from "../cluster/ownerTurns";
 import { summary } from "../phases/awaitNothingLeft";
 import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/pods/workloadRecord";
 import { drainedHosts } from "./plan";
 import type { PlanRun } from "./runPlan";
+import type { RunSettings } from "./settings";
 
 /** Polls get rarer as a wait gets long: a check may list thousands of objects. */
 const intervalAfter = (waited: number): number => Math.min(Math.max(1000, waited / 20), 10_000);
@@ -92,10 +93,15 @@ function nodeCondition({ settings: { baseline, deadlines } }: PlanRun, host: str
 
 function healthCondition({ settings }: PlanRun, hasNodeReturned: boolean): Condition {
     const updated = requireUpdates();
+    const { healthWarnings: before }: RunSettings = settings;
+    const isNew = (key: string): boolean => before?.includes(key) === false;
     return async ({ health }) => {
         const results = await health.results();
         return (hasNodeReturned ? updated(results) : results).flatMap((result) =>
-            pending(healthFailures([result]), settings.deadlines.health ?? result.check.timeout),
+            pending(
+                [...healthFailures([result]), ...newWarnings([result], isNew)],
+                settings.deadlines.health ?? result.check.timeout,
+            ),
         );
     };
 }

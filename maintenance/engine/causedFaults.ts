@@ -87,7 +87,7 @@ function plannedNodes({ steps }: Plan): string[] {
 
 /** The nodes that the journal has cordoned and their workloads, added to those that come next. */
 function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: Disrupted["workloads"]): Disrupted {
-    const { baseline } = run.settings;
+    const { baseline, healthWarnings: before }: RunSettings = run.settings;
     const cordoned = run.journal.entries.flatMap((entry) =>
         entry.kind === "phase" && entry.phase === cordon.name ? [entry.host] : [],
     );
@@ -98,6 +98,7 @@ function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: 
         return { host, namespace, owner, readyBefore, isGuarded: hasBudget && bound.length > 0 };
     });
     return {
+        ...(before && cordoned.length + nextNodes.length > 0 && { warnings: { before } }),
         nodes: [...new Set([...cordoned, ...nextNodes])].map((host) => ({
             host,
             unready: baseline?.unready[host] ?? [],
@@ -113,7 +114,8 @@ async function store({ ports, runId, settings, reporter }: PlanRun, observe: () 
         try {
             const [before, own] = [await ports.faultRecord.read(), await observe()];
             const kept = Object.entries({ ...before, [runId]: own }).filter(
-                ([id, { nodes, workloads }]) => !settledRuns.includes(id) && nodes.length + workloads.length > 0,
+                ([id, { nodes, workloads, warnings }]) =>
+                    !settledRuns.includes(id) && (nodes.length + workloads.length > 0 || warnings !== undefined),
             );
             const after = Object.fromEntries(kept);
             if (!isDeepStrictEqual(before, after)) await ports.faultRecord.write(after);

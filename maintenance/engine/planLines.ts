@@ -1,5 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { MAX_LISTED, shortList } from "../base/shortList";
+import type { HealthSummary } from "../cluster/health";
 import { plannedHosts, type RunPlan, type Step } from "./plan";
 
 /** Steps that are shown before a summary. */
@@ -37,4 +38,10 @@ export function skippedLines(skipped: RunPlan["skipped"]): string[] {
     return [...groupBy(skipped, ({ why }) => why)].map(
         ([why, same]) => `Skipped: ${shortList(same.map(({ host }) => host))} (${why})`,
     );
+}
+
+/** What a health check has evaluated before a run. */
+export function healthLine({ name, objects, warnings }: HealthSummary): string {
+    const existing = warnings.length === 0 ? "" : `; existing warnings: ${shortList(warnings)}`;
+    return `Health check ${name}: ${objects} ${objects === 1 ? "object" : "objects"}${existing}`;
 }

@@ -11,6 +11,7 @@ import { windowOfRun } from "../base/window";
 import { impactOf } from "../checks/takeOut/impact";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import { healthSummaries, healthWarnings } from "../cluster/health";
 import type { Report } from "../cluster/report";
 import { gatherReachable } from "../facts/takeOut/gatherReachable";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
@@ -36,7 +37,7 @@ import {
     withoutWorkers,
 } from "./outOfService";
 import { drainedHosts, type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
-import { skippedLines, stepLines } from "./planLines";
+import { healthLine, skippedLines, stepLines } from "./planLines";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -235,15 +236,29 @@ export function leaseJob(
             if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
             [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
             const { outOfService } = rest.inventory;
-            const stored: RunSettings = { ...planned.settings, baseline, reachable, outOfService, settledRuns };
+            const health = drainFacts?.health;
+            const healthChecks = healthSummaries(health ?? []);
+            const stored: RunSettings = {
+                ...planned.settings,
+                baseline,
+                reachable,
+                outOfService,
+                settledRuns,
+                healthWarnings: health && healthWarnings(health),
+            };
             return {
                 ...opened,
                 context: { ...context, settings: stored },
                 action,
                 plan,
                 text,
-                notice: impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
-                data: { ...plan, ...(impact && { impact }) },
+                notice: [
+                    ...healthChecks.map(healthLine),
+                    impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
+                ]
+                    .filter(Boolean)
+                    .join("\n"),
+                data: { ...plan, ...(impact && { impact }), ...(healthChecks.length > 0 && { healthChecks }) },
             };
         },
     };

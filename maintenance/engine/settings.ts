@@ -26,6 +26,7 @@ const written = z.object({
         )
         .optional(),
     outOfService: z.array(z.string()).optional(),
+    healthWarnings: z.array(z.string()).optional(),
     settledRuns: z.array(z.string()).optional(),
     window: z.string().optional(),
     hookBefore: z.string().optional(),
@@ -37,6 +38,8 @@ const written = z.object({
 export interface RunSettings extends TakeOutSettings {
     /** Workers that the run skips. */
     readonly outOfService?: readonly string[] | undefined;
+    /** Those of the health checks when the run was planned. If this is missing, no warning stops the run. */
+    readonly healthWarnings?: string[] | undefined;
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;
     /** In the notation of windows. */

@@ -3,6 +3,7 @@ import { judge, sentence } from "../checks/judge";
 import { holderHost, leaseAge } from "../checks/leases";
 import { observedInService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
+import { healthSummaries } from "../cluster/health";
 import { valueOf } from "../facts/answer";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
 import { ownersOf, type Observation } from "../facts/clusterFacts";
@@ -49,6 +50,7 @@ export function statusReport(observation: Observation): StatusReport {
             .map((certificate) => listedCertificate(certificate.host, certificate, facts.observedAt)),
         daemonSets: (kubernetes?.daemonSets ?? []).map((set) => ({ ...set })),
         deployments: (kubernetes?.deployments ?? []).map((deployment) => ({ ...deployment })),
+        healthChecks: healthSummaries(valueOf(facts.health) ?? []),
         snapshots: newestSnapshots(observation).map(({ place, takenAt }) => ({
             place,
             takenAt: takenAt?.toISOString() ?? null,

@@ -133,6 +133,18 @@ export const SECTIONS: readonly Section[] = [
         rows: ({ deployments }, paint) => readyRows(deployments, paint),
     },
     {
+        title: "Health checks",
+        columns: () => ["check", "kind", "objects", "result", "warnings"],
+        rows: ({ healthChecks }, paint) =>
+            healthChecks.map(({ name, kind, objects, passes, warnings }) => [
+                name,
+                kind,
+                objects,
+                state(passes, "passes", "fails", paint),
+                shortList(warnings) || NONE,
+            ]),
+    },
+    {
         title: "Snapshots, the newest in each location",
         columns: () => ["location", "taken (UTC)"],
         rows: ({ snapshots }, paint) =>

@@ -1,5 +1,6 @@
 import type { InventoryHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
+import type { HealthSummary } from "../cluster/health";
 import type { ObservedVersion } from "../facts/observedVersions";
 import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
 import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../adapters/kubernetes/kubernetes";
@@ -39,6 +40,7 @@ export interface StatusReport {
     readonly daemonSets: readonly DaemonSetFacts[];
     /** Of kube-system. */
     readonly deployments: readonly DeploymentFacts[];
+    readonly healthChecks: readonly HealthSummary[];
     /** The newest of each store, or of each control plane that keeps its own; empty without a policy. */
     readonly snapshots: readonly SnapshotRow[];
     /** Velero's schedules; empty without Velero. */

@@ -40,9 +40,13 @@ const check = z.strictObject({
     namespace: nameSchema.optional().meta({ description: "Only objects in this namespace.", later: "yes" }),
     objectName: like(/^\w[\w.:-]*$/, "the name of an object", "orders")
         .optional()
-        .meta({ description: "Only objects with this name. The check fails if there is none.", later: "yes" }),
+        .meta({ description: "Only objects with this name.", later: "yes" }),
     selector: z.record(labelKeySchema, labelValueSchema).optional().meta({
-        description: "Only objects with these labels. The check fails if there is none.",
+        description: "Only objects with these labels.",
+        later: "yes",
+    }),
+    allowEmpty: z.boolean().optional().meta({
+        description: "`true` lets the check pass if it selects no object. By default, only a built-in check does.",
         later: "yes",
     }),
     expression: expression.optional().meta({

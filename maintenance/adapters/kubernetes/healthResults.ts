@@ -15,7 +15,7 @@ export async function healthResults(
 ): Promise<HealthResult[]> {
     const results = await readEach(resourceChecks(declared), async (check) => {
         const found = await orSilent(check.name, () => evaluate(api, check));
-        return "why" in found ? failed(check, `cannot be read (${found.why})`) : found;
+        return "why" in found ? withoutObject(check, `cannot be read (${found.why})`) : found;
     });
     return results.flat();
 }
@@ -24,7 +24,7 @@ async function evaluate(api: ApiCaller, check: ResourceCheck): Promise<HealthRes
     const { apiVersion, kind, namespace, objectName, selector = {}, updateField } = check;
     const resource = (await orUndefined(resourcesOf(api, apiVersion)))?.find((served) => served.kind === kind);
     if (resource === undefined)
-        return check.isBuiltIn ? [] : failed(check, `is not a kind of ${apiVersion} in this cluster`);
+        return check.isBuiltIn ? [] : withoutObject(check, `is not a kind of ${apiVersion} in this cluster`);
     const labelSelector = selectorText({ matchLabels: selector });
     const query = {
         ...(labelSelector !== "" && { labelSelector }),
@@ -32,17 +32,27 @@ async function evaluate(api: ApiCaller, check: ResourceCheck): Promise<HealthRes
     };
     const path = collectionPath(resource, resource.namespaced ? namespace : undefined);
     const objects = await listPages<Fields & MetadataOnly>(api, { path, query });
-    const wanted = Object.values(query).join();
-    if (objects.length === 0) return wanted === "" ? [] : failed(check, `with ${wanted} does not exist`);
+    if (objects.length === 0) return nothingSelected(check, Object.values(query).join());
     const failureOf = compileCondition(check.expression);
     return objects.map((object) => ({
         check,
         object: `${kind} ${[object.metadata?.namespace, object.metadata?.name].filter(Boolean).join("/")}`,
         failure: failureOf(object),
+        warnings: check.warnings?.(object),
         updated: updateField && fieldText(object, updateField),
     }));
 }
 
-function failed(check: ResourceCheck, failure: string): HealthResult[] {
+function nothingSelected(check: ResourceCheck, selection: string): HealthResult[] {
+    if (check.allowEmpty ?? check.isBuiltIn) return withoutObject(check, undefined);
+    const words = [
+        selection && `with ${selection}`,
+        check.namespace && `in namespace ${check.namespace}`,
+        "does not exist",
+    ];
+    return withoutObject(check, `${words.filter(Boolean).join(" ")} (set allowEmpty if that is expected)`);
+}
+
+function withoutObject(check: ResourceCheck, failure: string | undefined): HealthResult[] {
     return [{ check, object: check.kind, failure }];
 }

@@ -3,10 +3,16 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Disrupted } from "../../cluster/faultRecord";
+import { healthWarnings, newWarnings } from "../../cluster/health";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { PodFault, PodReadings } from "../../cluster/pods";
 
 const PARALLEL = 20;
+
+interface Remaining {
+    readonly remaining: Disrupted;
+    readonly texts: readonly string[];
+}
 
 /**
  * The part of a run's disruption that is still worse than before the run, and the same in words. A host that is down and
@@ -14,10 +20,26 @@ const PARALLEL = 20;
  * @throws when the API cannot be read
  */
 export async function remainingFaults(
+    { warnings, ...disrupted }: Disrupted,
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+): Promise<Remaining> {
+    const found = await nodeAndPodFaults(disrupted, inventory, ports);
+    if (warnings === undefined) return found;
+    const results = await ports.health.results();
+    const isNew = (key: string): boolean => warnings.left?.includes(key) ?? !warnings.before.includes(key);
+    const left = healthWarnings(results).filter(isNew);
+    return {
+        remaining: { ...found.remaining, ...(left.length > 0 && { warnings: { ...warnings, left } }) },
+        texts: [...found.texts, ...newWarnings(results, isNew)],
+    };
+}
+
+async function nodeAndPodFaults(
     disrupted: Disrupted,
     inventory: ClusterInventory,
     ports: ClusterPorts,
-): Promise<{ readonly remaining: Disrupted; readonly texts: readonly string[] }> {
+): Promise<Remaining> {
     const hosts = [...new Set([...disrupted.nodes, ...disrupted.workloads].map(({ host }) => host))];
     if (hosts.length === 0) return { remaining: disrupted, texts: [] };
     const { nodes, pods } = { ...ports, ...ports.survey?.() };

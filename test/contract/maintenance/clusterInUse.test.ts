@@ -266,8 +266,8 @@ describe("maintenance of a cluster that is in use", () => {
             const own = { name: "own", apiVersion: "ceph.rook.io/v1", kind: "CephCluster", expression: "true" };
             for (const [change, failure] of [
                 [{ objectName: "ceph" }, undefined],
-                [{ objectName: "cehp" }, "with metadata.name=cehp does not exist"],
-                [{ selector: { app: "x" } }, "with app=x does not exist"],
+                [{ objectName: "cehp" }, "with metadata.name=cehp does not exist (set allowEmpty if that is expected)"],
+                [{ selector: { app: "x" } }, "with app=x does not exist (set allowEmpty if that is expected)"],
                 [{ kind: "Ceph" }, "is not a kind of ceph.rook.io/v1 in this cluster"],
             ]) {
                 cluster.world.inventory.healthChecks = [{ ...own, ...change }];

@@ -97,6 +97,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                 kind: "StatefulSet",
                 namespace: "shop",
                 objectName: "db",
+                allowEmpty: true,
                 selector: { app: "db" },
                 expression: 'status.phase == "Ready"',
                 updateField: "status.lastChecked",

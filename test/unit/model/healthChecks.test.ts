@@ -64,6 +64,14 @@ describe("health checks", () => {
                 {},
                 ceph("HEALTH_WARN"),
                 ceph("HEALTH_WARN", "RECENT_CRASH", "PG_DEGRADED"),
+                ...[
+                    "OSD_HOST_DOWN",
+                    "MON_DOWN",
+                    "PG_AVAILABILITY",
+                    "OBJECT_UNFOUND",
+                    "OSD_BACKFILLFULL",
+                    "MDS_INSUFFICIENT_STANDBY",
+                ].map((code) => ceph("HEALTH_WARN", code)),
                 ceph("HEALTH_ERR", "RECENT_CRASH"),
             ],
         ],
@@ -88,6 +96,13 @@ describe("health checks", () => {
             for (const object of healthy) assert.equal(failure(object), undefined);
             for (const object of unhealthy) assert.ok(failure(object), JSON.stringify(object));
         });
+
+    it("require an attached Longhorn volume to be known as healthy", () => {
+        const failure = compileCondition(checksOf(undefined).longhorn.expression);
+        assert.match(failure({ status: { state: "attached", robustness: "unknown" } }), /unknown/);
+        assert.equal(failure({ status: { state: "attached", robustness: "healthy" } }), undefined);
+        assert.equal(failure({ status: { state: "detached", robustness: "unknown" } }), undefined);
+    });
 
     it("accept Ceph's noout flag, but none that prevents recovery", () => {
         const failure = compileCondition(checksOf(undefined)["rook-ceph"].expression);

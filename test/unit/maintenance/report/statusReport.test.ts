@@ -51,6 +51,7 @@ describe("the status report", () => {
             "certificates",
             "daemonSets",
             "deployments",
+            "healthChecks",
             "snapshots",
             "backups",
         ]);
