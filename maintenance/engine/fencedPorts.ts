@@ -79,7 +79,6 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
         hostLock: true,
         unreadyApiServer: true,
         unservedByBalancer: true,
-        podNetworkProof: true,
         reachable: true,
         ingressProof: true,
         ingressDoubt: true,

@@ -25,6 +25,7 @@ import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import { rebootHost } from "../../phases/host/rebootHost";
+import { requireStartable } from "../../phases/host/requireStartable";
 import type { RollingContext } from "../../phases/hostScope";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
@@ -42,7 +43,7 @@ export interface RebootRequest extends DrainRequest {
     readonly onlyRequired: boolean;
 }
 
-const before = gate("gate");
+const before = requireStartable(gate("gate"));
 const again = gate("gate-again", { afterDrain: true });
 
 /** What a reboot does with a host of each role. */
@@ -124,7 +125,7 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             const { answers } = await askEach(going, (name) => ports.hosts.packageState(name));
             const objections = [
                 ...Object.entries(answers).flatMap(([name, state]) => bootObjections(name, state)),
-                ...(await rebootObstacles(inventory, ports.hosts, going)),
+                ...(await rebootObstacles(ports.hosts, going)),
             ];
             if (objections.length > 0) return { kind: "refused", objections };
             const probed = wanted.drained.filter((name) => going.includes(name));

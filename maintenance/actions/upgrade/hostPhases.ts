@@ -37,6 +37,11 @@ const changesRelease = (scope: Scope): boolean => workOf(scope).from !== undefin
 const hasKubeletFields = (scope: Scope): boolean => workOf(scope).kubeletFields !== undefined;
 const restartOf = ({ notes }: Scope): Restart | undefined => notes.read(RESTART) as Restart | undefined;
 
+/** The units whose binaries or configuration the run replaces on the host. */
+export function replacedUnits(scope: Scope): readonly string[] {
+    return changesRelease(scope) || hasKubeletFields(scope) ? ["kubelet", "containerd"] : [];
+}
+
 function changeOf(scope: Scope): ReleaseChange {
     const to = targetRelease(scope.settings);
     const { from = to, restarts } = workOf(scope);

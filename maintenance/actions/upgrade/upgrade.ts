@@ -13,6 +13,7 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../engine/draining";
+import { plannedHosts } from "../../engine/plan";
 import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -26,11 +27,11 @@ import { releaseAddress } from "../../phases/address/releaseAddress";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
+import { requireStartable } from "../../phases/host/requireStartable";
 import type { RollingContext } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { proveNetwork } from "../../phases/node/proveNetwork";
 import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { proveIngress } from "../../phases/traffic/proveIngress";
@@ -44,11 +45,13 @@ import {
     installPackages,
     orRollBack,
     prepareRelease,
+    replacedUnits,
     restartHost,
     stopApiServerForUpgrade,
     useLocalBalancer,
     verifyRelease,
 } from "./hostPhases";
+import { uncordonOnlyWithNetwork, verifyNetwork } from "./networkAfterRollback";
 import { packageTurns, planPackages } from "./planPackages";
 import { drainedBy, type PlannedUpgrade, planUpgrade, type Turn, turnsOf, type UpgradeOptions } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
@@ -62,14 +65,16 @@ export interface UpgradeRequest extends DrainRequest {
     readonly snapshot: boolean;
 }
 
-const before = gate("gate");
+const before = requireStartable(gate("gate"), replacedUnits);
+const install = requireStartable(installPackages, replacedUnits);
+const drain = DRAIN.map((phases) => phases.map(uncordonOnlyWithNetwork));
 const again = gate("gate-again", { afterDrain: true });
 const againInPlace = gate("gate-again");
 
 const SEQUENCES: Sequences<UpgradeContext> = {
     snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
     etcd: {
-        away: [[before], [prepareRelease], [installPackages], [moveLeaderAway], [again], [activateRelease]],
+        away: [[before], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
         change: restartHost,
         back: [[verifyRelease], [memberBack]],
     },
@@ -78,9 +83,9 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [before],
             [prepareRelease],
             [handOverAddress],
-            ...DRAIN,
+            ...drain,
             // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
-            [installPackages],
+            [install],
             [moveLeaderAway, withdrawApi],
             [stopApiServerForUpgrade({ withIngress: true })],
             [again],
@@ -92,7 +97,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [verifyRelease],
             [useLocalBalancer],
             [orRollBack(nodeReady)],
-            [nodeBack, balancerBack, proveNetwork, proveIngress].map(orRollBack),
+            [nodeBack, balancerBack, verifyNetwork, proveIngress].map(orRollBack),
             [uncordon],
             [restoreIngress, restoreApi],
             [releaseAddress],
@@ -118,27 +123,19 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         back: Object.keys(ADDONS).map((addon) => [rollOut(addon as Addon)]),
     },
     worker: {
-        away: [
-            [before],
-            [prepareRelease],
-            ...DRAIN,
-            [installPackages],
-            [again],
-            [activateKubeletSettings],
-            [activateRelease],
-        ],
+        away: [[before], [prepareRelease], ...drain, [install], [again], [activateKubeletSettings], [activateRelease]],
         change: restartHost,
         back: [
             [verifyRelease],
             [orRollBack(nodeReady)],
-            [nodeBack, proveNetwork, proveIngress].map(orRollBack),
+            [nodeBack, verifyNetwork, proveIngress].map(orRollBack),
             [uncordon],
             [restoreIngress],
         ],
     },
     "in-place": { away: [[before], [prepareRelease], [activateRelease]], change: restartHost, back: [[verifyRelease]] },
     "load-balancer": {
-        away: [[before], [handOverAddress], [installPackages], [again]],
+        away: [[before], [handOverAddress], [install], [again]],
         change: restartHost,
         back: [[balancerBack], [releaseAddress]],
     },
@@ -174,6 +171,10 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const found = await settleBefore(gather, ports, report);
         const planned = plan(found);
         if (planned.kind === "refused") return planned;
+        const names = plannedHosts(planned.plan).filter((name) => name in planned.upgrade.hosts);
+        const mayReboot = names.filter((name) => planned.upgrade.hosts[name]?.reboot !== "never");
+        const objections = await rebootObstacles(ports.hosts, [...new Set(names)], mayReboot);
+        if (objections.length > 0) return { kind: "refused", objections };
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const probed = [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])];
@@ -224,7 +225,5 @@ async function prepareWithoutRelease(
 ): Promise<Prepared> {
     const found = await gatherPackageFacts(inventory, options, ports, report);
     const turns = packageTurns(found, options);
-    const mayReboot = turns.filter(({ work }) => work.reboot !== "never").map(({ host }) => host.name);
-    const obstacles = [...found.obstacles, ...(await rebootObstacles(inventory, ports.hosts, mayReboot))];
-    return { turns, plan: (health) => planPackages(health, { ...found, obstacles }, options) };
+    return { turns, plan: (health) => planPackages(health, found, options) };
 }

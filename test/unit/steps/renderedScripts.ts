@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -50,6 +51,7 @@ import {
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
+import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import {
     bootIdScript,
     REBOOT_REQUIRED,
@@ -215,6 +217,9 @@ export const SENT: readonly string[] = [
     showDiskScript(controlPlane),
     SHOW_FILL,
     defragmentScript("cp1"),
+    inPodScript("10.244.1.2", "true"),
+    SHOW_SANDBOX_IMAGE,
+    watchedStopScript({ url: "https://10.89.0.10:6443", address: "10.89.0.10", failoverSeconds: 10 }, "true"),
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),
     ingressScript([target]),
     ingressChoiceScript([target]),

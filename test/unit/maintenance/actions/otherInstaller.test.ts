@@ -76,6 +76,26 @@ describe("another installer's cluster", () => {
         for (const run of [reboot, upgrade]) await assert.rejects(run(), /w1: kubelet would not start at boot/);
     });
 
+    it("refuses a service that would not start again, on quorate's own cluster too", async () => {
+        const { ports, reboot } = setUp(sampleInventory());
+        ports.hosts.rebootObstacles = async () => ["sshd would not start again"];
+        await assert.rejects(reboot(), /w1: sshd would not start again/);
+    });
+
+    it("does not reboot a host whose configuration breaks after the plan, or with its packages", async () => {
+        const [edited, updated] = [setUp(), setUp()];
+        const broken = ["sshd would not start again"];
+        let checks = 0;
+        edited.ports.hosts.rebootObstacles = async () => (checks++ === 0 ? [] : broken);
+        Object.assign(updated.hosts["w1"], { updates: ["openssh"], needsReboot: true });
+        updated.ports.hosts.rebootObstacles = async () => (updated.hosts["w1"].updates.length > 0 ? [] : broken);
+        assert.deepEqual([await edited.reboot(), await updated.upgrade()], [4, 4]);
+        for (const { world } of [edited, updated]) {
+            assert.equal(world.hosts.get("w1")!.boots, 0);
+            assertNothingLeft(world);
+        }
+    });
+
     it("refuses an SSH destination that is another node, and changes nothing", async () => {
         const { world, ports, reboot } = setUp();
         world.hosts.get("w2")!.boots = 7;

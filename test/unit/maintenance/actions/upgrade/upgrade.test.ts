@@ -54,6 +54,16 @@ describe("an upgrade", () => {
         assert.deepEqual(hostsWith(world, to), ["cp1", "cp2", "cp3"]);
     });
 
+    it("keeps a worker cordoned whose pod network still fails after the rollback", async () => {
+        const { world, hosts } = staged({ cniPlugins: "1.9.9" });
+        hosts.w1!.fault = "firewall";
+        const upgrade = await upgradeOf(world);
+        await assert.rejects(upgrade.run(), /w1 failed in phase undo-cordon: .*the pod network of w1/);
+        delete hosts.w1!.fault;
+        await upgrade.abort();
+        assertConsistent(world);
+    });
+
     it("takes an API server out of rotation again before a resumed run rolls it back", async () => {
         const { world, hosts, staged: to } = staged({ kubernetes: "1.35.5" });
         const { run } = await upgradeOf(world);

@@ -33,7 +33,8 @@ export interface SimInstallation {
     /** Of its API server. */
     startedAt: number;
     /** How the staged release fails there. */
-    fault?: "crash-loop" | "canary" | "leader" | "activation" | "restart" | "pod network" | "kubelet settings";
+    fault?:
+        "crash-loop" | "canary" | "leader" | "activation" | "restart" | "pod network" | "firewall" | "kubelet settings";
 }
 
 export interface SimReleases {
@@ -213,7 +214,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 const isBroken =
                     brokenImage?.isStale === false &&
                     [images, canaries].flatMap(Object.values).includes(brokenImage.image);
-                return isBroken || (fault === "pod network" && files === releases.staged)
+                return isBroken || fault === "firewall" || (fault === "pod network" && files === releases.staged)
                     ? { passed: false, seen: "no route" }
                     : proof;
             },

@@ -1,0 +1,29 @@
+import type { Phase } from "../../base/phase";
+import { DeadlineError } from "../../base/until";
+import type { HostScope } from "../../phases/hostScope";
+import { cordon } from "../../phases/node/cordon";
+import { proveNetwork } from "../../phases/node/proveNetwork";
+
+const FAILED = "network-failed";
+
+/** The network check, which notes its failure for {@link uncordonOnlyWithNetwork}. */
+export const verifyNetwork: Phase<HostScope> = {
+    ...proveNetwork,
+    run: (scope) =>
+        proveNetwork.run(scope).catch(async (error: unknown) => {
+            if (error instanceof DeadlineError) await scope.notes.write(FAILED, "true");
+            throw error;
+        }),
+};
+
+/** The release may not have been the cause, so the cordon's undo repeats a failed network check first. Other phases stay as they are. */
+export function uncordonOnlyWithNetwork(phase: Phase<HostScope>): Phase<HostScope> {
+    if (phase.name !== cordon.name) return phase;
+    return {
+        ...phase,
+        async undo(scope) {
+            if (scope.notes.read(FAILED) !== undefined) await proveNetwork.run(scope);
+            await phase.undo?.(scope);
+        },
+    };
+}

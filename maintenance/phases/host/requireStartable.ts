@@ -1,0 +1,40 @@
+import { Duration } from "../../../model/duration";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { untilOrLast } from "../../base/until";
+import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
+import type { HostScope } from "../hostScope";
+
+/** Outlasts a dropped connection, or a file that is being written. */
+const RETRY_FOR = Duration.seconds(10);
+
+/**
+ * After the phase, refuses a host whose services would not start again. Their files may have changed since the plan.
+ * @param exempt units whose files the run itself replaces, and rolls back if they fail
+ */
+export function requireStartable<S extends HostScope>(
+    phase: Phase<S>,
+    exempt?: (scope: S) => readonly string[],
+): Phase<S> {
+    return {
+        ...phase,
+        async run(scope) {
+            await phase.run(scope);
+            const { host, ports, action } = scope;
+            const counts = (line: string): boolean =>
+                !exempt?.(scope).some((unit) => line.startsWith(`${host.name}: ${unit} `));
+            const obstacles = await untilOrLast({
+                deadline: RETRY_FOR,
+                clock: ports.clock,
+                observe: async () => (await rebootObstacles(ports.hosts, [host.name], [])).filter(counts),
+                satisfied: (found) => found.length === 0,
+            });
+            if (obstacles.length > 0)
+                throw new RefusedError(
+                    `${action.noun} of ${host.name}`,
+                    obstacles,
+                    `then run \`${action.command}\` again`,
+                );
+        },
+    };
+}
