@@ -3,17 +3,20 @@ import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import type { LeaseFacts } from "../cluster/leaders";
 import { problem, type Check, type Finding } from "./check";
+import { crashLoops } from "./crashLoops";
 
 /** Renewals are stamped by the holder's clock and read by ours; twice the duration leaves room between them. */
 export const GRACE_FACTOR = 2;
 
-/** Scheduler and controller-manager each have a leader on a declared control plane that renews its lease. */
+/** Scheduler and controller-manager each have a leader on a declared control plane that renews its lease, and do not crash-loop. */
 export const leases: Check<Observation> = {
     name: "leases",
     title: "scheduler and controller-manager have a leader",
 
-    findings: (observation) =>
-        (valueOf(observation.facts.kubernetes)?.leases ?? []).flatMap((lease) => judge(observation, lease)),
+    findings: (observation) => [
+        ...crashLoops(observation.facts),
+        ...(valueOf(observation.facts.kubernetes)?.leases ?? []).flatMap((lease) => judge(observation, lease)),
+    ],
 };
 
 /**

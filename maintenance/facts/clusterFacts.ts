@@ -6,6 +6,7 @@ import type { PackageState } from "../cluster/hosts";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { SandboxFailure } from "../adapters/kubernetes/apiInspection";
+import type { ComponentCrash } from "../adapters/kubernetes/componentCrashes";
 import type { SnapshotLook } from "../cluster/snapshots";
 import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/etcd/etcdOutput";
 import type { MemberDisk } from "../adapters/etcd/memberDisks";
@@ -60,6 +61,7 @@ export interface ClusterFacts {
     readonly packages: ByHost<PackageState>;
     /** Queried only if a server of a load balancer is down. */
     readonly movableIngress?: Answer<readonly MovableIngress[]>;
+    readonly componentCrashes: Answer<readonly ComponentCrash[]>;
     readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
 }
 

@@ -71,6 +71,7 @@ export async function gatherFacts(
         kubernetes: fromApi((server) => ports.kubernetes.facts(server)),
         health: fromApi((server) => ports.kubernetes.health(server, inventory.healthChecks)),
         lease: fromApi((server) => ports.api.lease(server)),
+        componentCrashes: fromApi((server) => ports.api.componentCrashes(server)),
         sandboxFailures: fromApi((server) => ports.api.sandboxFailures(server)),
     };
     const movable = pending.balancers.then(async (answers) => {

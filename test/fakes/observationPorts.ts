@@ -58,7 +58,11 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             dnsFailure: async (host) => given(facts.dnsFailures[host.name]),
             podBridge: async (host) => given(facts.podBridges[host.name]),
         },
-        api: { lease: async () => given(facts.lease), sandboxFailures: async () => given(facts.sandboxFailures) },
+        api: {
+            lease: async () => given(facts.lease),
+            componentCrashes: async () => given(facts.componentCrashes),
+            sandboxFailures: async () => given(facts.sandboxFailures),
+        },
         snapshots: { last: async (host) => given(facts.snapshots[host.name]) },
     };
 }

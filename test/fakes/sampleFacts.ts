@@ -155,6 +155,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`${podSubnet(index)}.1`])])),
         lease: answered(undefined),
         health: answered([]),
+        componentCrashes: answered([]),
         sandboxFailures: answered([]),
         units: Object.fromEntries(
             inventory.hosts.map((host) => [

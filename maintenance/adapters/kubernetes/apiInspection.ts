@@ -5,6 +5,7 @@ import type { LeaseRecord } from "../../cluster/runStore";
 import type { MovableIngress } from "../../cluster/services";
 import { openApiCaller, type ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
+import { type ComponentCrash, componentCrashes } from "./componentCrashes";
 import type { ClusterAccess } from "./kubeconfig";
 import { movableIngress } from "./movableIngress";
 import { openRunLease } from "./runRecords";
@@ -26,6 +27,7 @@ export interface ApiInspection {
     /** The cluster lock's Lease, if it exists. */
     lease(server: string): Promise<LeaseRecord | undefined>;
     movableIngress(server: string, inventory: ClusterInventory): Promise<readonly MovableIngress[]>;
+    componentCrashes(server: string): Promise<readonly ComponentCrash[]>;
     sandboxFailures(server: string): Promise<readonly SandboxFailure[]>;
 }
 
@@ -38,6 +40,7 @@ export function openApiInspection(access: ClusterAccess, timeout: Duration): Api
     return {
         lease: (server) => openRunLease(at(server)).read(),
         movableIngress: (server, inventory) => movableIngress(at(server), inventory),
+        componentCrashes: (server) => componentCrashes(at(server)),
         sandboxFailures: (server) => sandboxFailures(at(server)),
     };
 }
