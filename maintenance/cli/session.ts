@@ -62,13 +62,14 @@ export async function withCluster<T>(
 
 /** How the options ask for a run. */
 export function sessionOf(options: SessionOptions, io: Io): Session {
-    const { dryRun = false, yes = false, takeOver = false, notify, probe = false } = options;
+    const { dryRun = false, verbose = false, yes = false, takeOver = false, notify, probe = false } = options;
     const prober: Session["startProber"] = (folder, write) => startProber(folder, { ...options, probe }, write);
     const format = dataFormat(options);
     return {
         io,
         stop: new StopRequest(),
         dryRun,
+        verbose,
         yes,
         takeOver,
         notify,

@@ -1,6 +1,8 @@
 import { groupBy } from "../../model/groupBy";
 import { MAX_LISTED, shortList } from "../base/shortList";
 import type { HealthSummary } from "../cluster/health";
+import type { Context } from "../phases/hostScope";
+import { allSteps, sequenceFor, type Sequences } from "./action";
 import { plannedHosts, type RunPlan, type Step } from "./plan";
 
 /** Steps that are shown before a summary. */
@@ -30,6 +32,32 @@ function similarSteps(steps: readonly Step[]): Step[][] {
         else groups.push([step]);
     }
     return groups;
+}
+
+/** What happens to each kind of host in a plan, in plain words. @param words by sequence */
+export function hostLines(
+    steps: readonly Step[],
+    words: Readonly<Record<string, string>>,
+    kindOf: (step: Step) => string = sequenceName,
+): string[] {
+    const lines = steps.flatMap((step) => {
+        const text = words[sequenceName(step)];
+        return text === undefined ? [] : [`  ${kindOf(step)}: ${text}`];
+    });
+    return lines.length === 0 ? [] : ["For each host, check that the cluster is healthy, then:", ...new Set(lines)];
+}
+
+/** The phases of each sequence in a plan; `+` joins concurrent ones. */
+export function phaseLines<C extends Context>(steps: readonly Step[], sequences: Sequences<C>): string[] {
+    const lines = steps.map((step) => {
+        const phases = allSteps(sequenceFor(sequences, step)).map((group) => group.map(({ name }) => name).join(" + "));
+        return `  ${sequenceName(step)}: ${phases.join(", ")}`;
+    });
+    return lines.length === 0 ? [] : ["Phases:", ...new Set(lines)];
+}
+
+function sequenceName({ sequence, role }: Step): string {
+    return sequence ?? role ?? "";
 }
 
 /** A line for each skipped host; for each reason if there are many. */

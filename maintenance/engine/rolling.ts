@@ -20,7 +20,7 @@ import type { Context, RollingContext } from "../phases/hostScope";
 import { laneQuestions } from "../probe/observe/laneQuestions";
 import { observeLanes } from "../probe/observe/observer";
 import { impactText } from "../report/impactText";
-import { type Action, allSteps, type Guard, sequenceFor } from "./action";
+import type { Action, Guard } from "./action";
 import { refuseCausedFaults } from "./causedFaults";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
@@ -37,7 +37,7 @@ import {
     withoutWorkers,
 } from "./outOfService";
 import { drainedHosts, type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
-import { healthLine, skippedLines, stepLines } from "./planLines";
+import { healthLine, hostLines, skippedLines, stepLines } from "./planLines";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -53,6 +53,8 @@ export interface RollingAction extends Action {
     readonly words: {
         /** Heads a plan: `Would reboot`. */
         readonly would: string;
+        /** What each sequence does to a host, in plain words. */
+        readonly sequences: Readonly<Record<string, string>>;
         /** A plan without hosts. */
         readonly nothing: string;
         /** The end of a run: `all hosts of the plan are rebooted`. */
@@ -301,17 +303,12 @@ export function oneByOne(
 }
 
 /** The plan as text, without a final newline. */
-export function planText({ steps, skipped, surged = [] }: RunPlan, { sequences, words }: RollingAction): string {
+export function planText({ steps, skipped, surged = [] }: RunPlan, { words }: RollingAction): string {
     if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
-    const phases = [...new Set(steps.map(({ role }) => role))].map((role) => {
-        const all = allSteps(sequenceFor(sequences, { role, hosts: [] }));
-        return `  ${role}: ${all.map((together) => together.map(({ name }) => name).join(" + ")).join(", ")}`;
-    });
     return [
         `${words.would}, one step at a time:`,
         ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
-        "Each host:",
-        ...phases,
+        ...hostLines(steps, words.sequences),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
         ...skippedLines(skipped),
     ].join("\n");

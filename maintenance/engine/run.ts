@@ -22,6 +22,7 @@ import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from
 import { ClusterLock, type LockRequest } from "./lock/clusterLock";
 import { type HostLockRequest, isUnfinished, type LockState, type Operation } from "./lock/hostLock";
 import type { Plan, Step } from "./plan";
+import { phaseLines } from "./planLines";
 import type { Session, SshCluster } from "./session";
 
 /** One command for one cluster. */
@@ -44,9 +45,9 @@ export interface Proposal<C extends Context> {
     readonly action: Action<C>;
     readonly context: C;
     readonly plan: Plan;
-    /** What `--dry-run` and the prompt show. */
+    /** What `--dry-run` and the prompt show. A rolling run that does not ask prints it, too. */
     readonly text: string;
-    /** Follows the text. A run that does not ask prints it, too. */
+    /** Follows the text. */
     readonly notice?: string;
     /** The same for `-o json`; by default a {@link PlanSummary}. */
     readonly data?: object;
@@ -90,7 +91,7 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const isOnHosts = job.lock.kind === "hosts";
     const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
     const plannedAt = readClock(job.clock);
-    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(fullText(first), ask), session);
+    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(fullText(first, session), ask), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return job.plan(found, runId);
@@ -105,7 +106,8 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
             throw error;
         });
         const isConfirmed = !ask || isDeepStrictEqual(first?.plan.steps, proposal.plan.steps);
-        if (!ask && proposal.notice) io.stderr.write(`${proposal.notice}\n`);
+        if (!ask && proposal.action.journal !== undefined && proposal.plan.steps.length > 0)
+            io.stderr.write(`quorate: starting this plan\n${fullText(proposal, session)}\n`);
         // A job with no steps may still have a host lock to take over and release.
         if (isConfirmed && (isOnHosts || proposal.plan.steps.length > 0)) return start(proposal, lock, runId, session);
         await lock.release();
@@ -193,12 +195,13 @@ function unlessStopped<T>(work: () => Promise<T>, { io, stop }: Session): Promis
     });
 }
 
-function fullText({ text, notice }: Pick<Proposal<Context>, "text" | "notice">): string {
-    return notice ? `${text}\n${notice}` : text;
+function fullText<C extends Context>({ text, notice, plan, action }: Proposal<C>, { verbose }: Session): string {
+    return [text, ...(notice ? [notice] : []), ...(verbose ? phaseLines(plan.steps, action.sequences) : [])].join("\n");
 }
 
-function preview(proposal: Pick<Proposal<Context>, "text" | "notice" | "data">, { io, format }: Session): number {
-    const [text, data] = [fullText(proposal), proposal.data];
+function preview<C extends Context>(proposal: Proposal<C>, session: Session): number {
+    const { io, format } = session;
+    const [text, data] = [fullText(proposal, session), proposal.data];
     io.stdout.write(format ? dataText(data ?? ({ plan: text } satisfies PlanSummary), format) : `${text}\n`);
     return EXIT.ok;
 }

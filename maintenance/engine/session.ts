@@ -15,6 +15,8 @@ export interface Session {
     readonly io: Io;
     readonly stop: StopRequest;
     readonly dryRun?: boolean;
+    /** The plan also lists its phases. */
+    readonly verbose?: boolean;
     /** Starts without confirmation. */
     readonly yes?: boolean;
     /** The operator confirms that the process that holds the host lock on another machine is gone. */

@@ -80,6 +80,13 @@ export const CERTS = rollingAction({
     },
     words: {
         would: "Would renew certificates",
+        sequences: {
+            worker: "renew kubelet's certificate, and verify it; pods keep running",
+            "control-plane":
+                "move API traffic away, restart it with new certificates, verify it, and return it to service",
+            etcd: "move etcd's leadership away, restart its member with new certificates, and verify it",
+            "load-balancer": "move the VIP away, install new certificates, and verify them",
+        },
         nothing: "No certificate to renew.",
         finished: "every certificate of the plan is new",
         left: "not renewed",
@@ -91,6 +98,13 @@ export const CERTS_IN_PLACE: RollingAction = {
     ...CERTS,
     name: "certs-in-place",
     where: "with a single control plane",
+    words: {
+        ...CERTS.words,
+        sequences: {
+            ...CERTS.words.sequences,
+            "control-plane": "restart it with new certificates; the API is down meanwhile",
+        },
+    },
     sequences: {
         worker,
         etcd,

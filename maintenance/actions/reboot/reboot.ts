@@ -93,6 +93,12 @@ export const REBOOT = rollingAction({
     sequences: REBOOT_SEQUENCES,
     words: {
         would: "Would reboot",
+        sequences: {
+            worker: "drain it, reboot it, verify it, and return it to service",
+            "control-plane": "drain it, move API traffic away, reboot it, verify it, and return it to service",
+            etcd: "move etcd's leadership away, reboot it, and wait until its member is healthy",
+            "load-balancer": "move the VIP away, reboot it, and wait until it can serve again",
+        },
         nothing: "Nothing to reboot.",
         finished: "all hosts of the plan are rebooted",
         left: "not rebooted",

@@ -1,13 +1,21 @@
 import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
-import { stepLines } from "../../engine/planLines";
+import { stepLines, hostLines } from "../../engine/planLines";
 import type { RollingAction } from "../../engine/rolling";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
 /** What an upgrade's plan and summary say. */
 export const WORDS: RollingAction["words"] = {
     would: "Would upgrade",
+    sequences: {
+        worker: "drain it, upgrade and restart it, verify it, and return it to service",
+        "control-plane": "drain it, move API traffic away, upgrade and restart it, verify it, and return it to service",
+        "control-plane-in-place": "move API traffic away, upgrade and restart it, verify it, and return it to service",
+        "in-place": "upgrade it, restart the changed services, and verify them; pods keep running",
+        etcd: "move etcd's leadership away, upgrade and restart it, and wait until its member is healthy",
+        "load-balancer": "move the VIP away, upgrade it, and wait until it can serve again",
+    },
     nothing: "Nothing to upgrade.",
     finished: "all hosts of the plan are upgraded",
     left: "not upgraded",
@@ -40,6 +48,7 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     return [
         `${WORDS.would}, one step at a time:`,
         ...stepLines(steps, stepText),
+        ...hostLines(steps, WORDS.sequences, hostKind),
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
@@ -47,8 +56,12 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     ].join("\n");
 }
 
-function stepText({ hosts, role, sequence = "" }: Step): string {
-    return CLUSTER_STEPS[sequence] ?? `${hosts.join(", ")} (${role}${sequence === role ? "" : ", no drain"})`;
+function stepText(step: Step): string {
+    return CLUSTER_STEPS[step.sequence ?? ""] ?? `${step.hosts.join(", ")} (${hostKind(step)})`;
+}
+
+function hostKind({ role, sequence }: Step): string {
+    return `${role}${sequence === role ? "" : ", no drain"}`;
 }
 
 function changeText({ component, from, to }: VersionChange): string {
