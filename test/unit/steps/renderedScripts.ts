@@ -57,6 +57,7 @@ import {
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
+    restartObstaclesScript,
 } from "../../../steps/reboot/rebootScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
@@ -230,6 +231,7 @@ export const SENT: readonly string[] = [
     rebootScript(controlPlane),
     bootIdScript(kubeadm.hosts[0]!),
     rebootObstaclesScript(controlPlane, ["kubelet"]),
+    restartObstaclesScript(["kubelet"]),
     readyzScript(controlPlane),
     release.showRunningScript(sampleInventory(), controlPlane),
     release.inspectScript(sampleInventory(), controlPlane, to),
