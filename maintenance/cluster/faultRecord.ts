@@ -5,7 +5,16 @@ export const faultRecordSchema = z.record(
     z.string(),
     z.object({
         /** Nodes that the run took out of service, with the DaemonSet and static pods that were not ready before. */
-        nodes: z.array(z.object({ host: z.string(), unready: z.array(z.string()) })),
+        nodes: z.array(
+            z.object({
+                host: z.string(),
+                unready: z.array(z.string()),
+                /** Only with the operator's CNI plugin, until the run has verified the node: its pod network before. */
+                reached: z
+                    .object({ dns: z.boolean(), silentNodes: z.array(z.string()).readonly().optional() })
+                    .optional(),
+            }),
+        ),
         /** Warnings of health checks: those from before the run and, once it has ended, those that it left. */
         warnings: z.object({ before: z.array(z.string()), left: z.array(z.string()).optional() }).optional(),
         workloads: z.array(

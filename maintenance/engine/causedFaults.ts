@@ -14,6 +14,7 @@ import { remainingFaults } from "../facts/takeOut/remainingFaults";
 import type { RollingContext } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
 import { recordedWorkloads } from "./awaitWorkloads";
+import { hostsIn } from "./journal/runState";
 import { drainedHosts, type Plan, plannedHosts } from "./plan";
 import type { PlanRun } from "./runPlan";
 import type { RunSettings } from "./settings";
@@ -87,7 +88,8 @@ function plannedNodes({ steps }: Plan): string[] {
 
 /** The nodes that the journal has cordoned and their workloads, added to those that come next. */
 function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: Disrupted["workloads"]): Disrupted {
-    const { baseline, healthWarnings: before }: RunSettings = run.settings;
+    const { baseline, reachable, healthWarnings: before }: RunSettings = run.settings;
+    const verified = hostsIn(run.journal.entries, ["done"]);
     const cordoned = run.journal.entries.flatMap((entry) =>
         entry.kind === "phase" && entry.phase === cordon.name ? [entry.host] : [],
     );
@@ -102,6 +104,7 @@ function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: 
         nodes: [...new Set([...cordoned, ...nextNodes])].map((host) => ({
             host,
             unready: baseline?.unready[host] ?? [],
+            reached: verified.includes(host) ? undefined : reachable?.[host],
         })),
         workloads: [...new Map([...nextWorkloads, ...evicted].map((each) => [ownerKey(each), each])).values()],
     };

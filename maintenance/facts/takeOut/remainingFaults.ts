@@ -1,9 +1,11 @@
 import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
 import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Disrupted } from "../../cluster/faultRecord";
 import { healthWarnings, newWarnings } from "../../cluster/health";
+import type { Reachable } from "../../cluster/hosts";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { PodFault, PodReadings } from "../../cluster/pods";
 
@@ -48,10 +50,15 @@ async function nodeAndPodFaults(
     const inService = new Set(inventory.hosts.map(({ name }) => name));
     const limit = pLimit(PARALLEL);
     const ofNodes = await Promise.all(
-        disrupted.nodes.map(async ({ host, unready }) => {
+        disrupted.nodes.map(async ({ host, unready, reached }) => {
             if (!inService.has(host)) return [];
             if (!ready.has(host)) return [`node ${host} is not Ready`];
-            return limit(() => nodes.unreadyWork(host, undefined, unready));
+            const own = await limit(() => nodes.unreadyWork(host, undefined, unready));
+            if (reached === undefined || own.length > 0) return own;
+            return ports.hosts.reachable(host).then(
+                (now) => lostNetwork(host, reached, now),
+                (error: unknown) => [`the pod network of ${host} cannot be probed (${errorLine(error)})`],
+            );
         }),
     );
     const ofWorkloads = await Promise.all(
@@ -65,6 +72,12 @@ async function nodeAndPodFaults(
         workloads: disrupted.workloads.filter((_, index) => ofWorkloads[index]?.length),
     };
     return { remaining, texts: [...new Set([...ofNodes, ...ofWorkloads].flat())] };
+}
+
+function lostNetwork(host: string, before: Omit<Reachable, "pods">, now: Reachable): string[] {
+    const nodes = (now.silentNodes ?? []).filter((node) => !before.silentNodes?.includes(node));
+    const lost = [...(before.dns && !now.dns ? ["cluster DNS"] : []), ...nodes.map((node) => `pods on ${node}`)];
+    return lost.length === 0 ? [] : [`${host} no longer reaches ${lost.join(", ")}`];
 }
 
 /** Queries the owner, because a pod that is pending, or was never created, is on no node. */

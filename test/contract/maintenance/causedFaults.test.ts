@@ -74,14 +74,30 @@ describe("a fault that a run has caused", () => {
         assert.match(await reboot({ host: ["w2"] }, 4, [1, 0, 0]), /not recovered .*shop\/web has 0 of 1/);
     });
 
-    it("includes a DaemonSet's pod, after a run that never ended and was cleaned up by hand", async () => {
-        fragile("DaemonSet/agent");
-        await reboot({}, 1, [1, 0, 0]);
+    function cleanUpByHand() {
         unlock();
         cluster.world.hosts.get("w1").cordonedBy = undefined;
         cluster.nodes.w1.annotations = {};
         for (const server of cluster.world.ingress.keys()) cluster.world.ingress.set(server, "ready");
+    }
+
+    it("includes a DaemonSet's pod, after a run that never ended", async () => {
+        fragile("DaemonSet/agent");
+        await reboot({}, 1, [1, 0, 0]);
+        cleanUpByHand();
         assert.match(await reboot({}, 4, [1, 0, 0]), /not recovered .*pod-w1/);
+    });
+
+    it("includes what a node no longer reaches on the operator's own pod network", async () => {
+        const { world, ports } = cluster;
+        world.inventory = { ...world.inventory, network: { ...world.inventory.network, mode: "none" } };
+        ports.hosts.reachable = async () => ({ pods: [], silentNodes: ["w3"], dns: true });
+        ports.hosts.podNetworkProof = () => Promise.reject(new Error("no route"));
+        await reboot({}, 1, [1, 0, 0]);
+        cleanUpByHand();
+        await reboot({ dryRun: true }, 0, [1, 0, 0]);
+        ports.hosts.reachable = async () => ({ pods: [], silentNodes: ["w2", "w3"], dns: false });
+        assert.match(await reboot({}, 4, [1, 0, 0]), /w1 no longer reaches cluster DNS, pods on w2;/);
     });
 
     it("includes a worker that did not return, until it is declared out of service", async () => {
