@@ -35,6 +35,7 @@ const KINDS: Readonly<Record<string, string>> = {
     persistentvolumes: "PersistentVolume",
     resourcequotas: "ResourceQuota",
     jobs: "Job",
+    services: "Service",
     validatingwebhookconfigurations: "ValidatingWebhookConfiguration",
     mutatingwebhookconfigurations: "MutatingWebhookConfiguration",
     validatingadmissionpolicies: "ValidatingAdmissionPolicy",
@@ -57,6 +58,7 @@ export function recordedApi(): (asked: Asked) => Answered {
         if (all === undefined) return discovery(pathname, [...objects.keys()]) ?? refusal(404, `no ${pathname}`);
         if (subresource === "eviction") return success();
         if (method !== "GET" && searchParams.get("dryRun") !== "All") return refusal(403, "this cluster is recorded");
+        if (method === "POST") return success();
         const here =
             namespace === undefined ? all : all.filter(({ object }) => object.metadata.namespace === namespace);
         const form = accept.includes("as=PartialObjectMetadata") ? "metadata" : "whole";

@@ -13,6 +13,7 @@ const OPEN = WORKERS.filter((name) => name !== DRAINED);
 /** Asked for, and found to be none. */
 const ABSENT = [
     "resourcequotas",
+    "services",
     "batch/v1/jobs",
     "admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
     "admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",

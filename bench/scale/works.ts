@@ -10,6 +10,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";
 import { DRAINED, RUN_ID, WORKERS } from "./size";
+import { impactOf } from "../../maintenance/checks/takeOut/impact";
 
 /** A piece of work that is measured. */
 export interface Work {
@@ -90,4 +91,5 @@ export async function planAll(ports: ClusterPorts, inventory: ClusterInventory):
         runId: RUN_ID,
     });
     if (planned.kind === "refused") unexpected(planned.objections.join("; "));
+    impactOf(facts, wanted.drained);
 }
