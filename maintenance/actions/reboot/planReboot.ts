@@ -4,6 +4,7 @@ import { PODS } from "../../checks/checks";
 import { judge } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { primariesLast } from "../../cluster/primaries";
 import { judgeDrains, selectedHosts } from "../../engine/draining";
 import type { Planned, PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
@@ -29,7 +30,8 @@ export interface PlanOptions {
 
 /**
  * Decides who is rebooted in which order: workers, control planes, hosts of etcd, load balancers; of each the
- * leader of etcd and the owner of the address last (TRAPS 3). Refuses when any step would not be safe as the cluster stands. Pure.
+ * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3).
+ * Refuses when any step would not be safe as the cluster stands. Pure.
  */
 export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
     const { surge } = options;
@@ -75,8 +77,11 @@ function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: TakeOutFa
 
 function ordered(wanted: readonly InventoryHost[], facts: TakeOutFacts, options: PlanOptions): PlanStep[] {
     const workers = wanted.filter(({ role }) => role === "worker").map(({ name }) => name);
+    const compare = primariesLast(facts);
     return [
-        ...batches(workers, facts, options).map((hosts) => ({ role: "worker" as const, hosts })),
-        ...(["control-plane", "etcd", "load-balancer"] as const).flatMap((role) => oneByOne(wanted, role, facts)),
+        ...batches(workers.toSorted(compare), facts, options).map((hosts) => ({ role: "worker" as const, hosts })),
+        ...(["control-plane", "etcd", "load-balancer"] as const).flatMap((role) =>
+            oneByOne(wanted, role, facts).sort((a, b) => compare(a.hosts[0], b.hosts[0])),
+        ),
     ];
 }

@@ -7,6 +7,7 @@ import { reasons } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { knownFaults } from "../../checks/takeOut/faults";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { primariesLast } from "../../cluster/primaries";
 import { judgeDrains } from "../../engine/draining";
 import { plannedHosts, type Step } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
@@ -202,6 +203,7 @@ export function ordered(
     facts: TakeOutFacts,
     options: UpgradeOptions & { readonly to?: Release },
 ): Step[] {
+    const compare = primariesLast(facts);
     const stepsOf = (role: InventoryHost["role"], among: readonly Turn[]): Step[] =>
         oneByOne(
             among.map(({ host }) => host),
@@ -215,10 +217,14 @@ export function ordered(
             turn.host.role === "worker" && turn.sequence === sequence ? [turn.host.name] : [],
         );
         const limits = { ...options, isInPlace: sequence === "in-place" };
-        return batches(names, facts, limits).map((hosts) => ({ role: "worker" as const, hosts, sequence }));
+        return batches(names.toSorted(compare), facts, limits).map((hosts) => ({
+            role: "worker" as const,
+            hosts,
+            sequence,
+        }));
     });
     const controlPlanes = [
-        ...stepsOf("control-plane", turns),
+        ...stepsOf("control-plane", turns).sort((a, b) => compare(a.hosts[0], b.hosts[0])),
         ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),
     ];
     const { to } = options;
