@@ -16,6 +16,9 @@ import { openLoadBalancers } from "../../../maintenance/adapters/haproxy/loadBal
 import { execOk, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import { discoverBalancers } from "../../../maintenance/discover/balancers";
 import { availabilityGaps } from "../../../maintenance/adapters/handWritten/availabilityGaps";
+import { systemClock } from "../../../maintenance/base/clock";
+import { restoreIngress } from "../../../maintenance/phases/traffic/restoreIngress";
+import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
 import { gapsText } from "../../../maintenance/report/gapsText";
 import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { hostLayoutSchema } from "../../../model/hostLayout";
@@ -281,6 +284,19 @@ describe("a hand-written HAProxy", function () {
         install("python3");
         await openBalancerControl(remote, inventory).setIngress("w1", "maint");
         assert.match((await states()).join(), /^cp1 ready \w+,cp2 drain \w+,w1 maint down$/);
+    });
+
+    it("enables the server of a node without an ingress pod only once it is down", async () => {
+        await closeGaps();
+        const balancers = openBalancerControl(remote, inventory);
+        await balancers.setIngress("w1", "maint");
+        servers.at(-1)!.close();
+        const host = new RebootingHost("w1");
+        const services = { movableIngress: async () => [{ backend: "web", pods: [{ node: "w2", ready: true }] }] };
+        await restoreIngress.run({ ...host.scope, ports: { balancers, services, clock: systemClock } });
+        assert.deepEqual([(await states()).at(-1), host.warnings], ["w1 ready down", []]);
+        servers.at(-1)!.listen(NODE_PORT, `${NETWORK}31`);
+        await eventually("a pod that arrives to be used", states, (seen) => seen.includes("w1 ready up"));
     });
 
     it("moves keep-alive clients off a drained API server without a failed request", async () => {

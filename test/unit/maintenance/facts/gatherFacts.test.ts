@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { balancerServers } from "../../../../maintenance/checks/balancerServers";
+import { sharedFacts } from "../../../../maintenance/facts/sharedFacts";
 import { ask, unanswered } from "../../../../maintenance/facts/answer";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import type { ObservationPorts } from "../../../../maintenance/facts/observationPorts";
@@ -21,6 +23,23 @@ describe("gathering facts", () => {
     it("asks every host, member, server and balancer", async () => {
         const facts = healthyFacts(inventory);
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
+    });
+
+    it("excuses an ingress server that is down only if its node is known to have no pod", async () => {
+        const ports = observationPorts(inventory, healthyFacts(inventory));
+        const { servers } = ports.loadBalancers;
+        ports.loadBalancers.servers = async (balancer) =>
+            (await servers(balancer)).map((each) =>
+                each.backend === "ingress-http" && each.name === "cp3" ? { ...each, operational: "down" } : each,
+            );
+        const problems = async (movableIngress) => {
+            const facts = await gather({ ...ports, api: { ...ports.api, movableIngress } }, Duration.seconds(30));
+            return balancerServers.findings({ ...sharedFacts({ inventory, facts }), going: [] }).length;
+        };
+        const podOn = (node) => async () => [{ backend: "ingress-http", pods: [{ node, ready: true }] }];
+        assert.equal(await problems(podOn("cp1")), 0);
+        assert.equal(await problems(podOn("cp3")), 2);
+        assert.equal(await problems(() => Promise.reject(new Error("timed out"))), 2);
     });
 
     it("keeps why a question stayed open", async () => {
