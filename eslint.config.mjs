@@ -44,7 +44,7 @@ const INNER_ARROWS = {
     adapters: ["base", "cluster"],
     facts: ["base", "cluster", "adapters"],
     checks: ["base", "cluster", "adapters", "facts"],
-    phases: ["base", "cluster", "adapters", "facts", "checks"],
+    phases: ["base", "cluster", "adapters", "facts", "checks", "doctor"],
     engine: ["base", "cluster", "adapters", "facts", "checks", "phases", "probe", "report"],
     probe: ["base", "cluster", "adapters"],
     init: ["base"],

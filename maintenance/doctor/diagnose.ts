@@ -5,11 +5,11 @@ import { inService } from "../../model/inventory";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import type { ReportedFinding } from "../report/statusShape";
-import { allowPrivileged, type Diagnosis, isIgnored, kubectl, POD_SECURITY_REFUSAL, subjectOf } from "./diagnosis";
+import { type Diagnosis, isIgnored, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
 import { nodeShutdownCause } from "./nodeShutdown";
-import { type PodCause, podCause } from "./podRules";
+import { type PodCause, podCause, refusalCause } from "./podRules";
 import { dnsCause, dnsSubject, podsOf, serviceCause } from "./serviceRules";
 
 /** What the operator asks about. */
@@ -173,12 +173,7 @@ function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis
         if (event === undefined) return [];
         return {
             subject: `${kind} ${metadata.namespace}/${metadata.name}`,
-            rule: "pods-refused",
-            cause: "the API refuses its pods",
-            evidence: [event.message ?? ""],
-            next: POD_SECURITY_REFUSAL.test(event.message ?? "")
-                ? `correct the pods; if they need these privileges, ${allowPrivileged(`${metadata.namespace}`, inventory.installer)}`
-                : `run ${kubectl(workload, `describe ${kind} ${metadata.name}`)}`,
+            ...refusalCause(workload, event.message ?? "", inventory.installer),
             affects: [],
         };
     });

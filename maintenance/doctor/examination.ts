@@ -18,6 +18,7 @@ import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
+import { warningEvents } from "../adapters/kubernetes/warningEvents";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { type PodQuery, queryFromPods } from "./podNetwork";
@@ -104,11 +105,10 @@ async function readObjects(api: ApiCaller): Promise<ApiObjects> {
         listPages<V1Pod>(api, { path: "/api/v1/pods" }),
         listPages<V1Service>(api, { path: "/api/v1/services" }),
         listPages<V1NetworkPolicy>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
-        listPages<CoreV1Event>(api, { path: "/api/v1/events", query: { fieldSelector: "type=Warning" } }),
+        warningEvents(api),
         ...["replicaset", "statefulset", "daemonset"].map((kind) => readWorkloads(api, kind)),
     ]);
-    const newestFirst = events.toSorted((a, b) => timeOf(b) - timeOf(a));
-    return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events: newestFirst };
+    return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events };
 }
 
 async function readWorkloads(api: ApiCaller, kind: string): Promise<Workload[]> {
@@ -120,13 +120,6 @@ async function readWorkloads(api: ApiCaller, kind: string): Promise<Workload[]> 
         wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
         created: status.replicas ?? status.currentNumberScheduled ?? 0,
     }));
-}
-
-/** When an event was last seen, in milliseconds since 1970. */
-function timeOf({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): number {
-    return new Date(
-        series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? 0,
-    ).getTime();
 }
 
 async function examineHost(inventory: ClusterInventory, remote: Remote, host: InventoryHost): Promise<HostState> {

@@ -257,3 +257,20 @@ export function podCause(podCase: PodCase): PodCause | undefined {
     const rules = isOver ? [terminating] : [provisionerRefused, unscheduled, waiting, notStarted, crashing, unready];
     return rules.reduce<PodCause | undefined>((found, rule) => found ?? rule(podCase), undefined);
 }
+
+/** The cause for a controller with a FailedCreate event, which has this message. Pure. */
+export function refusalCause(
+    workload: { readonly kind: string; readonly metadata: { readonly namespace: string; readonly name: string } },
+    message: string,
+    installer: Installer | undefined,
+): Cause {
+    const { kind, metadata } = workload;
+    return {
+        rule: "pods-refused",
+        cause: "the API refuses its pods",
+        evidence: [message],
+        next: POD_SECURITY_REFUSAL.test(message)
+            ? `correct the pods; if they need these privileges, ${allowPrivileged(metadata.namespace, installer)}`
+            : `run ${kubectl(workload, `describe ${kind} ${metadata.name}`)}`,
+    };
+}

@@ -8,6 +8,7 @@ import type { ClusterPorts } from "../cluster/clusterPorts";
 import { healthFailures, newWarnings, requireUpdates } from "../cluster/health";
 import { ownerKey } from "../cluster/ownerTurns";
 import { summary } from "../phases/awaitNothingLeft";
+import { namedIn, replacementCauses } from "../phases/pods/replacementCauses";
 import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/pods/workloadRecord";
 import { drainedHosts } from "./plan";
 import type { PlanRun } from "./runPlan";
@@ -44,7 +45,12 @@ export async function awaitWorkloads(run: PlanRun, next: readonly string[]): Pro
         ),
         ...next.filter((host) => drained.includes(host)).map((host) => nodeCondition(run, host)),
     ];
-    return (await awaitAll(run, pods)) || awaitAll(run, [healthCondition(run, returned.length > 0)]);
+    const missing = await awaitAll(run, pods);
+    if (missing !== "") {
+        const workloads = recordedWorkloads(run).map(({ record }) => record);
+        return [missing, ...(await replacementCauses(run, namedIn(missing, workloads)))].join("; ");
+    }
+    return awaitAll(run, [healthCondition(run, returned.length > 0)]);
 }
 
 /** The newest record of each workload, also from hosts that were rolled back. The operator has accepted the loss of any other host. */
@@ -61,7 +67,7 @@ export function recordedWorkloads({ journal, inventory }: PlanRun): { host: stri
 /** @param isNew whether its node is of the last step */
 function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRecord, isNew: boolean): Condition[] {
     const { policy, deadlines, baseline } = settings;
-    const isBound = record.bound.length > 0;
+    const isBound = record.bound.length > 0 || record.waitsForNode === true;
     // The other policies continue without a replacement that is not ready.
     if (!isBound && policy !== "block") return [];
     const long = deadlines.health ?? HEALTH_TIMEOUT;

@@ -3,6 +3,7 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { finishWithdrawals, moveTraffic } from "../traffic/moveTraffic";
+import { drainStep } from "./drainStep";
 import { evictedBefore } from "./evictedPods";
 import { evictPods, orBlocked } from "./evictPods";
 import { workloadOf } from "./workloadRecord";
@@ -16,7 +17,7 @@ export const evictRest: Phase<HostScope> = {
     purpose: "pods",
     title: ({ host }) => `evict the remaining pods from ${host.name}`,
 
-    async run(scope) {
+    run: drainStep(async (scope) => {
         await moveTraffic(scope, async (pods) => {
             await evictPods(scope, "evicted-rest", ({ uid }) => pods.some((pod) => pod.uid === uid));
             await awaitReplacements(scope, pods);
@@ -27,7 +28,7 @@ export const evictRest: Phase<HostScope> = {
         for (const pod of back) scope.progress.warn(stays(pod));
         await awaitReplacements(scope, evictedBefore(scope));
         await finishWithdrawals(scope);
-    },
+    }),
 };
 
 async function awaitReplacements(scope: HostScope, pods: readonly EvictedPod[]): Promise<void> {

@@ -8,6 +8,7 @@ import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { retryWithdrawals } from "../traffic/moveTraffic";
 import { untilTaken } from "../untilTaken";
+import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
 import { timeToEnd } from "./timeToEnd";
 import { workloadOf } from "./workloadRecord";
@@ -34,7 +35,7 @@ export const surge: Phase<HostScope> = {
     title: ({ host }) => `start replacements for the single-replica pods on ${host.name}`,
     shouldRun: ({ settings }) => settings.surge,
 
-    async run(scope) {
+    run: drainStep(async (scope) => {
         const before = await surgingPods(scope);
         if (before.length + surgedBefore(scope).length === 0) return;
         await awaitOthersCordoned(scope);
@@ -45,7 +46,7 @@ export const surge: Phase<HostScope> = {
             for (const pod of pods) await order(scope, pod);
             await awaitRollouts(scope, surgedBefore(scope), { gone: true });
         });
-    },
+    }),
 };
 
 async function surgingPods(scope: HostScope): Promise<SinglePod[]> {

@@ -2,11 +2,14 @@ import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import { boundTest, type EvictablePod, type PodIdentity, type Workload } from "../../cluster/pods";
+import { primaryBudgets } from "../../cluster/primaries";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
 import type { HostScope } from "../hostScope";
 
 /** The journal note with a host's {@link WorkloadRecord}s. */
 export const WORKLOADS_NOTE = "workloads";
+/** The journal note with the UIDs of the pods that had no node before the cordon, if there were any. */
+export const UNSCHEDULED_NOTE = "unscheduled";
 
 /** A workload with pods on a node, just before the cordon. */
 export interface WorkloadRecord extends Workload {
@@ -16,6 +19,10 @@ export interface WorkloadRecord extends Workload {
     readonly hasBudget?: boolean;
     /** UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
     readonly guarded?: readonly string[];
+    /** By UID, the PDBs that selected only one of those. */
+    readonly primaries?: Readonly<Record<string, string>>;
+    /** Added by the drain: the scheduler found no other node for a replacement. */
+    readonly waitsForNode?: boolean;
 }
 
 /**
@@ -45,7 +52,8 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
             .filter((pod) => pod.serves && isBound(pod))
             .map(({ name, uid }) => ({ namespace, name, uid }));
         const guarded = own.filter(({ uid, storage }) => storage && exhausted.has(uid)).map(({ uid }) => uid);
-        const record = { namespace, owner, bound, guarded };
+        const primaries = primaryBudgets({ pods: own, budgets });
+        const record = { namespace, owner, bound, guarded, ...(guarded.length > 0 && { primaries }) };
         const hasBudget = own.some(({ uid }) => budgets.some((budget) => budget.pods.includes(uid)));
         if (kindToAwait(owner) !== undefined) records.push({ ...record, readyBefore: stricter(before[key], now[key]) });
         else if (hasBudget || bound.length > 0) {
@@ -56,6 +64,8 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
             records.push({ ...record, hasBudget, readyBefore: ready });
         }
     }
+    const unscheduled = await ports.replacementPods.unscheduled();
+    if (unscheduled.length > 0) await notes.write(UNSCHEDULED_NOTE, JSON.stringify(unscheduled));
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
 }
 

@@ -16,6 +16,7 @@ describe("a workload that had 2 ready pods in the plan", () => {
                 host: { name: "w1" },
                 notes: { read: (name) => notes.get(name), write: async (name, text) => notes.set(name, text) },
                 ports: {
+                    replacementPods: { unscheduled: async () => [] },
                     pods: { evictable: async () => [pod], obstacles: async () => [], faults: async () => faults },
                 },
             };

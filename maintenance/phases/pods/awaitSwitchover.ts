@@ -1,0 +1,31 @@
+import { DeadlineError } from "../../base/until";
+import type { EvictablePod } from "../../cluster/pods";
+import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostScope } from "../hostScope";
+import { workloadOf } from "./workloadRecord";
+
+/**
+ * Waits while the PDB of a former primary selects no pod: CloudNativePG removes the primary's label when a switchover starts, and
+ * labels the successor when it ends. In between, SIGTERM can make PostgreSQL wait minutes for its clients, and the eviction of the
+ * operator leaves the primary's Service without an endpoint. A timeout is a warning.
+ */
+export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Promise<void> {
+    const { ports, settings, progress } = scope;
+    const budget = workloadOf(scope, pod).primaries?.[pod.uid];
+    if (budget === undefined) return;
+    try {
+        await awaitNothingLeft(scope, {
+            what: `the switchover from pod ${pod.namespace}/${pod.name}`,
+            deadline: settings.deadlines.drain,
+            missing: async () =>
+                (await ports.pods.budgets(pod.namespace))
+                    .filter(({ name, pods }) => name === budget && pods.length === 0)
+                    .map(
+                        ({ namespace, name }) => `PodDisruptionBudget ${namespace}/${name} selects no new primary yet`,
+                    ),
+        });
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        progress.warn(error.message);
+    }
+}

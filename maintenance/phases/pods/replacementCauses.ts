@@ -1,0 +1,41 @@
+import { ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { Workload } from "../../cluster/pods";
+import { type Cause, subjectOf } from "../../doctor/diagnosis";
+import { podCause, refusalCause } from "../../doctor/podRules";
+import type { RollingContext } from "../hostScope";
+
+/** Workloads that are examined for one message. Each costs a list of its namespace's events. */
+const EXAMINED = 3;
+
+type Context = Pick<RollingContext, "inventory" | "ports">;
+
+/** Why these workloads lack pods, by the rules of `quorate doctor`. Never throws: a rollback must not depend on it. */
+export async function replacementCauses(context: Context, workloads: readonly Workload[]): Promise<string[]> {
+    const distinct = [...new Map(workloads.map((each) => [ownerKey(each), each])).values()];
+    const causes = distinct.slice(0, EXAMINED).map((each) => causesOf(context, each).catch(() => []));
+    return (await Promise.all(causes)).flat();
+}
+
+async function causesOf({ inventory: { installer }, ports }: Context, workload: Workload): Promise<string[]> {
+    const { namespace } = workload;
+    const { pods, events: all, refusals } = await ports.replacementPods.evidence(workload);
+    const claimEvents = all.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
+    const now = ports.clock.now().getTime();
+    const byRule = new Map<string, string>();
+    const add = (subject: string, { rule, cause, evidence, next }: Cause) =>
+        byRule.set(rule, `${subject}: ${cause} (${evidence.join("; ").replace(/\s+/g, " ")}): ${next}`);
+    for (const { kind, name, message } of refusals)
+        add(`${kind} ${namespace}/${name}`, refusalCause({ kind, metadata: { namespace, name } }, message, installer));
+    for (const pod of pods) {
+        const events = all.filter(({ involvedObject }) => involvedObject.uid === pod.metadata?.uid);
+        const cause = podCause({ pod, events, claimEvents, now, installer });
+        if (cause !== undefined) add(subjectOf("pod", pod), cause);
+    }
+    return [...byRule.values()];
+}
+
+/** The workloads that a message names. */
+export function namedIn(message: string, workloads: readonly Workload[]): Workload[] {
+    return workloads.filter((each) => each.owner !== "" && message.includes(`${ownerLabel(each)} `));
+}

@@ -1,0 +1,69 @@
+import { Duration } from "../../../model/duration";
+import { coalesced } from "../../base/coalesced";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { Workload } from "../../cluster/pods";
+import type { UnschedulablePod } from "../../cluster/replacementPods";
+import type { HostScope } from "../hostScope";
+import { parseWorkloads, UNSCHEDULED_NOTE, WORKLOADS_NOTE } from "./workloadRecord";
+
+/** The scheduler's longest back-off: a verdict that is older has taken the evicted pod's departure into account. */
+const RESCHEDULING = Duration.seconds(10);
+
+/**
+ * Tracks the replacements that the scheduler cannot place while the node is cordoned, whatever the rule. They wait for the
+ * uncordon, like bound pods.
+ */
+export class WaitingPods {
+    /** By UID, since when a pod has been unschedulable. */
+    private since = new Map<string, number>();
+    /** Keys of the workloads that have had a waiting pod. */
+    private readonly owners = new Set<string>();
+    private readonly query = coalesced(() => this.observe());
+
+    constructor(private readonly scope: HostScope) {}
+
+    /** What `check` reports for these workloads once their waiting pods are not required. */
+    async excusing<W extends Workload>(
+        workloads: readonly W[],
+        check: (workloads: readonly W[]) => Promise<readonly string[]>,
+    ): Promise<readonly string[]> {
+        const missing = await check(workloads);
+        const waiting = missing.length === 0 ? [] : await this.query();
+        return waiting.length === 0 ? missing : check(workloads.map((each) => this.excuse(each, waiting)));
+    }
+
+    /** Makes the next host wait for them, with every policy. */
+    async record(): Promise<void> {
+        if (this.owners.size === 0) return;
+        const { notes } = this.scope;
+        const records = parseWorkloads(notes.read(WORKLOADS_NOTE)).map((each) =>
+            this.owners.has(ownerKey(each)) ? { ...each, waitsForNode: true } : each,
+        );
+        await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
+    }
+
+    private excuse<W extends Workload>(workload: W, waiting: readonly UnschedulablePod[]): W {
+        const { host, progress } = this.scope;
+        const key = ownerKey(workload);
+        const own = waiting.filter((pod) => ownerKey(pod) === key);
+        if (own[0] === undefined || own.length <= (workload.waiting ?? 0)) return workload;
+        const { namespace, name, verdict } = own[0];
+        if (!this.owners.has(key))
+            progress.warn(`pod ${namespace}/${name} fits on no other node, so it waits for ${host.name}: ${verdict}`);
+        this.owners.add(key);
+        return { ...workload, waiting: own.length };
+    }
+
+    private async observe(): Promise<readonly UnschedulablePod[]> {
+        const { host, ports, notes, settings, runId } = this.scope;
+        // A strict run and a host removal have no baseline.
+        if (settings.baseline === undefined) return [];
+        const before = new Set(JSON.parse(notes.read(UNSCHEDULED_NOTE) ?? "[]") as string[]);
+        const pods = (await ports.replacementPods.unschedulable()).filter(({ uid }) => !before.has(uid));
+        const now = ports.clock.monotonic();
+        this.since = new Map(pods.map(({ uid }) => [uid, this.since.get(uid) ?? now]));
+        const settled = pods.filter(({ uid }) => now - (this.since.get(uid) ?? now) >= RESCHEDULING.milliseconds);
+        // A node that an operator has cordoned stays cordoned.
+        return settled.length > 0 && (await ports.nodes.node(host.name))?.cordonedByRun === runId ? settled : [];
+    }
+}
