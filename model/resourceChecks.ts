@@ -82,7 +82,8 @@ export const BUILT_IN_CHECKS: readonly Definition[] = [
 export function resourceChecks(declared: readonly Declared[] = []): ResourceCheck[] {
     const names = new Set([...BUILT_IN_CHECKS, ...declared].map(({ name }) => name));
     return [...names].flatMap((name) => {
-        const [builtIn, own] = [BUILT_IN_CHECKS, declared].map((all) => all.find((check) => check.name === name));
+        const builtIn = BUILT_IN_CHECKS.find((check) => check.name === name);
+        const own = declared.find((check) => check.name === name);
         const check = { name, apiVersion: "", kind: "", expression: "", ...builtIn, ...own };
         const timeout = check.timeout === undefined ? HEALTH_TIMEOUT : Duration.parse(check.timeout);
         const isBuiltIn = builtIn !== undefined && SELECTING.every((key) => check[key] === builtIn[key]);
