@@ -89,7 +89,13 @@ async function underLoad(command: string, options: readonly string[]): Promise<n
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
     const methods = options.some((option) => option.startsWith("--probe-method")) ? [] : GETS_AND_POSTS;
     const probe = options.includes("--no-probe") ? [] : [...probeOptions(100, ORDINARY.host), ...methods];
-    return quorate(command, "--yes", ...route, ...probe, ...options);
+    return quorate(command, "--yes", ...withDefaults([...route, ...probe], options));
+}
+
+/** Adds those of the defaults, pairs of an option and its value, that are not given. quorate warns of a repeated option. */
+export function withDefaults(defaults: readonly string[], options: readonly string[]): string[] {
+    const given = new Set(options.map((word) => word.split("=")[0]));
+    return [...defaults.filter((_, index) => !given.has(defaults[index - (index % 2)])), ...options];
 }
 
 /** The compiled program, on the lab's cluster and this terminal. */

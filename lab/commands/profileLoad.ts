@@ -1,3 +1,4 @@
+import { withDefaults } from "../cluster/quorate";
 import { exitCode } from "../errors";
 import { labProfile } from "../profiles";
 import { STATEFUL_RATE, renderStateful, statefulFailures, underWrites } from "../stateful/measure";
@@ -14,7 +15,9 @@ export async function withProfileLoad(
 ): Promise<number> {
     const profile = await labProfile();
     if (!profile.stateful || options.some((option) => UNMEASURED.includes(option))) return command(options);
-    const { result, stateful } = await underWrites(() => command(["--probe-rate", String(STATEFUL_RATE), ...options]));
+    const { result, stateful } = await underWrites(() =>
+        command(withDefaults(["--probe-rate", String(STATEFUL_RATE)], options)),
+    );
     const failures = statefulFailures(stateful);
     // Standard output belongs to the command, which may print JSON there.
     process.stderr.write(`\n${renderStateful(stateful)}${failures.map((failure) => `lab: ${failure}\n`).join("")}`);
