@@ -1,9 +1,9 @@
 import { groupBy } from "../../model/groupBy";
 import { MAX_LISTED, shortList } from "../base/shortList";
 import type { HealthSummary } from "../cluster/health";
-import type { Context } from "../phases/hostScope";
+import type { Context, TakeOutSettings } from "../phases/hostScope";
 import { allSteps, sequenceFor, type Sequences } from "./action";
-import { plannedHosts, type RunPlan, type Step } from "./plan";
+import { drainedHosts, plannedHosts, type Plan, type RunPlan, type Step } from "./plan";
 
 /** Steps that are shown before a summary. */
 const FIRST_STEPS = 3;
@@ -66,6 +66,16 @@ export function skippedLines(skipped: RunPlan["skipped"]): string[] {
     return [...groupBy(skipped, ({ why }) => why)].map(
         ([why, same]) => `Skipped: ${shortList(same.map(({ host }) => host))} (${why})`,
     );
+}
+
+/** What happens to pods without a preStop hook, if the plan drains a node. */
+export function sigtermLines(plan: Plan, { sigtermDelay }: TakeOutSettings): string[] {
+    if (sigtermDelay === undefined || drainedHosts(plan).length === 0) return [];
+    const result =
+        sigtermDelay.milliseconds === 0
+            ? "get SIGTERM at once, and may fail requests"
+            : `keep serving for ${sigtermDelay} while kubelet is paused`;
+    return [`Evicted pods without a preStop hook ${result} (--sigterm-delay).`];
 }
 
 /** What a health check has evaluated before a run. */

@@ -37,7 +37,7 @@ import {
     withoutWorkers,
 } from "./outOfService";
 import { drainedHosts, type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
-import { healthLine, hostLines, skippedLines, stepLines } from "./planLines";
+import { healthLine, hostLines, sigtermLines, skippedLines, stepLines } from "./planLines";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -255,6 +255,7 @@ export function leaseJob(
                 plan,
                 text,
                 notice: [
+                    ...sigtermLines(plan, settings),
                     ...healthChecks.map(healthLine),
                     impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
                 ]

@@ -28,6 +28,7 @@ describe("quorate reboot on the command line", () => {
         [["--policy", "hope"], /Allowed choices are block, skip, force/],
         [["--role", "master"], /Allowed choices are load-balancer, etcd, control-plane, worker/],
         [["--drain-timeout", "soon"], /"soon" is not a duration/],
+        [["--sigterm-delay", "16s"], /expected at most 15s/],
         [["--probe-rate", "many"], /expected a number, more than 0/],
         [["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
         [["--budget-outage", "short"], /"short" is not a duration/],

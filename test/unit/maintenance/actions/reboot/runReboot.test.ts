@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import type { RebootRequest } from "../../../../../maintenance/actions/reboot/reboot";
+import { Duration } from "../../../../../model/duration";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import type { Io } from "../../../../../maintenance/base/io";
 import { rebootCluster } from "../../../../../maintenance/cli/session";
@@ -236,6 +237,17 @@ describe("a reboot from its first request on", () => {
         assert.equal(await json.reboot({ dryRun: true, format: "json" }), EXIT.ok);
         assert.match(yaml.printed().out, /^steps:$/m);
         assert.deepEqual(parse(yaml.printed().out), JSON.parse(json.printed().out));
+    });
+
+    it("names the SIGTERM delay in a plan that drains a node", async () => {
+        const plan = async (host, delay) => {
+            const { reboot, printed } = setUp();
+            await reboot({ dryRun: true, host: [host], sigtermDelay: Duration.parse(delay) });
+            return printed().out;
+        };
+        assert.match(await plan("w1", "5s"), /without a preStop hook keep serving for 5s/);
+        assert.match(await plan("w1", "0s"), /without a preStop hook get SIGTERM at once/);
+        assert.doesNotMatch(await plan("lb1", "5s"), /preStop/);
     });
 
     it("reboots what it has planned", async () => {
