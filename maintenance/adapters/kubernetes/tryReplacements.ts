@@ -12,7 +12,7 @@ import { type ClusterReads, readEach } from "./clusterReads";
 import { readOwner } from "./podOwners";
 
 /** No dry run starts beyond these. A webhook that hangs costs each one up to 30 s. */
-const LIMITS = { workloads: 500, time: Duration.seconds(15) };
+const LIMITS = { workloads: 200, time: Duration.seconds(15) };
 const PARALLEL = 4;
 const FORBIDDEN = 403;
 
