@@ -1,0 +1,148 @@
+import assert from "node:assert/strict";
+import path from "node:path";
+import { ensureArtifact } from "../../lab/artifacts/artifact";
+import { clusterArtifacts } from "../../lab/artifacts/catalogue";
+import { Progress } from "../../lab/progress";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
+import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
+import { openFaultStore } from "../../maintenance/adapters/kubernetes/runRecords";
+import { systemClock } from "../../maintenance/base/clock";
+import { until } from "../../maintenance/base/until";
+import { Duration } from "../../model/duration";
+import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
+import { etcdTools } from "../contract/steps/etcdTools";
+
+const container = { name: "app", image: "app:1" };
+const labels = { app: "app" };
+const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
+const POD_CREATION = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] };
+
+describe("what a plan asks of a real API server", function () {
+    this.timeout(10 * 60_000);
+    let server;
+    before(async () => {
+        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
+        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
+        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+    });
+    after(() => server?.stop());
+
+    const create = (path, object) => writeJson(server.api, "POST", { path, object });
+    const patch = (path, object) => patchBody(server.api, "merge", { path, query: {}, object });
+
+    /** A namespace with one pod each of a StatefulSet, a Job and a custom resource, on a node of the same name. */
+    async function workloads(name) {
+        await create("/api/v1/namespaces", { metadata: { name } });
+        const pod = ({ apiVersion, kind, metadata }, spec) =>
+            create(`/api/v1/namespaces/${name}/pods`, {
+                metadata: {
+                    name: `${metadata.name}-0`,
+                    ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true }],
+                },
+                spec: { ...spec, nodeName: name },
+            });
+        const spec = { containers: [{ ...container, volumeMounts: [{ name: "data", mountPath: "/data" }] }] };
+        const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+        const set = await create(`/apis/apps/v1/namespaces/${name}/statefulsets`, {
+            metadata: { name: "db" },
+            spec: {
+                selector: { matchLabels: labels },
+                template: { metadata: { labels }, spec },
+                volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+            },
+        });
+        await pod(set, { ...spec, volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-db-0" } }] });
+        const template = { spec: { containers: [container], restartPolicy: "Never" } };
+        const job = await create(`/apis/batch/v1/namespaces/${name}/jobs`, {
+            metadata: { name: "job" },
+            spec: { template },
+        });
+        await pod(job, template.spec);
+        await pod(
+            { apiVersion: "example.org/v1", kind: "Queue", metadata: { name: "queue", uid: "1" } },
+            template.spec,
+        );
+    }
+
+    async function tried(name) {
+        const pods = openPodControl(server.api);
+        return pods.tryReplacements(await pods.evictable([name]));
+    }
+
+    /** Admission reads its configuration from a cache. */
+    const eventually = (observe, satisfied) =>
+        until({
+            what: "admission",
+            deadline: Duration.seconds(60),
+            clock: systemClock,
+            observe,
+            satisfied,
+            describe: JSON.stringify,
+        });
+    const allRejected = (name, pattern) =>
+        eventually(
+            () => tried(name),
+            (results) => results.filter(({ kind, reason }) => kind === "rejected" && pattern.test(reason)).length === 3,
+        );
+
+    it("admits replacements and creates nothing, also at a quota's limit", async () => {
+        await workloads("plain");
+        assert.deepEqual(await tried("plain"), []);
+        const [within, hard] = ["/api/v1/namespaces/plain", { pods: "3" }];
+        assert.equal((await readJson(server.api, `${within}/pods`)).items.length, 3);
+        await create(`${within}/resourcequotas`, { metadata: { name: "full" }, spec: { hard } });
+        await patch(`${within}/resourcequotas/full/status`, { status: { hard, used: hard } });
+        const another = { metadata: { generateName: "another-" }, spec: { containers: [container] } };
+        await eventually(
+            () => create(`${within}/pods`, another).then(String, String),
+            (text) => text.includes("exceeded quota"),
+        );
+        assert.deepEqual(await tried("plain"), []);
+    });
+
+    it("names Pod Security that was tightened after the pods had started", async () => {
+        await workloads("tight");
+        await patch("/api/v1/namespaces/tight", {
+            metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
+        });
+        await allRejected("tight", /^violates PodSecurity/);
+    });
+
+    it("names a webhook that is down", async () => {
+        await workloads("hooked");
+        const webhook = {
+            name: "pods.example.org",
+            clientConfig: { service: { namespace: "hooked", name: "missing" } },
+            namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "hooked" } },
+            rules: [POD_CREATION],
+            sideEffects: "None",
+            admissionReviewVersions: ["v1"],
+        };
+        await create(`${ADMISSION}/mutatingwebhookconfigurations`, { metadata: { name: "down" }, webhooks: [webhook] });
+        await allRejected("hooked", /^failed calling webhook "pods.example.org"/);
+    });
+
+    it("names a ValidatingAdmissionPolicy", async () => {
+        await workloads("policed");
+        const metadata = { name: "closed" };
+        const validations = [{ expression: "request.namespace != 'policed'" }];
+        await create(`${ADMISSION}/validatingadmissionpolicies`, {
+            metadata,
+            spec: { matchConstraints: { resourceRules: [POD_CREATION] }, validations },
+        });
+        await create(`${ADMISSION}/validatingadmissionpolicybindings`, {
+            metadata,
+            spec: { policyName: "closed", validationActions: ["Deny"] },
+        });
+        await allRejected("policed", /^ValidatingAdmissionPolicy 'closed'/);
+    });
+
+    it("reads the faults that a run has stored, replaced and deleted", async () => {
+        const store = openFaultStore(server.api);
+        const disrupted = { nodes: [{ host: "w1", unready: [] }], workloads: [] };
+        for (const record of [{ first: disrupted }, { second: disrupted }, {}]) {
+            await store.write(record);
+            assert.deepEqual(await store.read(), record);
+        }
+    });
+});
