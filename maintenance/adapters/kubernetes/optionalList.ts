@@ -5,9 +5,14 @@ const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 
 /** Lists a resource that `kubectl drain` does not need. Empty if it is not installed, or if the credentials may not list it. */
-export async function optionalList<T>(api: ApiCaller, path: string): Promise<readonly T[]> {
+export function optionalList<T>(api: ApiCaller, path: string): Promise<readonly T[]> {
+    return orEmpty(listPages<T>(api, { path }));
+}
+
+/** The same for a list that is already requested. */
+export async function orEmpty<T>(list: Promise<readonly T[]>): Promise<readonly T[]> {
     try {
-        return await listPages<T>(api, { path });
+        return await list;
     } catch (error) {
         if (error instanceof ApiError && (error.code === FORBIDDEN || error.code === NOT_FOUND)) return [];
         throw error;

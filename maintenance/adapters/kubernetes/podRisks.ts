@@ -4,6 +4,7 @@ import { groupBy } from "../../../model/groupBy";
 import type { PodRisks } from "../../cluster/impact";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
+import { orEmpty } from "./optionalList";
 import { ownerNames } from "./podOwners";
 import { serves } from "./podView";
 
@@ -21,7 +22,7 @@ const OF_NODE = /^\/($|(dev|etc|lib|proc|run|sys|usr|var\/(run|log|lib\/kubelet)
 
 /** The risks of evicting these pods, by UID. A pod that is gone has no entry. */
 export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[]): Promise<Record<string, PodRisks>> {
-    const [all, services] = await Promise.all([reads.list("v1/pods"), reads.list("v1/services")]);
+    const [all, services] = await Promise.all([reads.list("v1/pods"), orEmpty(reads.list("v1/services"))]);
     const ready = all.filter(serves);
     const owners = (await ownerNames(reads, ready)).map((owner, i) => `${ready[i]?.metadata?.namespace}/${owner}`);
     const replicas = groupBy(owners, (key) => key);

@@ -73,6 +73,14 @@ describe("what a plan says that users will notice", () => {
             assert.match(await effects({ host: ["w1"] }), expected);
         });
 
+    it("needs no permission to list Services", async () => {
+        add("Deployment/app", TWO, listening());
+        const answer = cluster.answer.bind(cluster);
+        cluster.answer = (request) =>
+            request.path.endsWith("/services") ? refusal(403, "forbidden") : answer(request);
+        assert.equal(await effects(), "fails-requests: container app");
+    });
+
     it("names a workload whose other replica is broken, and none that --surge moves", async () => {
         add("Deployment/web", TWO)[1].isBroken = true;
         add("Deployment/single", ["w1"]);
