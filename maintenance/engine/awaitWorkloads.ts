@@ -23,6 +23,8 @@ const PARALLEL = 20;
 interface Pending {
     readonly text: string;
     readonly timeout: Duration;
+    /** What to do at the timeout, if it may never recover. */
+    readonly advice?: string;
 }
 
 /** @param waited milliseconds since the wait started */
@@ -97,18 +99,20 @@ function nodeCondition({ settings: { baseline, deadlines } }: PlanRun, host: str
     };
 }
 
-function healthCondition({ settings }: PlanRun, hasNodeReturned: boolean): Condition {
+function healthCondition({ settings, runId }: PlanRun, hasNodeReturned: boolean): Condition {
     const updated = requireUpdates();
     const { healthWarnings: before }: RunSettings = settings;
     const isNew = (key: string): boolean => before?.includes(key) === false;
+    const advice = `if the warning is harmless, start a run for any remaining hosts with \`--accept-faults ${runId}\``;
     return async ({ health }) => {
         const results = await health.results();
-        return (hasNodeReturned ? updated(results) : results).flatMap((result) =>
-            pending(
-                [...healthFailures([result]), ...newWarnings([result], isNew)],
-                settings.deadlines.health ?? result.check.timeout,
-            ),
-        );
+        return (hasNodeReturned ? updated(results) : results).flatMap((result): Pending[] => {
+            const timeout = settings.deadlines.health ?? result.check.timeout;
+            return [
+                ...pending(healthFailures([result]), timeout),
+                ...newWarnings([result], isNew).map((text) => ({ text, timeout, advice })),
+            ];
+        });
     };
 }
 
@@ -138,7 +142,7 @@ async function awaitAll(
         // One failed request late in a long wait, or after the machine has slept, is no reason to stop.
         overdueSince = overdue && (overdueSince ?? waited);
         if (overdue && waited - (overdueSince ?? waited) >= AFTER_SLEEP.milliseconds)
-            return `timed out after ${overdue.timeout} waiting for workloads to recover: ${line}`;
+            return `timed out after ${overdue.timeout} waiting for workloads to recover: ${line}${overdue.advice ? `; ${overdue.advice}` : ""}`;
         if (line !== reported) reporter.line(`waiting: ${line}`);
         reported = line;
         await ports.clock.pause(intervalAfter(waited));

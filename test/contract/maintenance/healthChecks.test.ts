@@ -53,6 +53,14 @@ describe("health checks in a run", () => {
         expect(await cluster.reboot({ host: ["w2"], acceptFaults }), 0, [1, 1, 0]);
     });
 
+    it("say how to get past a new warning, which a resumed run would wait for again", async () => {
+        ceph(() => ["MON_DISK_LOW", ...(cluster.boots()[0] > 0 ? ["PG_NOT_SCRUBBED"] : [])]);
+        const advice = /timed out .*PG_NOT_SCRUBBED.*--accept-faults ([\w-]+)/;
+        const stopped = await cluster.reboot();
+        expect(stopped, 4, [1, 0, 0], advice);
+        expect(await cluster.reboot({ host: ["w2"], acceptFaults: advice.exec(stopped.text).slice(1) }), 0, [1, 1, 0]);
+    });
+
     it("accept a complete database that waits for its user, unless that is new", async () => {
         const phaseOf = { data: () => "Waiting for user action", other: () => "Cluster in healthy state" };
         cluster.resources = () =>
