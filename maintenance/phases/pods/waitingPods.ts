@@ -4,7 +4,7 @@ import { ownerKey } from "../../cluster/ownerTurns";
 import type { Workload } from "../../cluster/pods";
 import type { UnschedulablePod } from "../../cluster/replacementPods";
 import type { HostScope } from "../hostScope";
-import { parseWorkloads, UNSCHEDULED_NOTE, WORKLOADS_NOTE } from "./workloadRecord";
+import { parseWorkloads, unscheduledBefore, WORKLOADS_NOTE } from "./workloadRecord";
 
 /** The scheduler's longest back-off: a verdict that is older has taken the evicted pod's departure into account. */
 const RESCHEDULING = Duration.seconds(10);
@@ -55,10 +55,10 @@ export class WaitingPods {
     }
 
     private async observe(): Promise<readonly UnschedulablePod[]> {
-        const { host, ports, notes, settings, runId } = this.scope;
+        const { host, ports, settings, runId } = this.scope;
         // A strict run and a host removal have no baseline.
         if (settings.baseline === undefined) return [];
-        const before = new Set(JSON.parse(notes.read(UNSCHEDULED_NOTE) ?? "[]") as string[]);
+        const before = unscheduledBefore(this.scope);
         const pods = (await ports.replacementPods.unschedulable()).filter(({ uid }) => !before.has(uid));
         const now = ports.clock.monotonic();
         this.since = new Map(pods.map(({ uid }) => [uid, this.since.get(uid) ?? now]));

@@ -9,7 +9,7 @@ import type { HostScope } from "../hostScope";
 /** The journal note with a host's {@link WorkloadRecord}s. */
 export const WORKLOADS_NOTE = "workloads";
 /** The journal note with the UIDs of the pods that had no node before the cordon, if there were any. */
-export const UNSCHEDULED_NOTE = "unscheduled";
+const UNSCHEDULED_NOTE = "unscheduled";
 
 /** A workload with pods on a node, just before the cordon. */
 export interface WorkloadRecord extends Workload {
@@ -84,4 +84,9 @@ export function workloadOf({ notes, settings }: HostScope, { namespace, owner }:
     const key = ownerKey({ namespace, owner });
     const recorded = parseWorkloads(notes.read(WORKLOADS_NOTE)).find((record) => ownerKey(record) === key);
     return recorded ?? { namespace, owner, readyBefore: settings.baseline?.ready[key], bound: [] };
+}
+
+/** UIDs of the pods that had no node before the cordon. They do not wait for this one. */
+export function unscheduledBefore({ notes }: HostScope): ReadonlySet<string> {
+    return new Set(JSON.parse(notes.read(UNSCHEDULED_NOTE) ?? "[]") as string[]);
 }

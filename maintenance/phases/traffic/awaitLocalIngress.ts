@@ -1,8 +1,9 @@
 import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
-import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
+import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
+import { unscheduledBefore } from "../pods/workloadRecord";
 import { CONVERGENCE } from "./entryPoint";
 
 /**
@@ -15,10 +16,12 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
     let movable: readonly MovableIngress[] = [];
     const isUnserved = ({ backend }: { readonly backend: string }): boolean =>
         hasNoReadyPod(movable, { backend, host: host.name });
+    const isExpected = ({ uid, node }: IngressPod): boolean =>
+        node === undefined ? !unscheduledBefore(scope).has(uid) : node === host.name;
     await waitOrWarn(scope, `the ingress controller on ${host.name}`, settings.deadlines.ready, async () => {
         movable = await ports.services.movableIngress();
         return movable
-            .filter((each) => isUnserved(each) && each.pods.some(({ node = host.name }) => node === host.name))
+            .filter((each) => isUnserved(each) && each.pods.some(isExpected))
             .map(({ backend }) => `a pod of backend ${backend} is not ready`);
     });
     if (!movable.some(isUnserved)) return movable;

@@ -53,6 +53,17 @@ describe("external traffic during a drain", function () {
             assertNoFailure();
         });
 
+        it("does not wait for a replica that was already unschedulable", async () => {
+            cluster.deploy(["w1", "w2"]);
+            cluster.world.hosts.get("w3").cordonedBy = "human";
+            const { uid } = cluster.add("Deployment/edge", "surplus", undefined, { pin: "selector", home: "w3" });
+            cluster.ports.replacementPods.unscheduled = async () => [uid];
+            const { code, text } = await cluster.reboot({ host: ["w1"] });
+            assert.equal(code, 0, text);
+            assert.doesNotMatch(text, /timed out/);
+            assertNoFailure();
+        });
+
         it("treats a Deployment with a host port alike", async () => {
             cluster.hasService = false;
             cluster.deploy(["w1", "w3"], { spec: { containers: [{ ports: [{ hostPort: NODE_PORT }] }] } });
