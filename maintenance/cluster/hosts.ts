@@ -127,7 +127,13 @@ export class RebootInhibitedError extends Error {
 
 /** The cluster's endpoint did not fail over when an API server stopped, so its host has started that server again. */
 export class EndpointDownError extends Error {
-    constructor(host: string, url: string, downtime: Duration) {
+    constructor(
+        host: string,
+        url: string,
+        downtime: Duration,
+        /** The endpoint is the address of that host, so it can never fail over. */
+        readonly isOwnAddress: boolean,
+    ) {
         super(
             `the endpoint ${url} was down for ${downtime} without the API server of ${host}, which was started again`,
         );

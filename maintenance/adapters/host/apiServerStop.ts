@@ -33,7 +33,12 @@ export async function stopApiServer(
     const script = (await mustFailOver(remote, inventory, host)) ? watchedStopScript(watch, stop, restore) : stop;
     const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
     if (lines.includes("endpoint down"))
-        throw new EndpointDownError(host.name, watch.url, Duration.seconds(watch.failoverSeconds));
+        throw new EndpointDownError(
+            host.name,
+            watch.url,
+            Duration.seconds(watch.failoverSeconds),
+            watch.address === host.address,
+        );
     if (lines.includes("endpoint unwatched"))
         warn?.(`the endpoint ${watch.url} cannot be probed from this host, so its failover was not verified`);
 }

@@ -33,9 +33,11 @@ export function stopApiServer<S extends HostScope = HostScope>({
                 });
             } catch (error) {
                 if (!(error instanceof EndpointDownError)) throw error;
-                const next =
-                    "move the VIP to another control plane, or give the endpoint a health check that fails over " +
-                    `sooner (in keepalived, a track_script), then run \`${action.command}\` again`;
+                const remedy = error.isOwnAddress
+                    ? `the endpoint is the address of ${host.name}: leave that host out, or point the nodes at a load balancer`
+                    : "move the VIP to another control plane, or give the endpoint a health check that fails over " +
+                      "sooner (in keepalived, a track_script)";
+                const next = `${remedy}, then run \`${action.command}\` again`;
                 throw new RefusedError(`${action.noun} of ${host.name}`, [error.message], next);
             }
         },

@@ -86,6 +86,6 @@ describe("the endpoint while an API server stops", function () {
         const reset = host().save();
         assert.deepEqual(await stop({ inventory, worker: "local-proxy\tnginx\n" }), []);
         reset();
-        await assert.rejects(stop({ inventory }), RefusedError);
+        await assert.rejects(stop({ inventory }), /refused: .*the endpoint is the address of cp1.*load balancer/);
     });
 });
