@@ -13,7 +13,7 @@ export const NAMED: Readonly<Record<string, RegExp>> = {
     "a finalizer": /kept\/clinging on w3 leaves its node only when its finalizer quorate.test\/kept is removed/,
     "a namespace that is being deleted": /leaving\/last\b.* blocks the deletion of its namespace/,
     "a budget at its limit": /PodDisruptionBudget default\/idle blocks pod default\/counted on w1/,
-    "a local volume": /default\/ledger on w2: has the volume ledger, which no other node can reach/,
+    "a local volume": /default\/ledger-0 on w2 has the volume ledger, which no other node can reach/,
     "a DaemonSet with volumes": /DaemonSet scribe\b.* volume of default\/scribe\b/,
     "a Job without retries": /default\/errand on w3: is the last attempt of Job errand \(backoffLimit 0\)/,
 };

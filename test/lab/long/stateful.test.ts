@@ -29,7 +29,7 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         for (const line of [countedText(lab), ...(stderr.match(/^(Database|MetalLB)\b.*/gm) ?? [])])
             console.log(`      ${line}`);
         assert.equal(countedInRun(lab).failed, 0);
-        assert.match(stdout + stderr, /ingress\/\S*post/i);
+        assert.match(stdout + stderr, /^Application: .*\bPOST\b/m);
         assert.match(stderr, /\d{3,} acknowledged, 0 lost/);
         assert.match(stderr, /switchovers 1, failovers 0/);
         assert.match(stderr, /of \d{3,} requests failed: 0 on new connections/);
