@@ -77,6 +77,8 @@ export interface HostReadings {
 export interface StopOptions {
     /** Whether the ingress pods of the host end as well: nobody is sent to them any more, and the host goes. */
     readonly withIngress: boolean;
+    /** Whether the server stays stopped if the endpoint does not fail over. */
+    readonly acceptDowntime?: boolean | undefined;
     /** The upgrade run whose files must be restored before kubelet starts again. */
     readonly preparedBy?: string | undefined;
     readonly report?: Report;

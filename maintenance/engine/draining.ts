@@ -34,7 +34,14 @@ export interface DrainRequest
         Tolerance,
         Pick<
             RunSettings,
-            "policy" | "takeAddressBack" | "surge" | "sigtermDelay" | "window" | "hookBefore" | "hookAfter"
+            | "policy"
+            | "takeAddressBack"
+            | "surge"
+            | "sigtermDelay"
+            | "acceptDowntime"
+            | "window"
+            | "hookBefore"
+            | "hookAfter"
         > {
     readonly host: readonly string[];
     readonly role: readonly InventoryHost["role"][];
@@ -169,6 +176,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         policy: request.policy,
         takeAddressBack: request.takeAddressBack,
         surge: request.surge,
+        acceptDowntime: request.acceptDowntime,
         sigtermDelay: request.sigtermDelay,
         window,
         hookBefore,

@@ -37,6 +37,8 @@ export interface TakeOutSettings {
     readonly surge: boolean;
     /** How long an evicted pod without a preStop hook keeps running after its endpoints are withdrawn; not at all if left out. */
     readonly sigtermDelay?: Duration | undefined;
+    /** Whether the API endpoint, or a workload whose pods fit on no other node, may be down with its host. */
+    readonly acceptDowntime?: boolean | undefined;
     readonly deadlines: TakeOutDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */

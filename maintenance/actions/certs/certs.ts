@@ -118,7 +118,8 @@ export const CERTS_IN_PLACE: RollingAction = {
 };
 
 /** What the operator asks of `quorate certs renew`. */
-export interface CertsRequest extends Tolerance, Pick<RunSettings, "window" | "hookBefore" | "hookAfter"> {
+export interface CertsRequest
+    extends Tolerance, Pick<RunSettings, "acceptDowntime" | "window" | "hookBefore" | "hookAfter"> {
     readonly host: readonly string[];
     readonly within?: Duration;
     readonly readyTimeout: Duration;
@@ -134,6 +135,7 @@ export function certsJob(cluster: MaintenanceCluster, request: CertsRequest, io:
         policy: "block",
         takeAddressBack: false,
         surge: false,
+        acceptDowntime: request.acceptDowntime,
         window,
         hookBefore,
         hookAfter,

@@ -25,12 +25,13 @@ export async function stopApiServer(
     inventory: ClusterInventory,
     host: InventoryHost,
     ingressPods: readonly string[],
-    { report, warn, preparedBy }: StopOptions,
+    { report, warn, preparedBy, acceptDowntime }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory);
     const stop = stopApiServerScript(ingressPods, false, host);
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
-    const script = (await mustFailOver(remote, inventory, host)) ? watchedStopScript(watch, stop, restore) : stop;
+    const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
+    const script = isWatched ? watchedStopScript(watch, stop, restore) : stop;
     const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
     if (lines.includes("endpoint down"))
         throw new EndpointDownError(

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
-import { outOfServiceOption, strictOption } from "../options/drainOptions";
+import { acceptDowntimeOption, outOfServiceOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { durationOption, limitOption } from "../options/optionValues";
 import {
@@ -57,7 +57,7 @@ function renewCommand(io: Io): Command {
             ),
         ]),
         ...NEW_RUN_OPTIONS,
-        ...inGroup("The run:", [takeOverOption(), strictOption()]),
+        ...inGroup("The run:", [takeOverOption(), strictOption(), acceptDowntimeOption()]),
         ...inGroup("Verification and timeouts:", [
             limitOption(
                 "--ready-timeout <duration>",

@@ -44,6 +44,11 @@ export function strictOption(): Option {
     ).default(false);
 }
 
+/** `--accept-downtime` */
+export function acceptDowntimeOption(): Option {
+    return new Option("--accept-downtime", "continue if the API endpoint or a workload cannot move to another host");
+}
+
 /** `--host`, `--role` and `--out-of-service` */
 export function selectionOptions(): readonly Option[] {
     return [
@@ -66,6 +71,7 @@ export function drainOptions(policy: Option): readonly Option[] {
             .default(1),
         policy,
         strictOption(),
+        acceptDowntimeOption(),
         new Option(
             "--accept-faults <run>",
             "continue although what this earlier run broke has not recovered",

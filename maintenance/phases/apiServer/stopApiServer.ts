@@ -23,10 +23,11 @@ export function stopApiServer<S extends HostScope = HostScope>({
         shouldRun: ({ host }) => host.role === "control-plane",
         deadline: () => API_SERVER_STOP_DEADLINE,
         async run(scope) {
-            const { host, ports, progress, action, runId } = scope;
+            const { host, ports, progress, action, runId, settings } = scope;
             try {
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,
+                    acceptDowntime: settings.acceptDowntime,
                     preparedBy: hasPreparedRelease?.(scope) ? runId : undefined,
                     report: (line) => progress.report(line),
                     warn: (line) => progress.warn(line),
@@ -37,7 +38,9 @@ export function stopApiServer<S extends HostScope = HostScope>({
                     ? `the endpoint is the address of ${host.name}: leave that host out, or point the nodes at a load balancer`
                     : "move the VIP to another control plane, or give the endpoint a health check that fails over " +
                       "sooner (in keepalived, a track_script)";
-                const next = `${remedy}, then run \`${action.command}\` again`;
+                // A host removal is part of `pulumi up`, which has no such option.
+                const otherwise = action.command.startsWith("quorate") ? "; or pass --accept-downtime" : "";
+                const next = `${remedy}, then run \`${action.command}\` again${otherwise}`;
                 throw new RefusedError(`${action.noun} of ${host.name}`, [error.message], next);
             }
         },

@@ -30,7 +30,16 @@ function drainingPods(scope: HostScope, waiting: WaitingPods): PodControl {
     const { pods } = scope.ports;
     return {
         ...pods,
-        lacking: (workload) => waiting.excusing([workload], ([excused = workload]) => pods.lacking(excused)),
+        lacking: (workload) =>
+            waiting.excusing([workload], async ([excused = workload]) => {
+                const missing = await pods.lacking(excused);
+                if (missing.length > 0 || excused === workload || scope.settings.acceptDowntime) return missing;
+                // The plan could not know that these pods wait for the node, so it has announced no downtime.
+                const last = await pods.lacking({ ...workload, readyBefore: 2, waiting: 0 });
+                return last.map(
+                    (text) => `${text}, and they fit on no other node; --accept-downtime evicts the last one`,
+                );
+            }),
         unsettled: (evicted) => waiting.excusing(evicted, (excused) => pods.unsettled(excused)),
         async evict(pod, options) {
             if (!options.dryRun) await awaitSwitchover(scope, pod);

@@ -63,6 +63,13 @@ describe("the replacements of evicted pods", function () {
             await reboot({ host: ["w1"] }, 0, [1, 0, 0]);
         });
 
+        it("keep the last ready pod from being evicted, unless downtime is accepted", async () => {
+            deploy(["w1", "w1", "w1"], { pin: "rule" });
+            assert.match(await reboot({ host: ["w1"] }, 4, [0, 0, 0]), /--accept-downtime evicts the last one/);
+            assert.equal(cluster.removed.length, 2);
+            await reboot({ host: ["w1"], acceptDowntime: true }, 0, [1, 0, 0]);
+        });
+
         it("are required if the verdict does not last", async () => {
             const pods = deploy(["w1", "w1"], { pin: "rule" });
             let evictedAt;

@@ -24,7 +24,7 @@ describe("the endpoint while an API server stops", function () {
         host().fake("systemctl", `[ "$*" != "stop kubelet" ] || touch ${host().at("/stopped")}`);
     });
 
-    async function stop({ inventory = kubeadmInventory(), worker = "", seconds = 2 } = {}) {
+    async function stop({ inventory = kubeadmInventory(), worker = "", seconds = 2, settings = {} } = {}) {
         const bash = bashRemote(host);
         const exec = async (target, script) =>
             target.role === "worker"
@@ -33,6 +33,7 @@ describe("the endpoint while an API server stops", function () {
         const warnings = [];
         await stopApiServer({ withIngress: false }).run({
             host: { name: "cp1" },
+            settings,
             action: { noun: "reboot", command: "quorate reboot" },
             ports: { hosts: openHostControl(new DetachedHost({ ...bash, exec }), { inventory }) },
             progress: { report() {}, warn: (line) => warnings.push(line) },
@@ -44,10 +45,16 @@ describe("the endpoint while an API server stops", function () {
         afterStop("echo 000; exit 7");
         await assert.rejects(stop(), (error) => {
             assert.ok(error instanceof RefusedError);
-            assert.match(error.message, /endpoint https:.* was down for 10s .* cp1.*move the VIP/);
+            assert.match(error.message, /endpoint https:.* was down for 10s .* cp1.*move the VIP.*--accept-downtime/);
             return true;
         });
         assert.deepEqual(kubelet(), ["stop", "start"]);
+    });
+
+    it("may stay down if downtime is accepted", async () => {
+        afterStop("echo 000; exit 7");
+        await stop({ settings: { acceptDowntime: true } });
+        assert.deepEqual(kubelet(), ["stop"]);
     });
 
     it("fails over, also to a server that refuses anonymous requests", async () => {
