@@ -71,7 +71,10 @@ async function verify(context: ProbeContext, { script, targets }: HostProbes): P
         // Only DNS may be in a namespace with a policy: other such targets are not probed.
         (isUnrestricted && !(target.startsWith("DNS") && isolated.has("kube-system"))) ||
         elsewhere.some((other) => !other.includes(target));
-    const fault = output.split("\n").find((line) => failed.some((target) => line.includes(target) && isFault(target)));
+    const fault = output
+        .split("\n")
+        .sort()
+        .find((line) => failed.some((target) => line.includes(target) && isFault(target)));
     if (fault !== undefined) {
         const seen =
             `${host} reaches the pod network, but its pod ${name} does not (${fault}); ` +
