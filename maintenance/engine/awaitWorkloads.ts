@@ -9,7 +9,7 @@ import { healthFailures, newWarnings, requireUpdates } from "../cluster/health";
 import { ownerKey } from "../cluster/ownerTurns";
 import { summary } from "../phases/awaitNothingLeft";
 import { namedIn, replacementCauses } from "../phases/pods/replacementCauses";
-import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/pods/workloadRecord";
+import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/workloadRecord";
 import { drainedHosts } from "./plan";
 import type { PlanRun } from "./runPlan";
 import type { RunSettings } from "./settings";

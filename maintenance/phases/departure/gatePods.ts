@@ -15,7 +15,7 @@ import type { HostScope } from "../hostScope";
 import { healthFailures } from "../../cluster/health";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
 import { settledFaults } from "../../facts/takeOut/gatherTakeOutFacts";
-import { recordWorkloads } from "../pods/workloadRecord";
+import { recordWorkloads } from "../workloadRecord";
 import { untilTaken } from "../untilTaken";
 
 /** Each question reads all nodes with their pods, and nothing is away meanwhile. */

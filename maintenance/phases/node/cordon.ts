@@ -2,7 +2,7 @@ import { BlockedError } from "../../base/blockedError";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { recordWorkloads } from "../pods/workloadRecord";
+import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { untilTaken } from "../untilTaken";

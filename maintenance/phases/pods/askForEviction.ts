@@ -5,7 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { RefusedError } from "../../base/refusedError";
 import { AFTER_SLEEP } from "../../base/until";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 /** A budget frees itself when a replacement is ready; asking often costs little, waiting costs the host's time. */
 const FIRST_PAUSE_MILLISECONDS = 250;

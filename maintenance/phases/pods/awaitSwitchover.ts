@@ -2,7 +2,7 @@ import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../cluster/pods";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 /**
  * Waits while the PDB of a former primary selects no pod: CloudNativePG removes the primary's label when a switchover starts, and

@@ -5,7 +5,7 @@ import { awaitSwitchover } from "./awaitSwitchover";
 import { evictedBefore } from "./evictedPods";
 import { namedIn, replacementCauses } from "./replacementCauses";
 import { WaitingPods } from "./waitingPods";
-import { parseWorkloads, WORKLOADS_NOTE } from "./workloadRecord";
+import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 
 /**
  * Wraps a phase that moves pods. In its scope, a workload does not lack pods that wait for the node, and the eviction of a primary

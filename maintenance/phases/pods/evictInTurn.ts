@@ -11,7 +11,7 @@ import { askForEviction, evictOnce, tryEviction } from "./askForEviction";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { SigtermDelay } from "./sigtermDelay";
 import { timeToEnd } from "./timeToEnd";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 /** Enough to be quick on a full node, few enough not to be a burden to the API server. */
 const CONCURRENCY = 10;

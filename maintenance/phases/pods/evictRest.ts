@@ -2,11 +2,11 @@ import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
-import { finishWithdrawals, moveTraffic } from "../traffic/moveTraffic";
+import { finishWithdrawals, moveTraffic } from "./moveTraffic";
 import { drainStep } from "./drainStep";
 import { evictedBefore } from "./evictedPods";
 import { evictPods, orBlocked } from "./evictPods";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 /**
  * Evicts every pod that still stands, then waits until no endpoint names an evicted pod and their owners have their pods

@@ -7,7 +7,7 @@ import { untilOrLast } from "../../base/until";
 import { LONGEST_PAUSE, type PauseResult } from "../../cluster/kubelets";
 import type { EvictablePod, EvictionResult, ReadyEndpoints } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 const POLL = Duration.milliseconds(250);
 /** For kubelet to renew its Lease, or for the pause of a killed run to expire. */

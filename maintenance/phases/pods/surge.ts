@@ -6,12 +6,12 @@ import type { SinglePod } from "../../cluster/rollouts";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
-import { retryWithdrawals } from "../traffic/moveTraffic";
+import { retryWithdrawals } from "./moveTraffic";
 import { untilTaken } from "../untilTaken";
 import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
 import { timeToEnd } from "./timeToEnd";
-import { workloadOf } from "./workloadRecord";
+import { workloadOf } from "../workloadRecord";
 
 /** Restarts that are about to be ordered, in the notes. */
 export const SURGED_NOTE = "surged";

@@ -4,7 +4,7 @@ import { ownerKey } from "../../cluster/ownerTurns";
 import type { Workload } from "../../cluster/pods";
 import type { UnschedulablePod } from "../../cluster/replacementPods";
 import type { HostScope } from "../hostScope";
-import { parseWorkloads, unscheduledBefore, WORKLOADS_NOTE } from "./workloadRecord";
+import { parseWorkloads, unscheduledBefore, WORKLOADS_NOTE } from "../workloadRecord";
 
 /** The scheduler's longest back-off: a verdict that is older has taken the evicted pod's departure into account. */
 const RESCHEDULING = Duration.seconds(10);

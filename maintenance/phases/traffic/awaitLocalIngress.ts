@@ -3,7 +3,7 @@ import { DeadlineError } from "../../base/until";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
-import { unscheduledBefore } from "../pods/workloadRecord";
+import { unscheduledBefore } from "../workloadRecord";
 import { CONVERGENCE } from "./entryPoint";
 
 /**

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { recordWorkloads, workloadOf } from "../../../../maintenance/phases/pods/workloadRecord";
+import { recordWorkloads, workloadOf } from "../../../../maintenance/phases/workloadRecord";
 
 describe("a workload that had 2 ready pods in the plan", () => {
     const key = "shop/Deployment/web";

@@ -1,10 +1,10 @@
-import { groupBy } from "../../../model/groupBy";
-import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
-import { boundTest, type EvictablePod, type PodIdentity, type Workload } from "../../cluster/pods";
-import { primaryBudgets } from "../../cluster/primaries";
-import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
-import type { HostScope } from "../hostScope";
+import { groupBy } from "../../model/groupBy";
+import { isServingOwner, kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
+import { ownerKey } from "../cluster/ownerTurns";
+import { boundTest, type EvictablePod, type PodIdentity, type Workload } from "../cluster/pods";
+import { primaryBudgets } from "../cluster/primaries";
+import { baselineOf, type RunBaseline } from "../cluster/runBaseline";
+import type { HostScope } from "./hostScope";
 
 /** The journal note with a host's {@link WorkloadRecord}s. */
 export const WORKLOADS_NOTE = "workloads";

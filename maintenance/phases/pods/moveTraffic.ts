@@ -2,7 +2,7 @@ import { BlockedError } from "../../base/blockedError";
 import { untilOrLast } from "../../base/until";
 import type { EvictablePod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { podsThere } from "../pods/evictPods";
+import { podsThere } from "./evictPods";
 import {
     CONVERGENCE,
     dependentsOf,
@@ -11,9 +11,9 @@ import {
     namesOf,
     withdrawNow,
     withdrawOrDefer,
-} from "./entryPoint";
-import { serviceAddresses } from "./serviceAddresses";
-import { ingressRotation } from "./withdrawIngress";
+} from "../traffic/entryPoint";
+import { serviceAddresses } from "../traffic/serviceAddresses";
+import { ingressRotation } from "../traffic/withdrawIngress";
 
 function deferred(scope: HostScope): EntryPoint[] {
     return [serviceAddresses, ingressRotation].filter((entry) => isDeferred(scope, entry));
