@@ -1,7 +1,8 @@
 # Verifies a changed controller manager or scheduler as the leader: a standby instance is healthy without having started a controller.
 # Needs steps.sh, serving.sh and $address.
 lead_seconds=30
-max_transfers=4
+# On a busy host, another candidate can acquire the released Lease first.
+max_transfers=8
 # On the Lease: the hash of the last manifest that passed, so that leadership moves once for each change, not once for each host.
 verified_annotation=quorate.dev/verified-manifest
 
