@@ -37,6 +37,11 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         const isEnough = all.length - unready.length >= Math.min(all.length, readyBefore) - waiting;
         return isEnough ? [] : unready.map(({ uid }) => `${uid} is not ready`);
     };
+    /** An evicted pod stays in its EndpointSlices until kubelet has stopped it. */
+    const terminating = ({ uid }) => {
+        const { pausedUntil = 0 } = world.hosts.get(world.pods.get(uid)?.evictedFrom) ?? {};
+        return world.now < pausedUntil ? [`${uid} is still an endpoint`] : [];
+    };
     return {
         evictable: request((names: readonly string[]) => podsOn(names).map(view)),
         budgets: request(() =>
@@ -65,6 +70,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             if (world.surge && world.singles.has(pod.owner))
                 world.violations.push(`the only pod of ${pod.owner} was evicted, though a new one could come first`);
             world.violations.push(...brokenByEviction(world, pod));
+            pod.evictedFrom = node;
             schedule(world, pod);
             return { kind: "evicted" } as const;
         }),
@@ -97,6 +103,6 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         ),
         isPresent: request(({ uid }) => world.pods.get(uid)?.node !== undefined),
         lacking: request(lacking),
-        unsettled: request((evicted) => evicted.flatMap(lacking)),
+        unsettled: request((evicted) => [...evicted.flatMap(terminating), ...evicted.flatMap(lacking)]),
     };
 }

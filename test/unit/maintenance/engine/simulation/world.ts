@@ -44,6 +44,8 @@ export interface SimPod {
     /** The only node that it can run on. */
     readonly pinnedTo?: string;
     node: string | undefined;
+    /** The node of the pod that it replaces. */
+    evictedFrom?: string;
     readyAt: number;
 }
 
