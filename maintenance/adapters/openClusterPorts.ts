@@ -2,7 +2,7 @@ import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
 import { openApiCaller } from "./kubernetes/apiCaller";
-import { openBalancers } from "./openBalancers";
+import { openBalancers } from "../endpoints/openBalancers";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
 import { openHostControl } from "./host/hostControl";
@@ -22,7 +22,7 @@ import { openRolloutControl } from "./kubernetes/rolloutControl";
 import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
 import { openServiceReadings } from "./kubernetes/serviceReadings";
 import { sharedReads } from "./kubernetes/sharedReads";
-import { openVirtualAddress } from "./keepalived/addressControl";
+import { openVirtualAddress } from "../endpoints/keepalived/addressControl";
 
 /** What the real ports need beside their connections. */
 export interface OpenClusterPortsOptions extends ClusterPortsOptions {

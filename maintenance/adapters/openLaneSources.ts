@@ -8,10 +8,10 @@ import { openApiCaller } from "./kubernetes/apiCaller";
 import { openEtcdLeader } from "./etcd/etcdLeader";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { nodeStates } from "./kubernetes/nodeStates";
-import { openBalancers } from "./openBalancers";
+import { openBalancers } from "../endpoints/openBalancers";
 import { apiServers } from "./kubernetes/apiUrls";
 import type { Remote } from "./ssh/remote";
-import { openVirtualAddress } from "./keepalived/addressControl";
+import { openVirtualAddress } from "../endpoints/keepalived/addressControl";
 
 /** The real thing, over the connections of the run. @param timeout bound of each request to the Kubernetes API */
 export function openLaneSources(

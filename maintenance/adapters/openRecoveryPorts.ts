@@ -19,7 +19,7 @@ import { openSnapshots } from "./host/snapshotProgram";
 import { openAccessOverSsh } from "./kubernetes/accessOverSsh";
 import { openApiCaller } from "./kubernetes/apiCaller";
 import { openRunLease } from "./kubernetes/runRecords";
-import { openBalancers } from "./openBalancers";
+import { openBalancers } from "../endpoints/openBalancers";
 import { inventoryHost } from "./ssh/inventoryHost";
 import { type Remote, type Tunnels, UnreachableError } from "./ssh/remote";
 

@@ -8,7 +8,7 @@ import {
 import { ConfigError, keyPath } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
-import type { Supervisor } from "../adapters/handWritten/described";
+import type { Supervisor } from "../adapters/host/described";
 import {
     backendsOf,
     bindsOf,
@@ -21,8 +21,8 @@ import {
     type Resolver,
     resolverOn,
     type Section,
-} from "../adapters/handWritten/haproxySetup";
-import { readKeepalived } from "../adapters/handWritten/keepalivedSetup";
+} from "../endpoints/haproxy/haproxySetup";
+import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
 
 const PARALLEL = 20;

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { Duration } from "../../model/duration";
 import { resolveScript } from "../../steps/discover/discoverScripts";
-import { parseDescribed } from "../adapters/handWritten/described";
+import { parseDescribed } from "../adapters/host/described";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { withoutName } from "../base/withoutName";

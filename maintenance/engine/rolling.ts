@@ -1,6 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
-import { refuseMissingHook } from "../adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { runLocally } from "../base/localCommand";

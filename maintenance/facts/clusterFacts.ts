@@ -10,7 +10,7 @@ import type { ComponentCrash } from "../adapters/kubernetes/componentCrashes";
 import type { SnapshotLook } from "../cluster/snapshots";
 import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/etcd/etcdOutput";
 import type { MemberDisk } from "../adapters/etcd/memberDisks";
-import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
+import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
 import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
 import type { ControlPlaneServices, UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";

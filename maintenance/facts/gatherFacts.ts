@@ -11,7 +11,7 @@ import {
 import { unitsOf } from "../../steps/host/hostUnits";
 import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
-import { balancerOn } from "../adapters/haproxy/loadBalancer";
+import { balancerOn } from "../endpoints/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
 import { answered, ask, valueOf, type Answer } from "./answer";
 import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";

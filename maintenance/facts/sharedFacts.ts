@@ -3,7 +3,7 @@ import { settableBalancers } from "../cluster/balancers";
 import type { EtcdView } from "../cluster/etcd";
 import type { NodeView } from "../cluster/nodes";
 import type { EtcdHealth } from "../adapters/etcd/etcdOutput";
-import { serverViews } from "../adapters/haproxy/serverViews";
+import { serverViews } from "../endpoints/haproxy/serverViews";
 import { valueOf, type Answer } from "./answer";
 import {
     hostOfMember,

@@ -3,7 +3,7 @@ import { valueOf, type Answer } from "../facts/answer";
 import { hostOfMember, knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
 import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
-import { serversOf } from "../adapters/haproxy/serverViews";
+import { serversOf } from "../endpoints/haproxy/serverViews";
 import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { EtcdMember } from "../adapters/etcd/etcdOutput";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";

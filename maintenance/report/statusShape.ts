@@ -2,7 +2,7 @@ import type { InventoryHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
 import type { HealthSummary } from "../cluster/health";
 import type { ObservedVersion } from "../facts/observedVersions";
-import type { BalancerServer } from "../adapters/haproxy/haproxyOutput";
+import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
 import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../adapters/kubernetes/kubernetes";
 import type { ListedCertificate } from "./certificateList";
 

@@ -5,7 +5,7 @@ import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
 import type { EtcdMember, EtcdStatus } from "../../maintenance/adapters/etcd/etcdOutput";
 import type { MemberDisk } from "../../maintenance/adapters/etcd/memberDisks";
-import type { BalancerServer } from "../../maintenance/adapters/haproxy/haproxyOutput";
+import type { BalancerServer } from "../../maintenance/endpoints/haproxy/haproxyOutput";
 import type { BackupSchedule } from "../../maintenance/adapters/kubernetes/backupSchedules";
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { hasApiServer } from "../../../model/inventory";
 import { mebibytes } from "../../../model/mebibytes";
-import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";

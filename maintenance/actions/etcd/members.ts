@@ -1,5 +1,5 @@
 import { hasApiServer } from "../../../model/inventory";
-import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { type EtcdMemberView, type EtcdView, isCorrupt, isHealthyVoter, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";

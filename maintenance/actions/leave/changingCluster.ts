@@ -4,7 +4,7 @@ import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";
 import { parseTraces } from "../../adapters/host/restoreOutput";
-import { openVirtualAddress } from "../../adapters/keepalived/addressControl";
+import { openVirtualAddress } from "../../endpoints/keepalived/addressControl";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";

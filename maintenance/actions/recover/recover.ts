@@ -1,5 +1,5 @@
 import { inventoryMembers } from "../../../model/inventory";
-import { refuseMissingHook } from "../../adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { RefusedError } from "../../base/refusedError";
 import { readMemberLog } from "../../checks/memberWords";

@@ -9,7 +9,7 @@ import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watch
 import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
 import { EndpointDownError, type StopOptions } from "../../cluster/hosts";
-import { describedBy } from "../handWritten/described";
+import { describedBy } from "./described";
 import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
 

@@ -17,10 +17,10 @@ import {
 } from "../../../steps/reboot/rebootScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
-import { availabilityGaps } from "../handWritten/availabilityGaps";
-import { unservedByBalancer } from "../haproxy/balancerService";
+import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
+import { unservedByBalancer } from "../../endpoints/haproxy/balancerService";
 import type { ApiCaller } from "../kubernetes/apiCaller";
-import { openAllBalancers } from "../pound/loadBalancers";
+import { openAllBalancers } from "../../endpoints/pound/loadBalancers";
 import { ingressPods } from "../proofs/ingressPods";
 import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
 import { podNetworkProof, reachable } from "../proofs/podNetworkProof";

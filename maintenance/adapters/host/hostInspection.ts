@@ -9,7 +9,7 @@ import { shellQuote } from "../../../steps/shellQuote";
 import type { PackageState } from "../../cluster/hosts";
 import type { HostReleases } from "../../cluster/releases";
 import type { RestoreClaim } from "../../cluster/restore";
-import { parseAddresses } from "../keepalived/addressOutput";
+import { parseAddresses } from "./addressOutput";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, HostKeyError, UnreachableError, type Remote, type RemoteHost } from "../ssh/remote";
 import { parsePackageState } from "./packageOutput";

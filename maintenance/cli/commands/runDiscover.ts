@@ -8,7 +8,7 @@ import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
 import type { Io } from "../../base/io";
 import { discover, type Discovery } from "../../discover/discover";
-import { availabilityGaps } from "../../adapters/handWritten/availabilityGaps";
+import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
 import { openRemote } from "../openRemote";

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../model/configError";
 import { reworded } from "../../../model/installers";
-import { availabilityGaps } from "../../adapters/handWritten/availabilityGaps";
+import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/kubernetes/apiUrls";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { onlyOwner } from "../../cluster/address";
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../adapters/keepalived/addressMover";
+import { HAND_OVER_DEADLINE } from "../../endpoints/keepalived/addressMover";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";

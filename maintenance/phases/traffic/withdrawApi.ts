@@ -1,5 +1,5 @@
 import type { HostScope, RollingContext } from "../hostScope";
-import { END_API_CONNECTIONS_DEADLINE } from "../../adapters/haproxy/balancerControl";
+import { END_API_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/balancerControl";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 

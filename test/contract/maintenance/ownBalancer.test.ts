@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../lab/wait";
-import { openHookControl } from "../../../maintenance/adapters/ownBalancer/hookControl";
-import { callHook } from "../../../maintenance/adapters/ownBalancer/hookProgram";
+import { openHookControl } from "../../../maintenance/endpoints/hook/hookControl";
+import { callHook } from "../../../maintenance/endpoints/hook/hookProgram";
 import { Duration } from "../../../model/duration";
 import { inventoryWithHook } from "../../fakes/sampleCluster";
 import { fenced } from "../../unit/docs/manualText";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { TLSSocket } from "node:tls";
 import { until } from "../../../lab/wait";
-import { openBalancers } from "../../../maintenance/adapters/openBalancers";
+import { openBalancers } from "../../../maintenance/endpoints/openBalancers";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { CERTIFICATE_FILES, CERTIFICATE_USER, SEAL_HEADER } from "../../../steps/loadBalancer/behindPound";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { parseWorkload } from "../../../components/workload/workloadArgs";
-import { refuseMissingHook } from "../../../maintenance/adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
 import { messageOf } from "../../../maintenance/base/exitCodes";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { parseClusterConfig } from "../../../model/clusterConfig";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { commands } from "../../../docs/generate/commandLine";
-import { refuseMissingHook } from "../../../maintenance/adapters/ownBalancer/refuseMissingHook";
+import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
 import { healthChecks } from "../../../maintenance/checks/healthChecks";
 import { judge } from "../../../maintenance/checks/judge";
 import { outOfService } from "../../../maintenance/checks/outOfService";

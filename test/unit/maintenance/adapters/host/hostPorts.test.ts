@@ -3,7 +3,7 @@ import { adminScript } from "../../../../../steps/connections/connectionScripts"
 import { openEtcd } from "../../../../../maintenance/adapters/etcd/etcdctl";
 import { openCertificates } from "../../../../../maintenance/adapters/host/certificateFiles";
 import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
-import { openLoadBalancers } from "../../../../../maintenance/adapters/haproxy/loadBalancer";
+import { openLoadBalancers } from "../../../../../maintenance/endpoints/haproxy/loadBalancer";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";

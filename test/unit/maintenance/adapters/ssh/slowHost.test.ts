@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { START_API_SERVER, stopApiServerScript } from "../../../../../steps/apiServer/apiServerScripts";
 import { endConnectionsScript } from "../../../../../steps/virtualAddress/addressScripts";
-import { openBalancerControl } from "../../../../../maintenance/adapters/haproxy/balancerControl";
+import { openBalancerControl } from "../../../../../maintenance/endpoints/haproxy/balancerControl";
 import { RemoteError, type Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";

@@ -1,0 +1,108 @@
+import { groupBy } from "../../../model/groupBy";
+import { type ClusterInventory, type InventoryHost, inventoryHosts, inventoryNodes } from "../../../model/inventory";
+import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
+import { errorLine } from "../../base/errorLine";
+import type { AvailabilityGap } from "../../cluster/gaps";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import type { Remote } from "../../adapters/ssh/remote";
+import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
+import { describedBy } from "../../adapters/host/described";
+import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
+import { readKeepalived } from "../keepalived/keepalivedSetup";
+import { otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+import { tryReadyz } from "../haproxy/readyzCheck";
+
+const unresolved: Resolver = (name) => name;
+
+/**
+ * What makes requests fail during maintenance of another installer's cluster, as its hosts are now. Changes nothing. A host that
+ * cannot be inspected is a gap, too. Empty for quorate's own clusters.
+ */
+export async function availabilityGaps(remote: Remote, inventory: ClusterInventory): Promise<AvailabilityGap[]> {
+    const { installer } = inventory;
+    if (installer === undefined) return [];
+    const { address, port } = inventory.endpoint;
+    const unknown: AvailabilityGap[] = [];
+    const inspect = <T>(host: InventoryHost, read: () => Promise<T>): Promise<T[]> =>
+        read().then(
+            (found) => [found],
+            (error: unknown) => {
+                const problem = `its settings are unknown (${errorLine(error)})`;
+                const next = "check the host, then run `quorate doctor`";
+                unknown.push({ id: "unknown", hosts: [host.name], affects: [host.name], problem, edits: [], next });
+                return [];
+            },
+        );
+    const controlPlanes = inventoryHosts(inventory, "control-plane");
+    // Workers are set up alike.
+    const readingNodes = [...controlPlanes, ...inventoryHosts(inventory, "worker").slice(0, 1)].map((host) =>
+        inspect(host, async () => ({ host, node: await describedBy(remote, host, SHOW_NODE, "inspecting the node") })),
+    );
+    const readingBalancers = inventory.loadBalancers
+        .filter((balancer) => balancer.kind === "hand-written")
+        .map((balancer) => {
+            const host = inventoryHost(inventory, balancer.host);
+            return inspect(host, async (): Promise<BalancerSetup> => {
+                const haproxy = await readHaproxy(remote, host, port);
+                // Slow DNS must not hide the other gaps.
+                const resolve = haproxy ? await resolverOn(remote, host, haproxy).catch(() => unresolved) : unresolved;
+                const readyz = await tryReadyz(remote, host, haproxy ? withoutReadyz(balancer, haproxy) : [], resolve);
+                return { balancer, haproxy, resolve, readyz, keepalived: await readKeepalived(remote, host, address) };
+            });
+        });
+    const nodes = (await Promise.all(readingNodes)).flat();
+    const balancers = (await Promise.all(readingBalancers)).flat();
+    const notice = Math.max(0, ...balancers.map(noticeSeconds));
+    const hasLocalProxy = nodes.some(({ node }) => node.has("local-proxy"));
+    const names = controlPlanes.map(({ name }) => name);
+    const others = nodes
+        .flatMap(({ host, node }) => otherBalancerGaps(host.name, node, names))
+        // Next to keepalived, kube-vip serves only Services.
+        .filter(({ id }) => id !== "kube-vip" || inventory.endpoint.kind === "external");
+    return merged([
+        ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names, hasLocalProxy)),
+        ...others,
+        ...balancerGaps(balancers),
+        ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
+        ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, installer)),
+        ...unknown,
+    ]);
+}
+
+function endpointGaps(
+    inventory: ClusterInventory,
+    controlPlanes: readonly string[],
+    hasLocalProxy: boolean,
+): AvailabilityGap[] {
+    const { endpoint, loadBalancers, balancerHook, hosts } = inventory;
+    if (endpoint.kind !== "external" || balancerHook !== undefined) return [];
+    const gap = (id: string, affects: readonly string[], problem: string, next: string) => [
+        { id, hosts: [], affects, problem, edits: [], next },
+    ];
+    const only = hosts.find(({ address }) => address === endpoint.address)?.name;
+    if (only !== undefined) {
+        const workers = hasLocalProxy ? "; workers use their node-local proxy instead" : "";
+        const problem = `the endpoint is the address of ${only}, so API clients that use it fail while that host is down${workers}`;
+        return gap("single-endpoint", [only], problem, "serve the endpoint with HAProxy and keepalived on two hosts");
+    }
+    if (loadBalancers.length > 0) {
+        const problem = `no keepalived manages ${endpoint.address}, so quorate cannot move it, and requests fail when its owner reboots`;
+        const affects = loadBalancers.map(({ host }) => host);
+        return gap("vip-move", affects, problem, "move the address with --hook-before, or manage it with keepalived");
+    }
+    return gap(
+        "unknown-balancer",
+        controlPlanes,
+        `the cluster file has no HAProxy for ${endpoint.address}:${endpoint.port}, so quorate cannot drain API servers: requests on open connections fail when one stops`,
+        "run `quorate discover` with --balancer for each load balancer host, or set balancers.balancerHook in the cluster file",
+    );
+}
+
+/** One gap for all hosts that need the same change. */
+function merged(gaps: readonly AvailabilityGap[]): AvailabilityGap[] {
+    const groups = groupBy(gaps, (gap) => JSON.stringify({ ...gap, hosts: [], affects: [] }));
+    return [...groups.values()].flatMap((group) => {
+        const all = (key: "hosts" | "affects") => [...new Set(group.flatMap((gap) => gap[key]))];
+        return group.slice(0, 1).map((gap) => ({ ...gap, hosts: all("hosts"), affects: all("affects") }));
+    });
+}

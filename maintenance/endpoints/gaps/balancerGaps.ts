@@ -1,0 +1,245 @@
+import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
+import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
+import type { ConfigLine, Described, Supervisor } from "../../adapters/host/described";
+import {
+    backendsOf,
+    configuredServers,
+    enabledServers,
+    find,
+    frontendsOf,
+    type HaproxySetup,
+    leadsTo,
+    readsHttp,
+    type Resolver,
+    type Section,
+    valueAfter,
+} from "../haproxy/haproxySetup";
+import {
+    type Block,
+    commonPriority,
+    type KeepalivedSetup,
+    named,
+    OWNER_PRIORITY,
+    takesVipBack,
+} from "../keepalived/keepalivedSetup";
+import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
+
+/** A hand-written load balancer as it runs now. */
+export interface BalancerSetup {
+    readonly balancer: InventoryHandWritten;
+    readonly haproxy: HaproxySetup | undefined;
+    readonly keepalived: KeepalivedSetup | undefined;
+    /** For the names in HAProxy's configuration. */
+    readonly resolve: Resolver;
+    /** The result of `tryReadyz` for {@link withoutReadyz}. */
+    readonly readyz: Described;
+}
+
+const INDENT = "    ";
+
+/** The gaps of the load balancers. Pure. */
+export function balancerGaps(setups: readonly BalancerSetup[]): AvailabilityGap[] {
+    const all = setups.flatMap(({ keepalived }) => keepalived ?? []);
+    return setups.flatMap(({ balancer, haproxy, keepalived, resolve, readyz }) => [
+        ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, resolve, readyz)] : []),
+        ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
+        ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
+    ]);
+}
+
+/** Servers that HAProxy has on these nodes, by address, DNS name or node name, and that the cluster file lacks. Pure. */
+export function unlistedServers(
+    { balancer, haproxy, resolve }: BalancerSetup,
+    nodes: readonly Pick<InventoryHost, "name" | "address">[],
+): AvailabilityGap[] {
+    return (haproxy ? backendsOf(haproxy) : []).flatMap((backend) => {
+        const listed = balancer.backends.find(({ name }) => name === backend.name)?.servers ?? [];
+        const enabled = enabledServers(backend, resolve);
+        const affects = nodes
+            .filter(({ name, address }) => enabled.some((server) => server.address === address || server.host === name))
+            .map(({ name }) => name)
+            .filter((name) => !listed.some((server) => server.name === name));
+        if (affects.length === 0) return [];
+        const problem = `the cluster file lacks servers of HAProxy's backend ${backend.name}, so quorate does not drain them`;
+        const next = "run `quorate discover` again";
+        return [{ id: "unlisted-server", hosts: [balancer.host], affects, problem, edits: [], next }];
+    });
+}
+
+/** Seconds until HAProxy takes an API server out that fails its checks. */
+export function noticeSeconds({ balancer, haproxy }: BalancerSetup): number {
+    const servers = haproxy ? declared(balancer, haproxy, "api").flatMap(configuredServers) : [];
+    const times = servers.map(({ options }) => {
+        const [, amount = "2000", unit = ""] = /^(\d+)(ms|s|m)?$/.exec(valueAfter(options, "inter") ?? "") ?? [];
+        const interval = Number(amount) * (unit === "m" ? 60 : unit === "s" ? 1 : 0.001);
+        return interval * (Number(valueAfter(options, "fall")) || 3);
+    });
+    return Math.ceil(Math.max(0, ...times));
+}
+
+function declared({ backends }: InventoryHandWritten, haproxy: HaproxySetup, wanted: "api" | "ingress"): Section[] {
+    return backendsOf(haproxy).filter((section) =>
+        backends.some(({ name, purpose }) => name === section.name && purpose === wanted),
+    );
+}
+
+function serversOf({ backends }: InventoryHandWritten, wanted?: "api"): string[] {
+    const chosen = backends.filter(({ purpose }) => purpose === (wanted ?? purpose));
+    return chosen.flatMap(({ servers }) => servers.map(({ name }) => name));
+}
+
+function below({ file, text }: ConfigLine, remove: readonly ConfigLine[], add: readonly string[]): GapEdit {
+    return { file, under: text.trim(), remove: remove.map(({ text }) => text), add: add.map((line) => INDENT + line) };
+}
+
+/** A block's opening brace may be on the next line; new lines then go below one of its settings. */
+function within(block: Block, remove: readonly ConfigLine[], add: readonly string[]): GapEdit[] {
+    const setting = block.children.find(({ text, children }) => children.length === 0 && !/[{}]/.test(text));
+    if (block.text.includes("{") || setting === undefined) return [below(block, remove, add)];
+    return [below(setting, [], add), below(block, remove, [])];
+}
+
+function reload(program: string, supervisor: Supervisor): string {
+    const how =
+        supervisor.kind === "unit"
+            ? `run \`systemctl reload ${supervisor.unit}\``
+            : `restart the container of ${program}, which closes its connections,`;
+    return `${how} on one host at a time, the VIP's owner last, and not during a run`;
+}
+
+function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+    const { adminSocket, isSocketConfigured, hasSocketClient, hasStateDirectory, sections, supervisor } = haproxy;
+    const global = sections.find(({ kind }) => kind === "global")?.header;
+    if (adminSocket !== undefined) return [];
+    const line = `stats socket ${hasStateDirectory ? "/var/lib/haproxy/admin.sock" : "/run/haproxy.sock"} mode 600 level admin`;
+    const edit = global
+        ? below(global, [], [line])
+        : { file: sections[0]?.header.file ?? "haproxy.cfg", remove: [], add: ["global", INDENT + line] };
+    return [
+        {
+            id: "admin-socket",
+            hosts: [balancer.host],
+            affects: [balancer.host, ...serversOf(balancer)],
+            problem:
+                "HAProxy has no usable admin socket, so quorate cannot drain servers: requests on open connections " +
+                "fail when their server or load balancer stops, and new ones may until a health check notices",
+            edits: isSocketConfigured ? [] : [edit],
+            ...(!hasSocketClient && { install: "socat" }),
+            next: reload("HAProxy", supervisor),
+        },
+    ];
+}
+
+/** The API backends that do not check /readyz. */
+export function withoutReadyz(balancer: InventoryHandWritten, haproxy: HaproxySetup): Section[] {
+    return declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
+}
+
+function readyzCheck(
+    balancer: InventoryHandWritten,
+    haproxy: HaproxySetup,
+    resolve: Resolver,
+    tried: Described,
+): AvailabilityGap[] {
+    const blind = withoutReadyz(balancer, haproxy);
+    if (blind.length === 0) return [];
+    const obstacle = readyzObstacle(blind, resolve, tried);
+    const edit = (backend: Section) => below(backend.header, checkDirectives(backend.own), readyzLines(backend));
+    return [
+        {
+            id: "readyz-check",
+            hosts: [balancer.host],
+            affects: serversOf(balancer, "api"),
+            problem:
+                "HAProxy does not check /readyz, so it sends requests to an API server that is starting or shutting " +
+                "down, unless that server is drained; a restart of HAProxy forgets drains",
+            edits: obstacle ? [] : blind.map(edit),
+            ...(obstacle ?? { next: reload("HAProxy", haproxy.supervisor) }),
+        },
+    ];
+}
+
+function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+    const ingress = declared(balancer, haproxy, "ingress");
+    const closing = frontendsOf(haproxy)
+        .filter((frontend) => readsHttp(frontend) && ingress.some((backend) => leadsTo(frontend, backend)))
+        .filter(({ effective }) => find(effective, "option", "idle-close-on-response").length === 0);
+    if (closing.length === 0) return [];
+    return [
+        {
+            id: "idle-close",
+            hosts: [balancer.host],
+            affects: [balancer.host],
+            problem:
+                "HAProxy closes idle HTTP connections without notice after the VIP has moved, so a request that is " +
+                "sent at that moment fails",
+            edits: closing.map(({ header }) => below(header, [], ["option idle-close-on-response"])),
+            next: reload("HAProxy", haproxy.supervisor),
+        },
+    ];
+}
+
+/**
+ * With weighted checks, equal priorities take the place of `nopreempt`. Removing the weights instead would leave the VIP without an
+ * owner whenever a check fails on every host, as one of the API does during a restore.
+ */
+function preemption(
+    { host }: InventoryHandWritten,
+    keepalived: KeepalivedSetup,
+    all: readonly KeepalivedSetup[],
+): AvailabilityGap[] {
+    if (!takesVipBack(keepalived, all)) return [];
+    const { instance, state, priority, hasWeights, supervisor } = keepalived;
+    const own = (keyword: string) => named(instance.children, keyword);
+    const wanted = hasWeights ? commonPriority(all) : Math.min(priority, OWNER_PRIORITY - 1);
+    const remove = [
+        ...(state === "MASTER" ? own("state") : []),
+        ...(priority === wanted ? [] : own("priority")),
+        ...(hasWeights ? own("nopreempt") : []),
+    ];
+    const add = [
+        ...(state === "MASTER" ? ["state BACKUP"] : []),
+        ...(priority === wanted ? [] : [`priority ${wanted}`]),
+        ...(hasWeights || own("nopreempt").length > 0 ? [] : ["nopreempt"]),
+    ];
+    const why = hasWeights
+        ? "; every host needs the same priority, because with nopreempt a weighted check cannot move the VIP"
+        : "";
+    return [
+        {
+            id: "nopreempt",
+            hosts: [host],
+            affects: [host],
+            problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
+            edits: within(instance, remove, add).filter((edit) => edit.remove.length + edit.add.length > 0),
+            next: reload("keepalived", supervisor) + why,
+        },
+    ];
+}
+
+function forwarding({ host }: InventoryHandWritten, keepalived: KeepalivedSetup): AvailabilityGap[] {
+    const { hasNft, otherAddresses, supervisor } = keepalived;
+    const here = { hosts: [host], affects: [host], edits: [] };
+    const gaps = [
+        !hasNft && {
+            ...here,
+            id: "nftables",
+            problem: "nft is missing, so open connections cannot be forwarded and are reset when the VIP moves",
+            install: "nftables",
+            next: "leave the nftables service disabled; quorate needs only the command",
+        },
+        supervisor.kind === "other" && {
+            ...here,
+            id: "keepalived-supervisor",
+            problem: "neither systemd nor kubelet runs keepalived, so quorate cannot move the VIP before a reboot",
+            next: "run keepalived as a systemd unit, then run `quorate discover` again",
+        },
+        otherAddresses.length > 0 && {
+            ...here,
+            id: "other-vips",
+            problem: `keepalived also manages ${otherAddresses.join(", ")}; connections there are reset when it stops`,
+            next: "quorate preserves connections only to the endpoint's address",
+        },
+    ];
+    return gaps.filter((gap) => gap !== false);
+}

@@ -1,0 +1,54 @@
+import { Duration } from "../../../model/duration";
+import { balancerUnits, type ClusterInventory, type InventoryLoadBalancer } from "../../../model/inventory";
+import { balancerStatesScript } from "../../../steps/loadBalancer/balancerQuestions";
+import type { BalancerServer } from "./haproxyOutput";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { balancerOn, type LoadBalancers } from "./loadBalancer";
+import type { Remote } from "../../adapters/ssh/remote";
+
+const TIMEOUT = Duration.seconds(10);
+/** A check that has succeeded, also while the next one runs, and nothing for servers that have none. */
+const CHECKED = /^(\* )?(L[467]OK)?$/;
+
+/** What of a load balancer does not serve: its units, its ports, backends without a server that was checked since the start. */
+export async function unservedByBalancer(
+    remote: Remote,
+    balancers: LoadBalancers,
+    inventory: ClusterInventory,
+    host: string,
+): Promise<string[]> {
+    const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host);
+    if (balancer === undefined) throw new Error(`${host} is not a load balancer`);
+    const on = inventoryHost(inventory, host);
+    const { stdout } = await remote.exec(on, balancerStatesScript(balancer), { timeout: TIMEOUT });
+    const local = unservedLocally(stdout, balancer);
+    if (local.length > 0) return local;
+    const servers = await balancers.servers(balancerOn(on, balancer));
+    return balancer.kind === "hand-written" && servers.length === 0 ? [] : unservedBackends(balancer, servers);
+}
+
+/** Reads the states of units and the listening addresses. Pure. */
+export function unservedLocally(output: string, balancer: InventoryLoadBalancer): string[] {
+    const units = balancerUnits(balancer);
+    const lines = output.split("\n");
+    const ports = new Set(lines.slice(units.length).map((address) => Number(/:(\d+)$/.exec(address.trim())?.[1])));
+    return [
+        ...units.flatMap((unit, index) =>
+            lines[index] === "active" ? [] : [`${unit} is ${lines[index] || "in an unknown state"}`],
+        ),
+        ...balancer.frontends
+            .filter(({ port }) => !ports.has(port))
+            .map(({ name, port }) => `nothing listens for ${name} on port ${port}`),
+    ];
+}
+
+/** Backends where no server is known to be up. HAProxy takes all servers for up until it has checked them. Pure. */
+export function unservedBackends({ backends }: InventoryLoadBalancer, servers: readonly BalancerServer[]): string[] {
+    return backends.flatMap(({ name }) => {
+        const own = servers.filter(({ backend }) => backend === name);
+        const waiting = own.filter(({ operational, lastCheck }) => operational === "up" && !CHECKED.test(lastCheck));
+        if (waiting.length > 0)
+            return [`${waiting.map((server) => `${name}/${server.name}`).join(", ")} not checked yet`];
+        return own.some(({ operational }) => operational === "up") ? [] : [`no server of ${name} is up`];
+    });
+}

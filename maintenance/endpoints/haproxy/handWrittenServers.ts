@@ -1,0 +1,49 @@
+import type { InventoryHandWritten } from "../../../model/inventory";
+import { runningHaproxy } from "./haproxySetup";
+import type { BalancerServer } from "./haproxyOutput";
+import { haproxyServers } from "./runtimeSocket";
+import { type Remote, RemoteError, type RemoteHost } from "../../adapters/ssh/remote";
+
+/** The servers that a HAProxy runs, and the socket that has listed them. */
+export interface ListedServers {
+    readonly adminSocket: string;
+    readonly servers: BalancerServer[];
+}
+
+/** Lists the servers of a hand-written HAProxy; undefined if it has no admin socket. @throws RemoteError if it is not running */
+export type ListServers = (host: RemoteHost, balancer: InventoryHandWritten) => Promise<ListedServers | undefined>;
+
+/** Looks each socket up once, and again when it fails: in a container, its path changes with every start. */
+export function openHandWrittenServers(remote: Remote): ListServers {
+    const sockets = new Map<string, string>();
+    const ask = async (host: RemoteHost, balancer: InventoryHandWritten, adminSocket: string) => {
+        const servers = nodeServers(await haproxyServers(remote, { host, adminSocket }), balancer);
+        if (servers.length === 0)
+            throw new RemoteError(host.name, "HAProxy has no server of the cluster file; run `quorate discover` again");
+        sockets.set(host.name, adminSocket);
+        return { adminSocket, servers };
+    };
+    return async (host, balancer) => {
+        const known = sockets.get(host.name);
+        try {
+            if (known !== undefined) return await ask(host, balancer, known);
+        } catch (error) {
+            sockets.delete(host.name);
+            if (!(error instanceof RemoteError) || error.exit === undefined) throw error;
+        }
+        const { adminSocket } = await runningHaproxy(remote, host, balancer);
+        return adminSocket === undefined ? undefined : ask(host, balancer, adminSocket);
+    };
+}
+
+/** The servers that the inventory declares, matched by address and port, and named after their nodes. Pure. */
+export function nodeServers(servers: readonly BalancerServer[], { backends }: InventoryHandWritten): BalancerServer[] {
+    return servers.flatMap((server) => {
+        const declared = backends.find(({ name }) => name === server.backend)?.servers ?? [];
+        // Port 0 stands for the frontend's.
+        const node = declared.find(
+            ({ address, port }) => address === server.address && [port, 0].includes(server.port),
+        );
+        return node === undefined ? [] : [{ ...server, ...node, label: server.name }];
+    });
+}

@@ -1,0 +1,116 @@
+import { SHOW_KEEPALIVED } from "../../../steps/handWritten/handWrittenScripts";
+import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
+import {
+    type ConfigLine,
+    type Described,
+    describedBy,
+    type Supervisor,
+    supervisorOf,
+} from "../../adapters/host/described";
+
+/** A line of keepalived's configuration, with the lines in its braces. */
+export interface Block extends ConfigLine {
+    readonly words: readonly string[];
+    readonly children: Block[];
+}
+
+/** A running keepalived that manages the VIP, with its configuration as it is on disk. */
+export interface KeepalivedSetup {
+    readonly supervisor: Supervisor;
+    readonly hasNft: boolean;
+    /** The `vrrp_instance` of the VIP. */
+    readonly instance: Block;
+    readonly state: string;
+    readonly priority: number;
+    /** Whether `nopreempt` is set and has an effect. */
+    readonly nopreempt: boolean;
+    readonly advertIntervalMs: number;
+    /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
+    readonly hasWeights: boolean;
+    /** Its other VIPs, of any instance. */
+    readonly otherAddresses: readonly string[];
+}
+
+/** With this priority, a router owns the address and always preempts (RFC 9568, 6.1). */
+export const OWNER_PRIORITY = 255;
+
+/** The host's keepalived; undefined if none runs, or it does not manage this address. */
+export async function readKeepalived(
+    remote: Remote,
+    host: RemoteHost,
+    address: string,
+): Promise<KeepalivedSetup | undefined> {
+    return parseKeepalived(await describedBy(remote, host, SHOW_KEEPALIVED, "inspecting keepalived"), address);
+}
+
+/** See {@link readKeepalived}. Pure. */
+export function parseKeepalived(described: Described, address: string): KeepalivedSetup | undefined {
+    const blocks = blocksOf(described.lines);
+    const instances = named(blocks, "vrrp_instance");
+    const instance = instances.find((each) => addressesOf(each).includes(address));
+    if (instance === undefined) return undefined;
+    const value = (keyword: string) => named(instance.children, keyword).at(-1)?.words[1];
+    const state = value("state")?.toUpperCase() ?? "BACKUP";
+    const priority = Number(value("priority") ?? 100);
+    return {
+        supervisor: supervisorOf(described),
+        hasNft: described.has("nft"),
+        instance,
+        state,
+        priority,
+        nopreempt:
+            named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
+        advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
+        hasWeights: blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted),
+        otherAddresses: instances.flatMap(addressesOf).filter((other) => other !== address),
+    };
+}
+
+/** Whether it can take the VIP from a healthy owner when it starts. A backup preempts only a lower priority (RFC 9568, 6.4.2). */
+export function takesVipBack(
+    { nopreempt, state, priority }: KeepalivedSetup,
+    all: readonly KeepalivedSetup[],
+): boolean {
+    return !nopreempt && (state === "MASTER" || priority > commonPriority(all));
+}
+
+/** The highest priority that preempts none of them. */
+export function commonPriority(all: readonly KeepalivedSetup[]): number {
+    return Math.min(OWNER_PRIORITY - 1, ...all.map(({ priority }) => priority));
+}
+
+/** A tracked file has a weight by default. */
+function isWeighted({ words, children }: Block): boolean {
+    const hasWeight = words.some((word, index) => word === "weight" && words[index + 1] !== "0");
+    return hasWeight || words[0] === "track_file" || children.some(isWeighted);
+}
+
+/** The blocks that start with a keyword. */
+export function named(blocks: readonly Block[], keyword: string): Block[] {
+    return blocks.filter(({ words }) => words[0] === keyword);
+}
+
+/** The lines of a list such as `track_script`. */
+function entriesOf({ children }: Block, keyword: string): Block[] {
+    return named(children, keyword).flatMap((list) => list.children);
+}
+
+function addressesOf(instance: Block): string[] {
+    const entries = ["virtual_ipaddress", "virtual_ipaddress_excluded"].flatMap((list) => entriesOf(instance, list));
+    return entries.map(({ words }) => (words[0] ?? "").replace(/\/.*/, ""));
+}
+
+function blocksOf(lines: readonly ConfigLine[]): Block[] {
+    const top: Block[] = [];
+    const open = [top];
+    for (const line of lines) {
+        const code = line.text.replace(/"[^"]*"/g, '""').replace(/[#!].*/, "");
+        for (const part of code.split(/([{}])/).map((text) => text.trim())) {
+            const current = open.at(-1) ?? top;
+            if (part === "{") open.push(current.at(-1)?.children ?? []);
+            else if (part === "}") open.pop();
+            else if (part !== "") current.push({ ...line, words: part.split(/\s+/), children: [] });
+        }
+    }
+    return top;
+}

@@ -1,0 +1,333 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { parse } from "yaml";
+import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { parseDescribed } from "../../../../../maintenance/adapters/host/described";
+import { parseKeepalived } from "../../../../../maintenance/endpoints/keepalived/keepalivedSetup";
+import { discoverBalancers } from "../../../../../maintenance/discover/balancers";
+import { availabilityGaps } from "../../../../../maintenance/endpoints/gaps/availabilityGaps";
+import { gapsText } from "../../../../../maintenance/report/gapsText";
+import { balancerInventory, balancersSchema } from "../../../../../model/clusterFileBalancers";
+import { parseInventory } from "../../../../../model/inventory";
+import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScripts";
+import { edited, printedGaps } from "../../../../fakes/printedGaps";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { bashHost } from "../../../steps/bashHost";
+import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+
+const SAMPLE = sampleInventory();
+const { address: VIP, port } = SAMPLE.endpoint;
+const CONTROL_PLANES = SAMPLE.hosts.filter(({ role }) => role === "control-plane");
+const WORKER = SAMPLE.hosts.find(({ role }) => role === "worker")!;
+const [HAPROXY, KEEPALIVED] = ["/etc/haproxy/haproxy.cfg", "/etc/keepalived/keepalived.conf"];
+const MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+
+const FILES = {
+    [HAPROXY]: `frontend api
+    bind *:${port}
+    default_backend api
+backend api
+    option httpchk GET /readyz
+    option ssl-hello-chk
+    default-server inter 10s fall 2
+${CONTROL_PLANES.map(({ name }) => `    server ${name}_x ${name}.example.org:6443 check`).join("\n")}
+listen database
+    bind :5432
+    server a ${WORKER.address}:30432
+`,
+    [KEEPALIVED]: `! state BACKUP
+vrrp_script api_responds
+{
+  script "/bin/sh -c '{ true; } # }'"
+  weight -2
+}
+vrrp_instance VI_1 {
+    state MASTER
+    priority 101
+    authentication { auth_type PASS
+        auth_pass hunter2 }
+    virtual_ipaddress {
+        ${VIP}/24 dev eth0
+    }
+    track_script {
+        api_responds
+    }
+}
+`,
+    [MANIFEST]: "spec:\n  containers:\n  - command:\n    - kube-apiserver\n    - --secure-port=6443\n",
+};
+const UNWEIGHTED = FILES[KEEPALIVED]!.replace("  weight -2\n", "");
+
+/** Hosts that all have these files, as the scripts describe them. */
+function cluster(more: Record<string, string> = {}, readyz: Record<string, string> = {}) {
+    const files: Record<string, string> = { ...FILES };
+    const lines = (file: string) => [`file\t${file}`, ...files[file]!.split("\n").map((line) => `line\t${line}`)];
+    const output = (host: string, script: string): string[] => {
+        if (script === "resolve") return CONTROL_PLANES.map(({ name, address }) => `${name}.example.org\t${address}`);
+        if (script === "show-node" && host.startsWith("cp")) {
+            const flags = parse(files[MANIFEST]!).spec.containers[0].command.map((flag) => `flag\t${flag}`);
+            return ["api-server\tyes", ...flags, ...lines(MANIFEST)];
+        }
+        if (!host.startsWith("lb")) return [];
+        if (script === "try-readyz")
+            return CONTROL_PLANES.map(({ name, address }) => `${address}:6443\t${readyz[name] ?? 200}`);
+        const keepalived = lines(`${host}:${KEEPALIVED}` in files ? `${host}:${KEEPALIVED}` : KEEPALIVED);
+        if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...keepalived];
+        const socket = files[HAPROXY]!.includes("stats socket") ? ["socket\t/run/haproxy.sock"] : [];
+        return ["pid\t7", "supervisor\tpod", "client\tyes", ...socket, ...lines(HAPROXY)];
+    };
+    const remote = {
+        close() {},
+        exec({ name }, command: string) {
+            const stdout = [...output(name, /^# quorate: (\S+)/.exec(command)![1]!), more[name] ?? ""].join("\n");
+            return Promise.resolve({ code: 0, stdout, stderr: "" });
+        },
+    };
+    const discover = () => discoverBalancers(remote, SAMPLE.hosts, CONTROL_PLANES, SAMPLE.endpoint);
+    const gaps = async (balancers?: unknown) =>
+        availabilityGaps(remote, inventoryWith(balancers ?? (await discover())));
+    return { files, discover, gaps, remote };
+}
+
+function inventoryWith(balancers: unknown) {
+    const { endpoint, ingressHosts: _, ...rest } = balancerInventory(balancersSchema.parse(balancers), SAMPLE.hosts);
+    return parseInventory({ ...SAMPLE, ...rest, installer: "kubeadm", endpoint: { ...SAMPLE.endpoint, ...endpoint } });
+}
+
+describe("the load balancers of a cluster file", () => {
+    it("list alike hosts once, resolve server names, and do not probe a database", async () => {
+        assert.deepEqual(await cluster().discover(), {
+            haproxy: [
+                {
+                    hosts: ["lb1", "lb2"],
+                    keepalived: { unit: "keepalived", advertIntervalMs: 1000 },
+                    backends: [
+                        { name: "api", purpose: "api", ports: [port], servers: { cp1: 6443, cp2: 6443, cp3: 6443 } },
+                        { name: "database", purpose: "ingress", ports: [5432], servers: { [WORKER.name]: 30432 } },
+                    ],
+                },
+            ],
+        });
+    });
+
+    it("omit a node-local proxy", async () => {
+        const { files, discover } = cluster();
+        files[HAPROXY] = FILES[HAPROXY]!.replace("*:", "127.0.0.1:");
+        assert.deepEqual(await discover(), { haproxy: [] });
+    });
+
+    it("give a hook every control plane", () => {
+        const { balancerHook, endpoint } = inventoryWith({ balancerHook: "/usr/local/bin/f5" });
+        assert.deepEqual([endpoint.kind, balancerHook!.backends[0]!.servers.length], ["external", 3]);
+    });
+
+    it("refuse an unknown host, a name that would be a second command, and a hook next to HAProxy", () => {
+        const backends = [{ name: "a; shutdown frontend b", purpose: "api", servers: {} }];
+        const haproxy = [{ hosts: ["lb9"], backends: [] }];
+        assert.throws(() => inventoryWith({ haproxy }), /names lb9/);
+        assert.throws(() => inventoryWith({ haproxy: [{ hosts: ["lb1"], backends }] }), /is not a name/);
+        assert.throws(() => inventoryWith({ haproxy, balancerHook: "/bin/hook" }), /expected one of them/);
+    });
+});
+
+describe("availability gaps", () => {
+    it("are closed by their printed lines, without a change of the cluster file", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        const printed = printedGaps(gapsText(await gaps(balancers)));
+        assert.deepEqual(
+            printed.map(({ id, hosts }) => `${id} ${hosts.join()}`),
+            ["admin-socket lb1,lb2", "readyz-check lb1,lb2", "nopreempt lb1,lb2", "shutdown-delay cp1,cp2,cp3"],
+        );
+        for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = edited(files[edit.file]!, edit);
+        assert.deepEqual(await gaps(balancers), []);
+        assert.doesNotMatch(files[KEEPALIVED]!, /MASTER/);
+        // Longer than the 20 s that these health checks take.
+        assert.match(files[MANIFEST]!, /--shutdown-delay-duration=25s/);
+        assert.equal(parse(files[MANIFEST]!).spec.terminationGracePeriodSeconds, 85);
+    });
+
+    it("include a node's server that HAProxy has and the cluster file lacks", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        const unlisted = async (file: unknown) => (await gaps(file)).filter(({ id }) => id === "unlisted-server");
+        files[HAPROXY] +=
+            `listen shop\n    bind :81\n    server a ${WORKER.address}:30081\n    server b 203.0.113.9:81\n`;
+        const [gap, ...others] = await unlisted(balancers);
+        assert.deepEqual([gap?.hosts, gap?.affects, others], [["lb1", "lb2"], [WORKER.name], []]);
+        assert.match(gap!.problem, /backend shop/);
+        assert.deepEqual(await unlisted(await discover()), []);
+    });
+
+    it("include such a server that HAProxy names by a DNS name", async () => {
+        const { files, discover, gaps } = cluster();
+        const balancers = await discover();
+        files[HAPROXY] +=
+            "listen shop\n    bind :81\n    server a cp2.example.org:81\n    server b cp3.example.org:81 disabled\n";
+        const unlisted = (await gaps(balancers)).filter(({ id }) => id === "unlisted-server");
+        assert.deepEqual(
+            unlisted.map(({ affects }) => affects),
+            [["cp2"]],
+        );
+    });
+
+    it("are still found if resolving names times out", async () => {
+        const { files, discover, gaps, remote } = cluster();
+        const balancers = await discover();
+        files[HAPROXY] += "listen shop\n    bind :81\n    server a cp2:81\n";
+        const { exec } = remote;
+        remote.exec = (host, command) =>
+            command.startsWith("# quorate: resolve") ? Promise.reject(new Error("timed out")) : exec(host, command);
+        assert.deepEqual(
+            (await gaps(balancers)).map(({ id }) => id),
+            ["admin-socket", "readyz-check", "nopreempt", "unlisted-server", "shutdown-delay"],
+        );
+    });
+
+    it("name the settings with which the cluster's installer keeps the shutdown delay", async () => {
+        const { discover, remote } = cluster();
+        const inventory = inventoryWith(await discover());
+        const advice = async (installer) => gapsText(await availabilityGaps(remote, { ...inventory, installer }));
+        assert.match(await advice("kubeadm"), /ConfigMap kubeadm-config/);
+        assert.match(await advice("kubespray"), /kube_kubeadm_apiserver_extra_args/);
+    });
+
+    it("keep a weighted check, and level the priorities in place of nopreempt", async () => {
+        const { files, gaps } = cluster();
+        files[`lb2:${KEEPALIVED}`] = FILES[KEEPALIVED]!.replace("MASTER", "BACKUP").replace("101", "100");
+        const preempting = async () => (await gaps()).filter(({ id }) => id === "nopreempt");
+        const found = await preempting();
+        assert.deepEqual(
+            found.map(({ hosts }) => hosts),
+            [["lb1"]],
+        );
+        files[KEEPALIVED] = found[0]!.edits.reduce(edited, files[KEEPALIVED]!);
+        assert.equal(files[KEEPALIVED], files[`lb2:${KEEPALIVED}`]);
+        assert.deepEqual(await preempting(), []);
+    });
+
+    it("include a nopreempt that state MASTER disables", async () => {
+        const { files, gaps } = cluster();
+        files[KEEPALIVED] = UNWEIGHTED.replace("priority 101", "nopreempt");
+        const [edit] = (await gaps()).find(({ id }) => id === "nopreempt")!.edits;
+        assert.deepEqual([edit!.remove, edit!.add], [["    state MASTER"], ["    state BACKUP"]]);
+    });
+
+    it("put lines inside a block whose brace is on a line of its own", async () => {
+        const { files, gaps } = cluster();
+        files[KEEPALIVED] = UNWEIGHTED.replace("VI_1 {", "VI_1\n{");
+        for (const edit of (await gaps()).find(({ id }) => id === "nopreempt")!.edits)
+            files[KEEPALIVED] = edited(files[KEEPALIVED]!, edit);
+        assert.match(files[KEEPALIVED]!, /VI_1\n\{\n +state BACKUP\n +nopreempt\n +priority 101/);
+    });
+
+    for (const [status, next] of Object.entries({
+        401: /allow anonymous/,
+        403: /allow anonymous/,
+        "000": /no response/,
+    })) {
+        it(`print no health check that an API server fails with ${status}`, async () => {
+            const gap = (await cluster({}, { cp2: status }).gaps()).find(({ id }) => id === "readyz-check")!;
+            assert.deepEqual(gap.edits, []);
+            assert.match(gap.next, next);
+        });
+    }
+
+    it("print no health check that could not be tried", async () => {
+        const { gaps, remote } = cluster();
+        const { exec } = remote;
+        remote.exec = (host, command) =>
+            command.startsWith("# quorate: try-readyz") ? Promise.reject(new Error("timed out")) : exec(host, command);
+        assert.deepEqual((await gaps()).find(({ id }) => id === "readyz-check")!.edits, []);
+    });
+
+    for (const [line, printed] of Object.entries({
+        "default-server check-ssl ca-file /ca.crt": "default-server check check-ssl",
+        "default-server ca-file /ca.crt\n http-check connect ssl\n option httpchk": "default-server check check-ssl",
+        "default-server ca-file /ca.crt": undefined,
+        "default-server ca-file /ca.crt\n http-check connect ssl sni api\n option httpchk": undefined,
+        "default-server port 8080": undefined,
+        "default-server send-proxy-v2": undefined,
+    })) {
+        it(`neither weaken nor break a check with ${JSON.stringify(line)}`, async () => {
+            const { files, gaps } = cluster();
+            files[HAPROXY] = FILES[HAPROXY]!.replace(/option httpchk[^]*fall 2/, line);
+            const { edits } = (await gaps()).find(({ id }) => id === "readyz-check")!;
+            assert.equal(edits[0]?.add.at(-1)?.trim(), printed);
+        });
+    }
+
+    it("advise keeping Kubespray's node-local proxy, which does not depend on the endpoint", async () => {
+        const { remote } = cluster({ [WORKER.name]: "local-proxy\tnginx" });
+        const inventory = inventoryWith({});
+        const endpoint = { ...inventory.endpoint, address: CONTROL_PLANES[0]!.address };
+        const text = gapsText(await availabilityGaps(remote, { ...inventory, endpoint }));
+        assert.doesNotMatch(text, /loadbalancer_apiserver_localhost|every request/);
+        assert.match(text, /address of cp1, so API clients that use it fail.*workers use their node-local proxy/);
+        assert.match(text, /keep the proxy/);
+    });
+
+    it("read a boolean flag as the API server does", async () => {
+        for (const value of ["False", "0", "True"]) {
+            const { files, gaps } = cluster();
+            files[MANIFEST] += `    - --shutdown-send-retry-after=${value}\n`;
+            assert.equal(gapsText(await gaps()).includes("retry-after=true"), value !== "True", value);
+        }
+    });
+
+    it("name kube-vip, Kubespray's nginx and an unknown load balancer", async () => {
+        const ids = async (more: Record<string, string>) => (await cluster(more).gaps({})).map(({ id }) => id);
+        assert.deepEqual(await ids({}), ["unknown-balancer", "shutdown-delay"]);
+        const found = await ids({ cp1: "kube-vip\tyes", [WORKER.name]: "local-proxy\tnginx" });
+        assert.deepEqual(found, ["kube-vip", "node-local-proxy", "shutdown-delay"]);
+    });
+
+    it("are warnings in the plans that they affect, and a missing socket refuses none", async () => {
+        const { discover, gaps } = cluster();
+        const facts = sampleTakeOutFacts({
+            inventory: inventoryWith(await discover()),
+            balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: "", servers: [] })),
+            gaps: await gaps(),
+        });
+        const warnings = (hosts: string[]) => {
+            const selection = { hosts, roles: [], onlyRequired: false };
+            const planned = planReboot(facts, {
+                selection,
+                maxParallelWorkers: 1,
+                policy: "block",
+                surge: false,
+                runId: "r",
+            });
+            assert.equal(planned.kind, "plan", JSON.stringify(planned));
+            return planned.warnings.join("\n");
+        };
+        assert.match(
+            warnings(["lb1"]),
+            /^lb1, lb2: HAProxy has no usable admin socket.*\n.*take the VIP back.*doctor.*$/,
+        );
+        assert.doesNotMatch(warnings(["cp1"]), /VIP/);
+    });
+});
+
+describe("inspecting keepalived", () => {
+    const host = bashHost();
+
+    it("follows its command line and includes, and leaves the password on the host", () => {
+        host().write("/etc/vrrp/main.conf", "include conf.d/*.conf\n");
+        host().write("/etc/vrrp/conf.d/api.conf", FILES[KEEPALIVED]!);
+        const daemon = spawn("bash", ["-c", "read -r", "keepalived", "-f", host().at("/etc/vrrp/main.conf")]);
+        try {
+            host().fake("pgrep", `echo ${daemon.pid}`);
+            host().fake("systemctl");
+            const { stdout } = host().run(SHOW_KEEPALIVED);
+            assert.doesNotMatch(stdout, /hunter2/);
+            const { instance, state, priority, nopreempt } = parseKeepalived(parseDescribed(stdout), VIP)!;
+            assert.deepEqual(
+                [instance.file, state, priority, nopreempt],
+                ["/etc/vrrp/conf.d/api.conf", "MASTER", 101, false],
+            );
+        } finally {
+            daemon.kill();
+        }
+    });
+});

@@ -1,0 +1,190 @@
+import assert from "node:assert/strict";
+import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
+import { openVirtualAddress } from "../../../../../maintenance/endpoints/keepalived/addressControl";
+import { fenced, lookFirst } from "../../../../../maintenance/base/fence";
+import { DetachedHost } from "../../../../fakes/detachedHost";
+import { fakeClock } from "../../../../fakes/fakeClock";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { FakePair, assertTidy, open } from "./fakePair";
+
+/** Looks at the lock before each command, as SSH does, and notes the first line of what was sent. */
+function looking(remote: Remote, sent: string[]): Remote {
+    return {
+        async exec(host, command, options) {
+            await lookFirst();
+            const [line = ""] = command.trim().split("\n", 1);
+            sent.push(`${host.name}: ${line}`);
+            return remote.exec(host, command, options);
+        },
+        close: () => undefined,
+    };
+}
+
+describe("the virtual address", () => {
+    it("is not touched any more from the moment on when the lock is lost, wherever in the move that is", async () => {
+        const lost = new Error("the lock was lost");
+        const handOver = async (looksUntilLoss: number) => {
+            const sent: string[] = [];
+            const clock = fakeClock();
+            const remote = looking(new DetachedHost(new FakePair(), { clock }), sent);
+            const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
+            let looks = 0;
+            const look = () => (looks++ < looksUntilLoss ? Promise.resolve() : Promise.reject(lost));
+            const ended = await fenced(look, () => address.handOver("lb1")).then(
+                () => "moved",
+                () => "refused",
+            );
+            return { sent, ended };
+        };
+        const whole = await handOver(Infinity);
+        assert.equal(whole.ended, "moved");
+        assert.ok(whole.sent.length > 15, whole.sent.join("\n"));
+        for (const [count] of whole.sent.entries()) {
+            const { sent, ended } = await handOver(count);
+            assert.deepEqual(sent, whole.sent.slice(0, count));
+            assert.equal(ended, "refused", `after ${count} commands`);
+        }
+    });
+
+    it("goes to the other balancer before connections of the old one end, and nothing stays behind", async () => {
+        const pair = new FakePair();
+        await open(pair).handOver("lb1");
+        assert.equal(pair.owner, "lb2");
+        assert.deepEqual(pair.done, ["lb1 ended its connections, lb2 has it"]);
+        assert.deepEqual(pair.reconnected, ["lb2, lb2 has it"]);
+        assertTidy(pair);
+    });
+
+    it("stays away from a balancer that is about to reboot, until it is released", async () => {
+        const pair = new FakePair();
+        await open(pair).handOver("lb1");
+        assert.deepEqual([...pair.preference.values()], [-1, 0]);
+        await open(pair).release("lb1", { now: false });
+        assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb2", 0, 0]);
+    });
+
+    it("comes back at once when it is told so", async () => {
+        const pair = new FakePair();
+        await open(pair).handOver("lb1");
+        await open(pair).release("lb1", { now: true });
+        assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
+        assertTidy(pair);
+    });
+
+    it("is finished with when a hand-over was interrupted after the move", async () => {
+        const pair = new FakePair();
+        pair.owner = "lb2";
+        pair.onLoopback.add("lb1");
+        pair.passingOn.add("lb2");
+        await open(pair).handOver("lb1");
+        assert.deepEqual(pair.done, ["lb1 ended its connections, lb2 has it"]);
+        assertTidy(pair);
+        await open(pair).handOver("lb1");
+        assert.equal(pair.done.length, 1);
+    });
+
+    for (const [what, now] of [
+        ["hand-over", false],
+        ["hand-over", true],
+        ["way back", true],
+    ] as const) {
+        it(`leaves nothing behind when it is released${now ? " at once" : ""}, wherever its ${what} broke off`, async () => {
+            for (let commands = 0, isBroken = true; isBroken; commands++) {
+                const pair = new FakePair();
+                if (what === "way back") await open(pair).handOver("lb1");
+                const clock = fakeClock();
+                const remote = looking(new DetachedHost(pair, { clock }), []);
+                const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
+                let left = commands;
+                const look = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
+                const move = () => (what === "way back" ? address.release("lb1", { now }) : address.handOver("lb1"));
+                await fenced(look, move).catch(() => undefined);
+                isBroken = left < 0;
+                await open(pair).release("lb1", { now });
+                assertTidy(pair);
+                assert.deepEqual([...pair.preference.values()], [0, 0], `after ${commands} commands`);
+                if (now) assert.equal(pair.owner, "lb1");
+            }
+        });
+    }
+
+    it("is released beside a balancer that does not answer", async () => {
+        const pair = new FakePair();
+        pair.preference.set("lb1", -1);
+        pair.unreachable = "lb2";
+        await open(pair).release("lb1", { now: false });
+        assert.equal(pair.preference.get("lb1"), 0);
+    });
+
+    it("is refused, with nothing changed, when no other balancer can take it", async () => {
+        const pair = new FakePair();
+        pair.unfit = "lb2";
+        await assert.rejects(open(pair).handOver("lb1"), {
+            name: "RefusedError",
+            message: /moving the VIP 10\.89\.0\.10 from lb1 refused: lb2: .*haproxy is not active/,
+        });
+        assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
+        assertTidy(pair);
+    });
+
+    it("never goes to a balancer that reaches nobody for whom the old one has servers", async () => {
+        const pair = new FakePair();
+        pair.unserved.set("lb1", ["ingress-https"]).set("lb2", ["ingress-https"]);
+        await open(pair).handOver("lb1");
+        assert.equal(pair.owner, "lb2");
+        pair.unserved.set("lb1", ["ingress-https", "api"]);
+        const refused = /lb1: its HAProxy has no server that is up for api; bring another load balancer into service/;
+        await assert.rejects(open(pair).handOver("lb2"), refused);
+        await assert.rejects(open(pair).retire(["lb2"]), refused);
+        assert.equal(pair.owner, "lb2");
+        assertTidy(pair);
+    });
+
+    it("is left where it is when keepalived does not move it", async () => {
+        const pair = new FakePair();
+        pair.isStuck = true;
+        await assert.rejects(
+            open(pair).handOver("lb1"),
+            /timed out after 20s waiting for lb2 to hold the VIP 10\.89\.0\.10; last seen: lb1 holds it/,
+        );
+        assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb1", 0, 0]);
+        assertTidy(pair);
+    });
+
+    it("tells who has it while it is waited for, and that a balancer does not answer", async () => {
+        const reports: string[] = [];
+        const report = (line: string) => void reports.push(line);
+        const pair = new FakePair();
+        await open(pair, [], ["unreachable", "unreachable"]).handOver("lb1", report);
+        pair.owner = undefined;
+        await assert.rejects(
+            open(pair).release("lb1", { now: true, report }),
+            /timed out after 20s waiting for one load balancer/,
+        );
+        assert.deepEqual(reports, [
+            "draining its connections: cannot connect to SSH at 10.89.0.21:22; retrying",
+            "it has no owner, or several",
+        ]);
+    });
+
+    it("moves all the same where connections cannot be passed on, and says what that means", async () => {
+        const pair = new FakePair();
+        pair.canPassOn = false;
+        const warnings: string[] = [];
+        await open(pair, warnings).handOver("lb1");
+        assert.equal(pair.owner, "lb2");
+        assert.match(
+            warnings[0] ?? "",
+            /connections to 10\.89\.0\.10 will be reset when it moves: lb2: .*nft: command not found/,
+        );
+        assertTidy(pair);
+    });
+
+    it("has an unknown owner when the balancer that may have it does not answer", async () => {
+        const pair = new FakePair();
+        pair.unreachable = "lb1";
+        await assert.rejects(open(pair).owners(), /the owner of the VIP 10\.89\.0\.10 is unknown: lb1: no SSH/);
+        pair.owner = "lb2";
+        assert.deepEqual(await open(pair).owners(), ["lb2"]);
+    });
+});
