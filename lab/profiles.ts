@@ -1,5 +1,6 @@
 import type { ClusterConfigInput } from "../model/clusterConfig";
 import { type Choice, choose, chosen } from "./choice";
+import type { VariantName } from "./kubeadm/variants";
 import { defaultHostNames, labHosts } from "./topology";
 
 /** One way to lay out a cluster on the lab's hosts. */
@@ -18,8 +19,8 @@ export interface Profile {
     readonly stateful?: boolean;
     /** Whether its Pulumi program also installs Cilium; see `lab/cilium`. */
     readonly cilium?: boolean;
-    /** Set if `lab/kubeadm` creates the cluster in this tool's manner, without quorate or Pulumi. */
-    readonly installer?: "kubeadm" | "kubespray";
+    /** Set if `lab/kubeadm` creates the cluster, without quorate or Pulumi. */
+    readonly variant?: VariantName;
 }
 
 const EXISTING_CLUSTER_HOSTS = defaultHostNames.filter((name) => name !== "w3");
@@ -83,12 +84,23 @@ export const profiles = {
     kubeadm: {
         about: "two load balancers, three control planes and two workers, set up by hand with kubeadm",
         hosts: EXISTING_CLUSTER_HOSTS,
-        installer: "kubeadm",
+        variant: "kubeadm",
     },
     kubespray: {
         about: "the same with etcd as a systemd unit, and Kubespray's paths",
         hosts: EXISTING_CLUSTER_HOSTS,
-        installer: "kubespray",
+        variant: "kubespray",
+    },
+    keepalived: {
+        about: "kubeadm on three control planes that also run all pods, with keepalived alone as the endpoint",
+        hosts: ["lb1", "cp1", "cp2", "cp3"],
+        variant: "keepalived",
+    },
+    single: { about: "kubeadm on one control plane and one worker", hosts: ["lb1", "cp1", "w1"], variant: "single" },
+    "kubespray-defaults": {
+        about: "two control planes without a VIP, nginx on three workers, and etcd 3.5 with a member on a worker",
+        hosts: ["lb1", "cp1", "cp2", "w1", "w2", "w3"],
+        variant: "kubespray-defaults",
     },
 } as const satisfies Readonly<Record<string, Profile>>;
 

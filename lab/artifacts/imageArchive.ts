@@ -3,6 +3,8 @@ import { createReadStream } from "node:fs";
 import { link, mkdir, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pipeline } from "node:stream/promises";
+import { ensureCached } from "../cache";
+import { recipeHash } from "../settings";
 import type { ImageRecipe } from "./imageCatalogue";
 import { tar } from "./imageLayers";
 import { architecture } from "./versions";
@@ -57,6 +59,13 @@ export async function writeImageArchive(
     await writeFile(path.join(stage, "manifest.json"), renderImageManifest(recipe, configSum, layers));
     await tar(stage, archive, [`${configSum}.json`, "manifest.json", ...layers]);
     await rm(stage, { recursive: true });
+}
+
+/** The same archive, as a file in the cache. */
+export async function ensureImageArchive(recipe: ImageRecipe, layerFiles: readonly string[]): Promise<string> {
+    const archive = (directory: string) => path.join(directory, "image.tar");
+    const entry = `artifacts/${recipe.name}-${recipeHash(recipe, layerFiles)}`;
+    return archive(await ensureCached(entry, (directory) => writeImageArchive(recipe, layerFiles, archive(directory))));
 }
 
 /** sha256 of a file, as hex. */

@@ -36,8 +36,8 @@ export function hasCluster(): boolean {
 }
 
 /** Writes the cluster file of a cluster that quorate has not created, for the other functions here. */
-export async function discoverCluster(): Promise<void> {
-    const words = [PROGRAM, "discover", "--balancer", "lb1", "--balancer", "lb2", ...ownAccess()];
+export async function discoverCluster(balancers: readonly string[]): Promise<void> {
+    const words = [PROGRAM, "discover", ...balancers.flatMap((host) => ["--balancer", host]), ...ownAccess()];
     await writeFile(clusterFilePath(), await run(process.execPath, words));
 }
 

@@ -11,6 +11,7 @@ import { applicationHost, labWorkloadsConfig } from "../cluster/workloadsConfig"
 import { exitCode } from "../errors";
 import { hostInventory } from "../hosts";
 import { ensureKubeadmCluster } from "../kubeadm/create";
+import { apiBalancers } from "../kubeadm/variants";
 import { whileLocked } from "../lock";
 import { machineFacts } from "../machine";
 import { type PreparedLab, prepareLab, startHosts } from "../prepare";
@@ -50,12 +51,12 @@ export async function up({ profile, release, etcdDisk = false }: UpOptions = {})
         await chooseProfile(profile);
         await chooseRelease(release);
         const lab = await prepareLab(progress, await labReleaseName());
-        const { hosts, stateful, installer } = await labProfile();
+        const { hosts, stateful, variant } = await labProfile();
         const software = stateful && (await ensureStatefulSoftware(progress));
         await ensureCompiled(progress);
         const { started: fresh } = await startHosts(lab, progress, etcdDisk);
         await cluster(lab, fresh.length > 0, progress);
-        await progress.during("the ordinary application", () => installOrdinary({ hasIngress: !installer }));
+        if (!variant) await progress.during("the ordinary application", () => installOrdinary({ hasIngress: true }));
         if (software) await installStateful(software, hosts, progress);
     });
     const { status, stdout, stderr } = await progress.during("cluster health checks", () => awaitHealthy(SETTLE_MS));
@@ -76,10 +77,10 @@ async function cluster(lab: PreparedLab, hostsAreFresh: boolean, progress: Progr
         await labProfile(),
         await labReleaseName(),
     );
-    const { installer } = await labProfile();
-    if (installer !== undefined) {
-        await ensureKubeadmCluster(config, installer, lab.image, progress);
-        return progress.during("quorate discover", discoverCluster);
+    const { variant, hosts } = await labProfile();
+    if (variant !== undefined) {
+        await ensureKubeadmCluster(config, variant, lab.image, progress);
+        return progress.during("quorate discover", () => discoverCluster(apiBalancers(variant, hosts)));
     }
     const workloads = labWorkloadsConfig(config, await labProfile());
     if (hostsAreFresh) await forgetApplied();

@@ -1,34 +1,17 @@
-import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
+import { kubectl } from "../cluster/kubectl";
 import { ORDINARY, ORDINARY_NODE_PORT } from "../cluster/ordinaryApplication";
 import { labNetwork } from "../topology";
 import { WEB_NODE_PORT } from "./application";
 import { aptInstall, putFile } from "./hostShell";
+import { keepalivedScript } from "./keepalived";
 
-const CHECK_SCRIPT = "/etc/keepalived/check_api.sh";
+const SERVICES = [
+    { namespace: "default", name: "web", nodePort: WEB_NODE_PORT, healthCheckNodePort: 30082 },
+    { ...ORDINARY, nodePort: ORDINARY_NODE_PORT, healthCheckNodePort: 30083 },
+];
 
-/**
- * Sets up a load balancer with the choices of kubeadm's guide: no admin socket, health checks of /healthz, and a MASTER that takes the
- * VIP back.
- */
-export function balancerScript(config: ClusterConfig, host: HostConfig): string {
-    const check = `#!/bin/sh\nexec curl --silent --fail --insecure --max-time 2 --output /dev/null https://127.0.0.1:${config.endpoint.port}/healthz`;
-    return [
-        aptInstall("haproxy", "keepalived", "curl"),
-        putFile("/etc/haproxy/haproxy.cfg", renderHaproxy(config)),
-        putFile(CHECK_SCRIPT, check, "0755"),
-        putFile("/etc/keepalived/keepalived.conf", renderKeepalived(config, host)),
-        "systemctl enable haproxy keepalived",
-        "systemctl restart haproxy keepalived",
-    ].join("\n");
-}
-
-/** The API in TCP mode, and the applications' NodePorts on port 80. */
-export function renderHaproxy(config: ClusterConfig): string {
-    const servers = (role: HostConfig["role"], port: number, options: string) =>
-        hostsWithRole(config, role)
-            .map(({ name, address }) => `    server ${name} ${address}:${port} ${options}`)
-            .join("\n");
-    return `global
+const DEFAULTS = `global
     log stdout format raw local0 notice
     maxconn 4000
 
@@ -43,8 +26,39 @@ defaults
     timeout server 35s
     timeout http-keep-alive 10s
     timeout check 10s
+`;
 
-frontend kube_api
+/** Sets up a load balancer with the choices of kubeadm's guide: no admin socket, and health checks of /healthz. */
+export function balancerScript(config: ClusterConfig, host: HostConfig): string {
+    const isFirst = hostsWithRole(config, "load-balancer")[0]?.name === host.name;
+    const sections = [DEFAULTS, ...(balancesApi(config) ? [renderApi(config)] : []), ...renderApplications(config)];
+    return [
+        aptInstall("haproxy"),
+        putFile("/etc/haproxy/haproxy.cfg", sections.join("\n")),
+        "systemctl enable haproxy",
+        "systemctl restart haproxy",
+        keepalivedScript(labNetwork.virtualAddress, isFirst, balancesApi(config) ? undefined : "http://127.0.0.1"),
+    ].join("\n");
+}
+
+/**
+ * quorate does not know a load balancer that serves only the applications, and cannot drain it. Like a cloud's load balancer, it
+ * therefore asks kube-proxy which nodes have a ready pod. This opens the ports for that. Idempotent.
+ */
+export async function openHealthCheckPorts(config: ClusterConfig): Promise<void> {
+    if (balancesApi(config)) return;
+    for (const { namespace, name, healthCheckNodePort } of SERVICES) {
+        const spec = { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort };
+        await kubectl(["--namespace", namespace, "patch", "service", name, "--patch", JSON.stringify({ spec })]);
+    }
+}
+
+function balancesApi({ endpoint }: ClusterConfig): boolean {
+    return endpoint.address === labNetwork.virtualAddress;
+}
+
+function renderApi(config: ClusterConfig): string {
+    return `frontend kube_api
     bind *:${config.endpoint.port}
     mode tcp
     default_backend kube_api
@@ -56,50 +70,25 @@ backend kube_api
     http-check connect ssl
     http-check send meth GET uri /healthz
     http-check expect status 200
-${servers("control-plane", 6443, "check verify none")}
+${servers(hostsWithRole(config, "control-plane"), 6443, "check verify none")}
+`;
+}
 
-frontend web
+function renderApplications(config: ClusterConfig): string[] {
+    const frontend = `frontend web
     bind *:80
     use_backend ordinary if { hdr(host) -i ${ORDINARY.host} }
     default_backend web
-
-backend web
-    balance roundrobin
-    option httpchk GET /healthz
-${servers("worker", WEB_NODE_PORT, "check")}
-
-backend ordinary
-    balance roundrobin
-    option httpchk GET /healthz
-${servers("worker", ORDINARY_NODE_PORT, "check")}
 `;
+    const backends = SERVICES.map(({ name, nodePort, healthCheckNodePort }) => {
+        const lines = balancesApi(config)
+            ? servers(hostsWithRole(config, "worker"), nodePort, "check")
+            : servers(nodeHosts(config), nodePort, `check port ${healthCheckNodePort} inter 1s fall 1 rise 1`);
+        return `backend ${name}\n    balance roundrobin\n    option httpchk GET /healthz\n${lines}\n`;
+    });
+    return [frontend, ...backends];
 }
 
-function renderKeepalived(config: ClusterConfig, host: HostConfig): string {
-    const isFirst = hostsWithRole(config, "load-balancer")[0]?.name === host.name;
-    return `vrrp_script check_api {
-    script "${CHECK_SCRIPT}"
-    interval 3
-    weight -2
-    fall 10
-    rise 2
-}
-
-vrrp_instance kube_api {
-    state ${isFirst ? "MASTER" : "BACKUP"}
-    interface ${labNetwork.hostInterface}
-    virtual_router_id 51
-    priority ${isFirst ? 101 : 100}
-    authentication {
-        auth_type PASS
-        auth_pass lab
-    }
-    virtual_ipaddress {
-        ${config.endpoint.address}
-    }
-    track_script {
-        check_api
-    }
-}
-`;
+function servers(hosts: readonly HostConfig[], port: number, options: string): string {
+    return hosts.map(({ name, address }) => `    server ${name} ${address}:${port} ${options}`).join("\n");
 }

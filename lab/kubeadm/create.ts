@@ -6,10 +6,10 @@ import {
     type HostConfig,
     hostsWithRole,
     nodeHosts,
-    parseClusterConfig,
 } from "../../model/clusterConfig";
 import { isApplied, recordApplied } from "../cluster/applied";
 import { kubectl } from "../cluster/kubectl";
+import { installOrdinary } from "../cluster/ordinaryApplication";
 import { kubeconfigPath } from "../environment";
 import { LabError } from "../errors";
 import { resetHosts } from "../hosts";
@@ -20,11 +20,12 @@ import { labReleaseName } from "../releaseChoice";
 import { statePath } from "../settings";
 import { untilSucceeds } from "../wait";
 import { webManifest } from "./application";
-import { balancerScript } from "./balancers";
+import { balancerScript, openHealthCheckPorts } from "./balancers";
 import { nodeName, onHost, putFile, renderSshConfig } from "./hostShell";
-import { caHashFrom, newSecrets, podNetwork, renderInit, renderJoin } from "./kubeadmConfig";
+import { caHashFrom, type InitChanges, newSecrets, podNetwork, renderInit, renderJoin } from "./kubeadmConfig";
 import { cniScript, nodeScript } from "./nodes";
-import { type Variant, VARIANTS } from "./variants";
+import type { Part, Site } from "./part";
+import { downloadVariant, variantConfig, type VariantName, VARIANTS } from "./variants";
 
 const DEADLINE_MS = 300_000;
 
@@ -35,13 +36,14 @@ const DEADLINE_MS = 300_000;
  */
 export async function ensureKubeadmCluster(
     input: ClusterConfigInput,
-    installer: keyof typeof VARIANTS,
+    variant: VariantName,
     image: HostImage,
     progress: Progress,
 ): Promise<void> {
     await writeFile(sshConfigPath(), renderSshConfig(), { mode: 0o600 });
-    if (await isApplied("cluster", installer)) return progress.note("the cluster exists");
-    const config = parseClusterConfig(input);
+    if (await isApplied("cluster", variant)) return progress.note("the cluster exists");
+    await downloadVariant(variant, progress);
+    const config = variantConfig(input, variant);
     const started = statePath("kubeadm-started");
     const names = config.hosts.map(({ name }) => name);
     if (existsSync(started)) await progress.during("new hosts", () => resetHosts(names, image));
@@ -50,12 +52,23 @@ export async function ensureKubeadmCluster(
     const prepare = (host: HostConfig) =>
         onHost(host, host.role === "load-balancer" ? balancerScript(config, host) : nodeScript(config, bundle));
     await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
-    await initAndJoin(config, VARIANTS[installer], bundle, progress);
-    await progress.during("pod network and application", () => startWorkloads(config));
-    await recordApplied("cluster", installer);
+    await initAndJoin({ config, bundle, progress }, VARIANTS[variant].parts);
+    await progress.during("pod network and applications", () => startWorkloads(config));
+    await recordApplied("cluster", variant);
 }
 
-async function initAndJoin(config: ClusterConfig, variant: Variant, bundle: string, progress: Progress): Promise<void> {
+async function beforeInit(site: Site, parts: readonly Part[]): Promise<InitChanges> {
+    const all = { cluster: {}, kubelet: {} };
+    for (const part of parts) {
+        const changes = (await part.beforeInit?.(site)) ?? {};
+        Object.assign(all.cluster, changes.cluster);
+        Object.assign(all.kubelet, changes.kubelet);
+    }
+    return all;
+}
+
+async function initAndJoin(site: Site, parts: readonly Part[]): Promise<void> {
+    const { config, progress } = site;
     const [first, ...others] = hostsWithRole(config, "control-plane");
     if (first === undefined) throw new LabError("the profile has no control plane");
     const secrets = newSecrets();
@@ -66,7 +79,7 @@ async function initAndJoin(config: ClusterConfig, variant: Variant, bundle: stri
             `${putFile("/root/kubeadm.yaml", settings, "0600")}\nkubeadm ${command} --config /root/kubeadm.yaml`,
         );
     const caHash = await progress.during("kubeadm init", async () => {
-        const settings = renderInit(config, node(first), secrets, await variant.beforeInit(config, bundle));
+        const settings = renderInit(config, node(first), secrets, await beforeInit(site, parts));
         return caHashFrom(await kubeadm(first, "init --upload-certs", settings));
     });
     await writeFile(kubeconfigPath(), await onHost(first, "cat /etc/kubernetes/admin.conf"), { mode: 0o600 });
@@ -76,7 +89,8 @@ async function initAndJoin(config: ClusterConfig, variant: Variant, bundle: stri
         // etcd accepts one new member at a time.
         for (const host of others) await join(host);
     });
-    await untilSucceeds("the installer's own objects", DEADLINE_MS, async () => variant.afterInit?.());
+    for (const part of parts)
+        await untilSucceeds("the variant's own changes", DEADLINE_MS, async () => part.afterJoin?.(site));
 }
 
 async function startWorkloads(config: ClusterConfig): Promise<void> {
@@ -93,9 +107,13 @@ async function startWorkloads(config: ClusterConfig): Promise<void> {
         }),
     );
     await retried(["wait", "--for=condition=Ready", "nodes", "--all", "--timeout=60s"]);
+    if (hostsWithRole(config, "worker").length === 0)
+        await retried(["taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-"]);
     // Both pods were placed on the first node that was Ready.
     await rollout("restart", "deployment/coredns");
     await retried(["apply", "--filename", "-"], webManifest());
+    await installOrdinary({ hasIngress: false });
+    await openHealthCheckPorts(config);
     await rollout("status", "deployment/coredns");
     await rollout("status", "deployment/web", "default");
 }

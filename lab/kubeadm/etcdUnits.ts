@@ -1,8 +1,14 @@
 import type { HostConfig } from "../../model/clusterConfig";
+import { ensureDebianFiles } from "../artifacts/debian";
+import { upload } from "../hosts/upload";
+import type { Progress } from "../progress";
 import { nodeName, onHost, putFile } from "./hostShell";
+import type { Part } from "./part";
 
 const DIRECTORY = "/etc/ssl/etcd/ssl";
 const CA = `${DIRECTORY}/ca.pem`;
+
+const BINARIES = ["etcd", "etcdctl", "etcdutl"];
 
 const UNIT = `[Unit]
 After=network.target
@@ -17,6 +23,26 @@ RestartSec=10
 [Install]
 WantedBy=multi-user.target`;
 
+/** etcd as Kubespray runs it, on the hosts with these names. @param source of the binaries; Debian has etcd 3.5 */
+export function etcdUnits(names: readonly string[], source: "bundle" | "debian"): Part {
+    const download = async (progress: Progress) =>
+        source === "debian" ? ensureDebianFiles("etcd-debian", ["etcd-server", "etcd-client"], progress) : undefined;
+    return {
+        download,
+        async beforeInit({ config, bundle, progress }) {
+            const members = config.hosts.filter(({ name }) => names.includes(name));
+            const debian = await download(progress);
+            const install = (host: HostConfig, binary: string) =>
+                debian === undefined
+                    ? onHost(host, `ln -s ${bundle}/bin/${binary} /usr/local/bin/`)
+                    : upload(host, `${debian}/usr/bin/${binary}`, `install /dev/stdin /usr/local/bin/${binary}`);
+            await Promise.all(members.flatMap((host) => BINARIES.map((binary) => install(host, binary))));
+            await startEtcdUnits(members);
+            return { cluster: { etcd: { external: etcdClient(members) } } };
+        },
+    };
+}
+
 /** A certificate and its key, as Kubespray names them. */
 function pair(kind: "member" | "admin" | "node", host: Pick<HostConfig, "name">) {
     const base = `${DIRECTORY}/${kind}-${nodeName(host)}`;
@@ -24,21 +50,20 @@ function pair(kind: "member" | "admin" | "node", host: Pick<HostConfig, "name">)
 }
 
 /** How API servers reach the members. All use the first host's certificate. */
-export function etcdClient(members: readonly HostConfig[]): object {
+function etcdClient(members: readonly HostConfig[]): object {
     const { cert: certFile, key: keyFile } = pair("node", members[0] ?? { name: "" });
     return { endpoints: members.map(({ address }) => `https://${address}:2379`), caFile: CA, certFile, keyFile };
 }
 
 /** Runs etcd as a systemd unit on each host, with Kubespray's paths, and returns once it has a quorum. */
-export async function startEtcdUnits(members: readonly HostConfig[], bundle: string): Promise<void> {
+async function startEtcdUnits(members: readonly HostConfig[]): Promise<void> {
     const [first] = members;
     if (first === undefined) return;
     const archive = await onHost(first, `${certificatesScript(members)}\ntar -C ${DIRECTORY} -cz . | base64 -w0`);
     const script = (host: HostConfig) =>
         [
             `mkdir -p ${DIRECTORY}; echo ${archive} | base64 -d | tar -C ${DIRECTORY} -xz`,
-            `ln -s ${bundle}/bin/{etcd,etcdctl,etcdutl} /usr/local/bin/`,
-            "chmod 0700 /var/lib/etcd",
+            "install -d -m 0700 /var/lib/etcd",
             putFile("/etc/etcd.env", renderEtcdEnvironment(members, host), "0640"),
             putFile("/etc/systemd/system/etcd.service", UNIT),
             "systemctl daemon-reload",

@@ -29,9 +29,10 @@ export interface InitChanges {
 
 /**
  * Preflight checks that the lab's hosts cannot satisfy, whoever creates the cluster: the verification refuses cgroup v1
- * whatever the kubelet is told, and a container may not see how the kernel was configured.
+ * whatever the kubelet is told, and a container may not see how the kernel was configured. Debian's etcd is older than
+ * kubeadm requires.
  */
-const UNSATISFIABLE = ["SystemVerification"];
+const UNSATISFIABLE = ["SystemVerification", "ExternalEtcdVersion"];
 
 /**
  * For `kubeadm init` on the first control plane: kubeadm's defaults, the addresses, the image tags that the hosts hold,

@@ -1,74 +1,50 @@
-import { randomBytes } from "node:crypto";
-import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
-import { kubectl } from "../cluster/kubectl";
-import { onHost, putFile } from "./hostShell";
-import { documents, type InitChanges } from "./kubeadmConfig";
-import { etcdClient, startEtcdUnits } from "./etcdUnits";
+import { z } from "zod";
+import { type ClusterConfig, type ClusterConfigInput, clusterSchema } from "../../model/clusterConfig";
+import type { Progress } from "../progress";
+import { findHost, labNetwork } from "../topology";
+import { etcdUnits } from "./etcdUnits";
+import { kubeadm, kubespray } from "./installers";
+import { keepalivedOnControlPlanes } from "./keepalived";
+import { nginxOnWorkers } from "./nginxProxy";
+import type { Part } from "./part";
 
-/** What one installer does differently. */
+/** A cluster that quorate has not created. Its hosts are those of its profile. */
 export interface Variant {
-    /** Runs on prepared nodes, and returns its settings for `kubeadm init`. @param bundle the binaries' directory on hosts */
-    beforeInit(config: ClusterConfig, bundle: string): Promise<InitChanges>;
-    /** Runs once the API responds. */
-    afterInit?(): Promise<void>;
+    /** The address of the API. Unless it is the load balancers' VIP, they forward only to the applications. */
+    readonly endpoint: string;
+    readonly parts: readonly Part[];
 }
 
-const KUBESPRAY_PKI = "/etc/kubernetes/ssl";
-const KUBESPRAY_SERVICES = "10.233.0.0/18";
-const KUBESPRAY_DNS = "10.233.0.3";
+const CONTROL_PLANE_VIP = "10.89.0.9";
+const FIRST_CONTROL_PLANE = findHost("cp1").address;
 
-const kubeadm: Variant = {
-    async beforeInit(config) {
-        const directory = "/etc/kubernetes/enc";
-        const extraArgs = await encryptSecrets(
-            hostsWithRole(config, "control-plane"),
-            `${directory}/enc.yaml`,
-            "aescbc",
-        );
-        const extraVolumes = [{ name: "enc", hostPath: directory, mountPath: directory, readOnly: true }];
-        return { cluster: { apiServer: { extraArgs, extraVolumes } } };
+/** By a profile's `variant`. */
+export const VARIANTS = {
+    kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm] },
+    kubespray: { endpoint: labNetwork.virtualAddress, parts: [kubespray, etcdUnits(["cp1", "cp2", "cp3"], "bundle")] },
+    keepalived: { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, keepalivedOnControlPlanes] },
+    single: { endpoint: FIRST_CONTROL_PLANE, parts: [kubeadm] },
+    "kubespray-defaults": {
+        endpoint: FIRST_CONTROL_PLANE,
+        parts: [kubespray, etcdUnits(["cp1", "cp2", "w1"], "debian"), nginxOnWorkers],
     },
-};
+} as const satisfies Readonly<Record<string, Variant>>;
 
-const kubespray: Variant = {
-    async beforeInit(config, bundle) {
-        const members = hostsWithRole(config, "control-plane");
-        const link = `mkdir ${KUBESPRAY_PKI}; ln -s ${KUBESPRAY_PKI} /etc/kubernetes/pki`;
-        await Promise.all(nodeHosts(config).map((host) => onHost(host, link)));
-        await startEtcdUnits(members, bundle);
-        const extraArgs = await encryptSecrets(members, `${KUBESPRAY_PKI}/secrets_encryption.yaml`, "secretbox");
-        const cluster = {
-            clusterName: "cluster.local",
-            certificatesDir: KUBESPRAY_PKI,
-            networking: { podSubnet: config.network.pods.toString(), serviceSubnet: KUBESPRAY_SERVICES },
-            etcd: { external: etcdClient(members) },
-            apiServer: { extraArgs },
-        };
-        return { cluster, kubelet: { clusterDNS: [KUBESPRAY_DNS] } };
-    },
+/** A key of {@link VARIANTS}. */
+export type VariantName = keyof typeof VARIANTS;
 
-    async afterInit() {
-        const labels = { "k8s-app": "kube-dns" };
-        const ports = ["UDP", "TCP"].map((protocol) => ({ name: `dns-${protocol.toLowerCase()}`, port: 53, protocol }));
-        const metadata = { name: "coredns", namespace: "kube-system", labels };
-        const spec = { clusterIP: KUBESPRAY_DNS, selector: labels, ports };
-        const input = documents({ apiVersion: "v1", kind: "Service", metadata, spec });
-        await kubectl(["apply", "--filename", "-"], { input });
-        await kubectl(["--namespace", "kube-system", "delete", "service", "kube-dns", "--ignore-not-found"]);
-    },
-};
+/** Fills in the defaults and the variant's endpoint. It skips quorate's rules, which refuse most of these topologies. */
+export function variantConfig(input: ClusterConfigInput, name: VariantName): ClusterConfig {
+    return z.object(clusterSchema.shape).parse({ ...input, endpoint: { address: VARIANTS[name].endpoint } });
+}
 
-/** By a profile's `installer`. */
-export const VARIANTS = { kubeadm, kubespray } as const;
+/** Downloads or builds what the variant needs beyond the bundle. */
+export async function downloadVariant(name: VariantName, progress: Progress): Promise<void> {
+    for (const part of VARIANTS[name].parts) await part.download?.(progress);
+}
 
-/** Gives the control planes a new key, and returns the API server's arguments for it. */
-async function encryptSecrets(hosts: readonly HostConfig[], file: string, provider: string): Promise<object[]> {
-    const keys = [{ name: "key1", secret: randomBytes(32).toString("base64") }];
-    const content = documents({
-        apiVersion: "apiserver.config.k8s.io/v1",
-        kind: "EncryptionConfiguration",
-        resources: [{ resources: ["secrets"], providers: [{ [provider]: { keys } }, { identity: {} }] }],
-    });
-    await Promise.all(hosts.map((host) => onHost(host, putFile(file, content, "0600"))));
-    return [{ name: "encryption-provider-config", value: file }];
+/** Those of the hosts that balance the API, which discovery is told about. */
+export function apiBalancers(name: VariantName, hosts: readonly string[]): string[] {
+    if (VARIANTS[name].endpoint !== labNetwork.virtualAddress) return [];
+    return hosts.filter((host) => findHost(host).role === "loadBalancer");
 }

@@ -2,8 +2,7 @@ import { readFile } from "node:fs/promises";
 import { parseAllDocuments } from "yaml";
 import { isApplied, recordApplied } from "../cluster/applied";
 import { applyObjects } from "../cluster/kubectl";
-import { sshOptions } from "../hosts/keys";
-import { run } from "../process";
+import { importImage } from "../hosts/upload";
 import type { Progress } from "../progress";
 import { recipeHash } from "../settings";
 import { type LabHost, findHost } from "../topology";
@@ -67,7 +66,6 @@ function adaptToLab({ kind, metadata, spec }: Manifest): void {
     }
 }
 
-async function importImages({ address }: LabHost, archives: readonly string[]): Promise<void> {
-    const ssh = ["ssh", ...sshOptions(), `root@${address}`, "ctr --namespace k8s.io images import -"];
-    for (const archive of archives) await run("sh", ["-c", 'exec "$@" <"$0"', archive, ...ssh]);
+async function importImages(host: LabHost, archives: readonly string[]): Promise<void> {
+    for (const archive of archives) await importImage(host, archive);
 }

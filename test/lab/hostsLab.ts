@@ -3,6 +3,7 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import { projectDirectory } from "../../lab/cluster/pulumi";
 import { sshAddress } from "../../lab/hosts/traits";
+import { importImage } from "../../lab/hosts/upload";
 import { prepareLab } from "../../lab/prepare";
 import { type Finished, finish, run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
@@ -94,10 +95,8 @@ export class HostsLab {
 
     /** Imports an image archive of the machine into a node's containerd. */
     async importImage(host: string, archive: string): Promise<void> {
-        const target = "/var/tmp/image.tar";
-        const { status, stderr } = await this.copy(archive, host, target);
-        if (status !== 0) throw new Error(`copying ${archive} to ${host}: ${stderr}`);
-        await this.on(host, `ctr -n k8s.io images import ${target} && rm ${target}`);
+        const address = sshAddress(findHost(host), this.state);
+        await importImage({ address }, archive, ["nsenter", this.network, "ssh", ...this.sshOptions()]);
     }
 
     private sshOptions(): string[] {

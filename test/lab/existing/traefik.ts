@@ -2,13 +2,11 @@ import { mkdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { ensureArtifact } from "../../../lab/artifacts/artifact";
 import { ensureDebianFiles } from "../../../lab/artifacts/debian";
-import { writeImageArchive } from "../../../lab/artifacts/imageArchive";
+import { ensureImageArchive } from "../../../lab/artifacts/imageArchive";
 import { ensureLayer, ensureProgramLayer, ensureSkeletonLayer } from "../../../lab/artifacts/imageLayers";
-import { ensureCached } from "../../../lab/cache";
 import { ORDINARY, ORDINARY_NODE_PORT, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { run } from "../../../lab/process";
 import { Progress } from "../../../lab/progress";
-import { recipeHash } from "../../../lab/settings";
 
 /** conda-forge's build, for amd64 only. */
 const TRAEFIK = {
@@ -54,9 +52,7 @@ export async function ensureTraefikImage(): Promise<string> {
             "/traefik": path.join(await ensureArtifact(TRAEFIK, progress), "traefik"),
         }),
     ];
-    const archive = (directory: string) => path.join(directory, "image.tar");
-    const entry = `artifacts/${IMAGE.name}-${recipeHash(IMAGE, layers)}`;
-    return archive(await ensureCached(entry, (directory) => writeImageArchive(IMAGE, layers, archive(directory))));
+    return ensureImageArchive(IMAGE, layers);
 }
 
 /** In place of the ordinary application: nginx, behind two pods of Traefik on its NodePort. Neither has a preStop hook or a PDB. */

@@ -11,6 +11,7 @@ describe("lab image: package repository", () => {
     temporaryLab();
 
     for (const [name, profile] of Object.entries(profiles)) {
+        if ("variant" in profile) continue;
         it(`has every package that quorate installs in the profile ${name}`, async () => {
             const config = parseClusterConfig(labClusterConfig(await hostInventory(), "0".repeat(64), false, profile));
             const needed = config.hosts.flatMap((host) => packageSettings(config, host)["packages"]);

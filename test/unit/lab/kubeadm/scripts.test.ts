@@ -6,6 +6,7 @@ import { labClusterConfig } from "../../../../lab/cluster/stackConfig";
 import { balancerScript } from "../../../../lab/kubeadm/balancers";
 import { certificatesScript } from "../../../../lab/kubeadm/etcdUnits";
 import { cniScript, nodeScript } from "../../../../lab/kubeadm/nodes";
+import { apiBalancers, variantConfig } from "../../../../lab/kubeadm/variants";
 import { profiles } from "../../../../lab/profiles";
 import { statePath } from "../../../../lab/settings";
 import { labHosts } from "../../../../lab/topology";
@@ -30,6 +31,20 @@ describe("lab: a cluster that quorate has not created", () => {
             ["MASTER", "BACKUP"],
         );
     });
+
+    for (const [name, profile] of Object.entries(profiles)) {
+        if (!("variant" in profile)) continue;
+        it(`names the load balancers of the profile ${name} to discovery only if they forward the API`, () => {
+            const own = variantConfig(labClusterConfig(hosts, "b".repeat(64), true, profile), profile.variant);
+            const forwarding = hostsWithRole(own, "load-balancer").filter((host) =>
+                balancerScript(own, host).includes(":6443"),
+            );
+            assert.deepEqual(
+                apiBalancers(profile.variant, profile.hosts),
+                forwarding.map((host) => host.name),
+            );
+        });
+    }
 
     it("gives Kubespray's members certificates for their addresses", () => {
         const directory = statePath("ssl");
