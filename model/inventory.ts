@@ -260,6 +260,11 @@ export function inventoryMembers({ hosts, etcd }: Pick<ClusterInventory, "hosts"
     return hosts.filter(({ name }) => etcd.members.some(({ host }) => host === name));
 }
 
+/** Whether a host runs a member of etcd. Its role does not tell: a worker may have one, and a control plane none. */
+export function hasMember({ etcd }: Pick<ClusterInventory, "etcd">, name: string): boolean {
+    return etcd.members.some(({ host }) => host === name);
+}
+
 /** All members, as etcd's `--initial-cluster` names them. */
 export function initialCluster({ etcd }: Pick<ClusterInventory, "etcd">): string {
     return etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");

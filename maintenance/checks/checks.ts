@@ -43,6 +43,7 @@ import {
 import { degradedData, knownFaults, waitsCanEnd } from "./takeOut/faults";
 import { replacementsAdmitted } from "./takeOut/impact";
 import { ingressProof, oneIngress } from "./takeOut/ingress";
+import { oneMember } from "./takeOut/oneMember";
 import { otherRebooters, toleratedRebooters } from "./takeOut/rebooters";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
 import { unawaitedPods } from "./takeOut/unawaitedPods";
@@ -132,7 +133,13 @@ export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [
 ];
 
 /** What may speak against going together, and not against going one after the other. */
-export const TOGETHER: readonly Check<TakeOutFacts>[] = [oneIngress, oneStatefulHost, budgetsTogether, capacity];
+export const TOGETHER: readonly Check<TakeOutFacts>[] = [
+    oneMember,
+    oneIngress,
+    oneStatefulHost,
+    budgetsTogether,
+    capacity,
+];
 
 /** What the run does all the same, and somebody should know before. */
 export const WARNINGS: readonly Check<TakeOutFacts>[] = [

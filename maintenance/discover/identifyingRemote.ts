@@ -1,5 +1,5 @@
 import type { Duration } from "../../model/duration";
-import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { type ClusterInventory, hasMember, type InventoryHost } from "../../model/inventory";
 import { type Remote, RemoteError, type RemoteHost, type Tunnels } from "../adapters/ssh/remote";
 import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
 import { type Comparison, hasAddress, hostDifferences, otherMachine } from "./differences";
@@ -44,5 +44,6 @@ function mismatch(host: InventoryHost, found: HostDescription, wanted: Identific
         if (other !== undefined) return other;
         if (!hasAddress(host, found)) return "cannot be identified, because `ip address` prints nothing there";
     }
-    return host.role === "worker" ? undefined : hostDifferences(inventory, host, found).find(refuses)?.found;
+    if (host.role === "worker" && !hasMember(inventory, host.name)) return undefined;
+    return hostDifferences(inventory, host, found).find(refuses)?.found;
 }

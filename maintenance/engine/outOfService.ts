@@ -1,5 +1,5 @@
 import { ConfigError } from "../../model/configError";
-import { type ClusterInventory, inService, inventoryHosts } from "../../model/inventory";
+import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
 import { withoutName } from "../base/withoutName";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { askEach } from "../facts/takeOut/gatherTakeOutFacts";
@@ -31,16 +31,20 @@ export function withoutDeclared(cluster: MaintenanceCluster, { outOfService = []
     const { inventory } = cluster;
     const workers = [...inventoryHosts(inventory, "worker").map(({ name }) => name), ...(inventory.outOfService ?? [])];
     const message = `is not a worker of ${inventory.clusterName}; only workers can be out of service, so repair or remove any other host`;
+    const member =
+        "has an etcd member, which counts toward quorum; repair the host, or move the member to another host";
     const problems = outOfService
-        .filter((name) => !workers.includes(name))
-        .map((name) => ({ path: `--out-of-service ${name}`, message }));
+        .filter((name) => !workers.includes(name) || hasMember(inventory, name))
+        .map((name) => ({ path: `--out-of-service ${name}`, message: workers.includes(name) ? member : message }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
     return withoutWorkers(cluster, outOfService);
 }
 
-/** The workers that are unreachable or not Ready. @throws when the API cannot be read */
+/** The workers without an etcd member that are unreachable or not Ready. @throws when the API cannot be read */
 export async function downWorkers(inventory: ClusterInventory, { hosts, nodes }: ClusterPorts): Promise<DownWorker[]> {
-    const workers = inventoryHosts(inventory, "worker").map(({ name }) => name);
+    const workers = inventoryHosts(inventory, "worker")
+        .map(({ name }) => name)
+        .filter((name) => !hasMember(inventory, name));
     const [{ failed }, listed] = await Promise.all([
         askEach(workers, (name) => hosts.bootId(name)),
         nodes.list({ withRequests: false }),

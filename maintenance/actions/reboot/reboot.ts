@@ -49,7 +49,7 @@ const again = gate("gate-again", { afterDrain: true });
 /** What a reboot does with a host of each role. */
 export const REBOOT_SEQUENCES = {
     worker: {
-        away: [[before], ...DRAIN, [again]],
+        away: [[before], ...DRAIN, [moveLeaderAway], [again]],
         change: rebootHost,
         back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [uncordon], [restoreIngress]],
     },

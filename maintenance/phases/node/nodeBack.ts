@@ -7,7 +7,7 @@ import { notedOwnWork } from "./ownWorkNote";
 
 /**
  * The node's DaemonSet and static pods and their endpoints are those of the host's present boot, and ready, and nothing keeps
- * other pods away; on a control plane then also etcd and the API server behind every balancer. Ready nodes come before all of that
+ * other pods away; then also its etcd member, and its API server behind every balancer. Ready nodes come before all of that
  * (TRAPS 42, 64).
  */
 export const nodeBack: Phase<HostScope> = {
@@ -26,8 +26,8 @@ export const nodeBack: Phase<HostScope> = {
                 await removeEnded(scope);
                 const present = [...(await notReadyTaints(scope)), ...(await unreadyWork(scope))];
                 const work = present.length > 0 ? present : await absentWork();
-                if (work.length > 0 || host.role !== "control-plane") return work;
-                return controlPlaneMissing(scope);
+                if (work.length > 0) return work;
+                return host.role === "control-plane" ? controlPlaneMissing(scope) : memberMissing(scope);
             },
         });
     },

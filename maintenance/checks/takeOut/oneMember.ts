@@ -1,0 +1,17 @@
+import { hasMember } from "../../../model/inventory";
+import type { MemberFacts } from "../../facts/sharedFacts";
+import { against, type Check } from "../check";
+
+/** Even where a quorum would remain: it must survive a failure meanwhile. */
+export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
+    name: "one-member",
+    title: "hosts with an etcd member go one at a time",
+
+    findings({ inventory, going }) {
+        const names = going.filter((host) => hasMember(inventory, host));
+        if (names.length < 2) return [];
+        return [
+            against(`${names.join(" and ")} would be down at the same time`, "take etcd members down one at a time"),
+        ];
+    },
+};

@@ -1,0 +1,54 @@
+import assert from "node:assert/strict";
+import { downWorkers, withoutDeclared } from "../../../../../maintenance/engine/outOfService";
+import { simCluster } from "../../cli/simExecution";
+import { driveToTheEnd, eachSeed } from "./drive";
+import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
+import { electLeader } from "./meanwhile";
+import { random } from "./random";
+import { shapedWorld } from "./shapedWorld";
+import { simPorts } from "./simPorts";
+import { planAll } from "./simSession";
+
+const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 3);
+const KUBESPRAY = "cp1* cp2* w1* w2 w3";
+const ON_WORKERS = "cp1 cp2 w1* w2* w3* w4 w5 w6";
+
+describe("etcd members on workers", () => {
+    it("never share a batch", async () => {
+        const { steps } = await planAll(shapedWorld(ON_WORKERS), random(1), 3);
+        assert.deepEqual(
+            steps.map(({ hosts }) => hosts.join()),
+            ["w1", "w2", "w3,w4,w5", "w6", "cp2", "cp1"],
+        );
+    });
+
+    it("transfer leadership before the last gate", async () => {
+        const world = { ...shapedWorld(KUBESPRAY), leader: "w1" };
+        const leaders: string[] = [];
+        const onEntry = (entry) => entry.phase === "gate-again" && leaders.push(world.leader);
+        const plan = { steps: [{ role: "worker", hosts: ["w1"] }], skipped: [] };
+        await driveToTheEnd(world, random(1), { plan, fates: () => ({ onEntry }) });
+        assert.deepEqual(leaders, ["cp1", "cp1"]);
+    });
+
+    it("are never skipped as out of service", async () => {
+        const world = shapedWorld(KUBESPRAY);
+        const ports = simPorts(world, random(1), () => undefined);
+        world.hosts.get("w1")!.upAt = Infinity;
+        assert.deepEqual(await downWorkers(world.inventory, ports), []);
+        assert.throws(() => withoutDeclared(simCluster(world, ports), { outOfService: ["w1"] }), /has an etcd member/);
+        await assert.rejects(planAll(world, random(1), 1), /without cp1, 1 of 3 voters are healthy/);
+    });
+
+    eachSeed("keep quorum through a reboot in batches, however often it is killed @simulation", RUNS, async (seed) => {
+        const dice = random(seed);
+        const world = shapedWorld([KUBESPRAY, ON_WORKERS, "cp1* cp2 cp3* e1* w1* w2 w3* w4"][seed % 3]!);
+        const plan = await planAll(world, dice, dice.between(1, 4));
+        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
+        const fates = () => ({ killedAt: { entry: dice.between(0, 150), written: dice.chance(0.5) }, onEntry });
+        await driveToTheEnd(world, dice, { plan, fates });
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+        assertAllBooted(world, plan);
+    });
+});
