@@ -1,7 +1,7 @@
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
-import { openApiCaller } from "./kubernetes/apiCaller";
+import { openApiCaller, openServerCaller } from "./kubernetes/apiCaller";
 import { openBalancers } from "../endpoints/openBalancers";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
@@ -9,7 +9,9 @@ import { openHostControl } from "./host/hostControl";
 import { openKubeletControl } from "./host/kubeletControl";
 import { openReleaseControl } from "./host/releaseControl";
 import { openSnapshots } from "./host/snapshotProgram";
+import { readReadiness } from "./kubernetes/apiServer";
 import { freshReads } from "./kubernetes/clusterReads";
+import { openComponents } from "./kubernetes/components";
 import { healthResults } from "./kubernetes/healthResults";
 import { apiServers } from "./kubernetes/apiUrls";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
@@ -37,9 +39,9 @@ export function openClusterPorts(
     remote: Remote,
     access: ClusterAccess,
     options: OpenClusterPortsOptions,
+    api = openApiCaller(access, apiServers(access, options.inventory), options.timeout),
 ): ClusterPorts {
     const { inventory, route, clock, timeout, warn = () => undefined } = options;
-    const api = openApiCaller(access, apiServers(access, inventory), timeout);
     const hosts = openHostControl(remote, { inventory, route, api, timeout });
     const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
@@ -51,6 +53,10 @@ export function openClusterPorts(
         rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
         health: { results: () => healthResults(api, inventory.healthChecks) },
+        components: {
+            ...openComponents(api, inventory.outOfService),
+            readiness: (path) => readReadiness(access, timeout, path),
+        },
         leaders: openLeaders(api),
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,
@@ -61,6 +67,7 @@ export function openClusterPorts(
         mirror: openRunMirror(api),
         faultRecord: openFaultStore(api),
         clock,
+        at: (server) => openClusterPorts(remote, access, options, openServerCaller(access, server, timeout)),
         survey() {
             const reads = sharedReads(freshReads(api), clock);
             return {

@@ -1,7 +1,7 @@
 import { parseSchedule, type NextDue } from "../../model/cron";
+import type { BackupSchedule } from "../cluster/components";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
-import type { BackupSchedule } from "../adapters/kubernetes/backupSchedules";
 import { ageInWords } from "./ageInWords";
 import { problem, warning, type Check, type Finding } from "./check";
 

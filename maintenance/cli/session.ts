@@ -1,3 +1,5 @@
+// Loaded now: at its first use, it would hold up requests that are in flight.
+import "@kubernetes/client-node";
 import * as actions from "../actions/actions";
 import type { CertsRequest } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";

@@ -1,5 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { Clock } from "../base/clock";
+import type { ComponentReadings } from "./components";
 import type { RunLease, RunMirror } from "./runStore";
 import type { AddressControl } from "./address";
 import type { BalancerControl } from "./balancers";
@@ -31,6 +32,7 @@ export interface ClusterPorts {
     readonly rollouts: RolloutControl;
     readonly services: ServiceReadings;
     readonly health: HealthReadings;
+    readonly components: ComponentReadings;
     readonly leaders: LeaderReadings;
     readonly etcd: EtcdControl;
     readonly hosts: HostControl;
@@ -41,6 +43,8 @@ export interface ClusterPorts {
     readonly mirror: RunMirror;
     readonly faultRecord: FaultStore;
     readonly clock: Clock;
+    /** The same ports, with every API request sent to the server at this URL. */
+    readonly at: (server: string) => ClusterPorts;
     /**
      * Nodes, pods and rollouts for questions about many hosts at once: each list is read once, and what is observed is up to 5 s old. For a plan,
      * not for a gate. Left out: only the ordinary ones.

@@ -41,6 +41,11 @@ export function isCorrupt({ host, id }: EtcdMemberView, { alarms }: Pick<EtcdVie
 export interface EtcdReadings {
     /** Asked through consensus, at any member that answers. @throws when none does */
     view(): Promise<EtcdView>;
+    /** This and the following query only the member on that host. */
+    members(host: string): Promise<readonly EtcdMember[]>;
+    status(host: string): Promise<EtcdStatus>;
+    health(host: string): Promise<EtcdHealth>;
+    alarms(host: string): Promise<readonly EtcdAlarm[]>;
 }
 
 /** What is done with its members. */
@@ -56,3 +61,52 @@ export interface EtcdChanges {
 
 /** The cluster's etcd. */
 export interface EtcdControl extends EtcdReadings, EtcdChanges {}
+
+/** A member as the cluster's list has it. `id` is hexadecimal, as etcdctl takes it. */
+export interface EtcdMember {
+    readonly id: string;
+    /** Empty until the member has started for the first time (TRAPS 4). */
+    readonly name: string;
+    readonly peerUrls: readonly string[];
+    readonly clientUrls: readonly string[];
+    readonly learner: boolean;
+    readonly started: boolean;
+}
+
+/** What a member says of itself. */
+export interface EtcdStatus {
+    readonly id: string;
+    /** Absent while there is no leader. */
+    readonly leaderId: string | undefined;
+    readonly learner: boolean;
+    readonly revision: number;
+    /** Entries of the log that it has applied: the same changes have the same number everywhere. */
+    readonly raftIndex: number;
+    readonly version: string;
+    readonly databaseBytes: number;
+    readonly databaseBytesInUse: number;
+    /** 0 when the member does not tell it. */
+    readonly databaseQuotaBytes: number;
+    readonly errors: readonly string[];
+}
+
+/** Whether a member answers a linearizable read. */
+export interface EtcdHealth {
+    readonly healthy: boolean;
+    readonly reason: string;
+}
+
+export interface EtcdAlarm {
+    readonly memberId: string;
+    readonly alarm: string;
+}
+
+/** The disk that a member's data lies on. */
+export interface MemberDisk {
+    readonly freeBytes: number;
+    readonly totalBytes: number;
+    /** 99 of 100 writes of the log have taken no longer since the member began; undefined until there were enough. */
+    readonly usualSeconds: number | undefined;
+    /** What those of the last seconds took on average; undefined when there was none. */
+    readonly nowSeconds: number | undefined;
+}

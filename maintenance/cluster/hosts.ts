@@ -1,7 +1,10 @@
 import type { Duration } from "../../model/duration";
+import type { MemberDisk } from "./etcd";
 import type { AvailabilityGap } from "./gaps";
+import type { HostReleases } from "./releases";
 import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
+import type { SnapshotLook } from "./snapshots";
 
 /** Answers in a row to real requests through a host. */
 export interface Proof {
@@ -41,6 +44,17 @@ export interface PackageState {
 
 /** What hosts tell of themselves. */
 export interface HostReadings {
+    services(host: string): Promise<HostServices>;
+    etcdDisk(host: string): Promise<MemberDisk>;
+    /** As `quorate recover` sees it: false if the host is unreachable or was reinstalled. @throws RemoteError if the login fails */
+    hasEtcdData(host: string): Promise<boolean>;
+    /** Undefined before a control plane's first scheduled snapshot. */
+    snapshotStatus(host: string): Promise<SnapshotLook | undefined>;
+    /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
+    podBridge(host: string): Promise<readonly string[]>;
+    /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */
+    dnsFailure(host: string): Promise<string>;
+    releaseState(host: string): Promise<Pick<HostReleases, "active" | "stagedKubeletFields">>;
     /**
      * @throws UnreachableError while the host does not answer
      * @throws RemoteError for a host that is not a node, if the machine that SSH reaches does not have its address
@@ -141,4 +155,24 @@ export class EndpointDownError extends Error {
         );
         this.name = "EndpointDownError";
     }
+}
+
+/** State of systemd units by name, in systemd's words: `active`, `inactive`, `failed`, `unknown`... */
+export type UnitStates = Readonly<Record<string, string>>;
+
+/** What affects a control plane's static pods. */
+export interface ControlPlaneServices {
+    /** The state of the etcd watchdog's unit; undefined where it is not installed. */
+    readonly watchdog: string | undefined;
+    /** `ADDRESS:PORT` of the etcd members that the watchdog blocks now. */
+    readonly ejected: readonly string[];
+    /** Paths of files that define one of quorate's static pods, other than its manifest. */
+    readonly manifestCopies: readonly string[];
+}
+
+/** What one command reads of a host's services. */
+export interface HostServices {
+    readonly units: UnitStates;
+    /** Empty on other hosts. */
+    readonly controlPlane: ControlPlaneServices;
 }

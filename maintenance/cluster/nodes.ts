@@ -11,14 +11,14 @@ export interface Resources {
     readonly extended?: Readonly<Record<string, number>>;
 }
 
-export interface NodeView {
-    readonly name: string;
+export interface NodeView extends NodeFacts {
     /** Its InternalIP, once the kubelet has reported one. */
     readonly address?: string;
-    /** Ready now, with a heartbeat later than the boot. */
-    readonly ready: boolean;
-    readonly notReadyReason: string;
-    readonly cordoned: boolean;
+    readonly podCidr: string | undefined;
+    /** Ready, but flannel has not announced its podCIDR. */
+    readonly lacksFlannel: boolean;
+    /** Whether it has a run's exclusion label. */
+    readonly excluded: boolean;
     /** Run that has cordoned it, from our annotation; undefined when it was someone else (TRAPS 36). */
     readonly cordonedByRun: string | undefined;
     /** Taints that the cluster has put on it because it was not Ready; each is taken off up to 5 s after it is (TRAPS 64). */
@@ -119,3 +119,16 @@ export interface NodeEvent {
 
 /** Creates an Event. Never throws: a run does not depend on it. */
 export type NodeEvents = (event: NodeEvent) => Promise<void>;
+
+/** A node as the API has it. */
+export interface NodeFacts {
+    readonly name: string;
+    readonly ready: boolean;
+    /** Kubelet's or the node controller's words when the node is not ready. */
+    readonly notReadyReason: string;
+    readonly cordoned: boolean;
+    /** For example `v1.36.3`. */
+    readonly kubeletVersion: string;
+    /** For example `containerd://2.4.2`. */
+    readonly containerRuntimeVersion: string;
+}

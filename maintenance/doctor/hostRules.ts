@@ -8,7 +8,7 @@ import { editAdvice } from "../../model/installers";
 import type { InventoryHost } from "../../model/inventory";
 import { runtimeQuery } from "../../steps/doctor/doctorScripts";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
-import { lacksFlannel } from "../adapters/kubernetes/kubernetes";
+import { lacksFlannel } from "../adapters/kubernetes/node";
 import { isReady } from "../adapters/kubernetes/podView";
 import { dialAddress } from "../adapters/ssh/remote";
 import type { Cause } from "./diagnosis";

@@ -38,7 +38,7 @@ interface Readings {
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
 /** A new port does not compile until it has its line. */
-const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "survey">> = {
+const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components" | "clock" | "at" | "survey">> = {
     balancers: { observe: true, ingressServers: true },
     virtualAddress: { owners: true },
     nodes: {
@@ -69,8 +69,15 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "clock" | "
     services: { movableIngress: true, loadBalanced: true },
     health: { results: true },
     leaders: { leases: true },
-    etcd: { view: true },
+    etcd: { view: true, members: true, status: true, health: true, alarms: true },
     hosts: {
+        services: true,
+        etcdDisk: true,
+        hasEtcdData: true,
+        snapshotStatus: true,
+        podBridge: true,
+        dnsFailure: true,
+        releaseState: true,
         bootId: true,
         rebootRequired: true,
         packageState: true,
@@ -96,7 +103,8 @@ type Method = (...args: unknown[]) => Promise<unknown>;
 /** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */
 export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
     const { survey } = ports;
-    return { ...guarded(ports, guard), ...(survey && { survey: () => guarded(survey(), guard) }) };
+    const at = (server: string) => fencedPorts(ports.at(server), guard);
+    return { ...guarded(ports, guard), at, ...(survey && { survey: () => guarded(survey(), guard) }) };
 }
 
 function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {

@@ -1,18 +1,15 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { Release } from "../../model/release";
-import type { Readiness } from "../adapters/kubernetes/apiServer";
 import type { CertificateFacts } from "../cluster/certificates";
-import type { PackageState } from "../cluster/hosts";
+import type { Readiness, ComponentCrash, SandboxFailure, ReplicaCount, BackupSchedule } from "../cluster/components";
+import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm, MemberDisk } from "../cluster/etcd";
+import type { PackageState, UnitStates, ControlPlaneServices } from "../cluster/hosts";
+import type { LeaseFacts } from "../cluster/leaders";
+import type { NodeFacts } from "../cluster/nodes";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
-import type { SandboxFailure } from "../adapters/kubernetes/apiInspection";
-import type { ComponentCrash } from "../adapters/kubernetes/componentCrashes";
 import type { SnapshotLook } from "../cluster/snapshots";
-import type { EtcdAlarm, EtcdHealth, EtcdMember, EtcdStatus } from "../adapters/etcd/etcdOutput";
-import type { MemberDisk } from "../adapters/etcd/memberDisks";
 import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
-import type { KubernetesFacts } from "../adapters/kubernetes/kubernetes";
-import type { ControlPlaneServices, UnitStates } from "../adapters/host/systemd";
 import type { Answer } from "./answer";
 import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
@@ -97,11 +94,6 @@ export function knownMembers({ etcd }: Pick<ClusterFacts, "etcd">): readonly Etc
     return Object.values(etcd.members).find((answer) => answer.answered)?.value;
 }
 
-/** The member's own host, found by the peer address: members that never started have no name. */
-export function hostOfMember(inventory: ClusterInventory, member: EtcdMember): string | undefined {
-    return inventory.etcd.members.find(({ peerUrl }) => member.peerUrls.includes(peerUrl))?.host;
-}
-
 /** Alarms are one replicated list, so the first member that answers tells them all. */
 export function knownAlarms({ etcd }: Pick<ClusterFacts, "etcd">): readonly EtcdAlarm[] {
     return Object.values(etcd.alarms).find((answer) => answer.answered)?.value ?? [];
@@ -151,4 +143,21 @@ export function whyUnready(answer: Answer<Readiness> | undefined): string {
     const { status, answer: text, certificateProblem } = answer.value;
     if (status !== 200) return `/readyz says ${status} ${text}`;
     return certificateProblem && `wrong certificate: ${certificateProblem}`;
+}
+
+/** Everything that one API server is asked about the cluster. */
+export interface KubernetesFacts {
+    readonly nodes: readonly NodeFacts[];
+    /** By node. */
+    readonly podCidrs: Readonly<Record<string, string | undefined>>;
+    /** Ready nodes that flannel has not annotated. */
+    readonly withoutFlannel: readonly string[];
+    /** Schedulable nodes that still have a run's exclusion label. */
+    readonly excluded: readonly string[];
+    readonly leases: readonly LeaseFacts[];
+    readonly daemonSets: readonly ReplicaCount[];
+    /** Of kube-system: the cluster's DNS, and what else serves all. */
+    readonly deployments: readonly ReplicaCount[];
+    /** Of Velero, where there is one. */
+    readonly backupSchedules: readonly BackupSchedule[];
 }

@@ -1,5 +1,5 @@
+import type { EtcdStatus } from "../cluster/etcd";
 import { valueOf } from "./answer";
-import type { EtcdStatus } from "../adapters/etcd/etcdOutput";
 import type { EtcdFacts } from "./clusterFacts";
 
 /**

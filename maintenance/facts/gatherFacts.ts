@@ -8,16 +8,27 @@ import {
     type ClusterInventory,
     type InventoryHost,
 } from "../../model/inventory";
-import { unitsOf } from "../../steps/host/hostUnits";
+import { StoredFormatError } from "../../model/storedFormat";
 import { OWN_BALANCER } from "../cluster/balancers";
 import { certifiedHosts } from "../cluster/certificates";
-import { balancerOn } from "../endpoints/haproxy/loadBalancer";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { EtcdReadings } from "../cluster/etcd";
+import { balancerOn, type LoadBalancers } from "../endpoints/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
+import type { OwnBalancer } from "../endpoints/hook/ownBalancer";
 import { answered, ask, valueOf, type Answer } from "./answer";
-import { whyUnready, type ApiServerFacts, type ByHost, type ClusterFacts, type EtcdFacts } from "./clusterFacts";
+import {
+    whyUnready,
+    type ApiServerFacts,
+    type ByHost,
+    type ClusterFacts,
+    type EtcdFacts,
+    type KubernetesFacts,
+} from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
-import type { ObservationPorts } from "./observationPorts";
 import { apiFrontendPort, apiServerPort, directBalancers } from "./topology";
+
+type BalancerPorts = Readonly<{ loadBalancers: LoadBalancers; ownBalancer: OwnBalancer }>;
 
 export interface GatherOptions {
     /** The longest wait for one answer. */
@@ -28,7 +39,7 @@ export interface GatherOptions {
 /** Queries everything concurrently, and workers a few at a time: a few unreachable hosts cost one timeout together. */
 export async function gatherFacts(
     inventory: ClusterInventory,
-    ports: ObservationPorts,
+    ports: ClusterPorts & BalancerPorts,
     { timeout, clock }: GatherOptions,
 ): Promise<ClusterFacts> {
     const balancers = inventoryBalancers(inventory);
@@ -39,48 +50,77 @@ export async function gatherFacts(
     const askHosts = <T>(hosts: readonly InventoryHost[], question: (host: InventoryHost) => Promise<T>) =>
         byHost(hosts, (host) => query(host, () => question(host)));
     const apiServers = apiServerFacts(inventory, ports, timeout);
-    const fromApi = <T>(read: (server: string) => Promise<T>) => askApi(inventory, apiServers, timeout, read);
+    const fromApi = <T>(read: (server: ClusterPorts) => Promise<T>) =>
+        askApi(inventory, apiServers, timeout, (url) => read(ports.at(url)));
     const servers = askHosts(balancers, (host) => balancerServersOn(inventory, ports, host));
     const ownServers = askOwnBalancer(inventory, ports, timeout);
-    const services = askHosts(inventory.hosts, (host) =>
-        ports.systemd.services(host, unitsOf(inventory, host), controlPlanes.includes(host)),
-    );
+    const services = askHosts(inventory.hosts, ({ name }) => ports.hosts.services(name));
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
-    const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], (host) =>
-        ports.hosts.releaseState(host),
+    const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], ({ name }) =>
+        ports.hosts.releaseState(name),
     );
     const observedAt = clock.now();
     // All queries start here, and none rejects.
     const pending = {
         units: partOf(services, "units"),
         controlPlaneServices: partOf(services, "controlPlane"),
-        certificates: askHosts(certifiedHosts(inventory), (host) => ports.certificates.onHost(host)),
-        etcd: etcdFacts(inventory, ports, timeout),
-        etcdDisks: askHosts(members, (host) => ports.memberDisks.look(host)),
-        hostLocks: askHosts([...new Set([...controlPlanes, ...members])], (host) => ports.hosts.lock(host)),
-        etcdData: askHosts(members, (host) => ports.hosts.hasEtcdData(host)),
-        snapshots: askHosts(takingSnapshots, (host) => ports.snapshots.last(host)),
-        podBridges: askHosts(bridged, (host) => ports.hosts.podBridge(host)),
-        dnsFailures: askHosts(controlPlanes, (host) => ports.hosts.dnsFailure(host)),
+        certificates: askHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name)),
+        etcd: etcdFacts(inventory, ports.etcd, timeout),
+        etcdDisks: askHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),
+        hostLocks: askHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
+            ports.hosts.hostLock(name).catch(whyUnreadable),
+        ),
+        etcdData: askHosts(members, ({ name }) => ports.hosts.hasEtcdData(name)),
+        snapshots: askHosts(takingSnapshots, ({ name }) => ports.hosts.snapshotStatus(name)),
+        podBridges: askHosts(bridged, ({ name }) => ports.hosts.podBridge(name)),
+        dnsFailures: askHosts(controlPlanes, ({ name }) => ports.hosts.dnsFailure(name)),
         activeReleases: partOf(releases, "active"),
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
-        packages: askHosts(inventory.hosts, (host) => ports.hosts.packageState(host)),
+        packages: askHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name)),
         apiServers,
         balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
         balancerAddresses: askHosts(balancers, (host) => ports.loadBalancers.addresses(host)),
-        kubernetes: fromApi((server) => ports.kubernetes.facts(server)),
-        health: fromApi((server) => ports.kubernetes.health(server, inventory.healthChecks)),
-        lease: fromApi((server) => ports.api.lease(server)),
-        componentCrashes: fromApi((server) => ports.api.componentCrashes(server)),
-        sandboxFailures: fromApi((server) => ports.api.sandboxFailures(server)),
+        kubernetes: fromApi(kubernetesFacts),
+        health: fromApi((server) => server.health.results()),
+        lease: fromApi((server) => server.lease.read()),
+        componentCrashes: fromApi((server) => server.components.crashes()),
+        sandboxFailures: fromApi((server) => server.components.sandboxFailures()),
     };
     const movable = pending.balancers.then(async (answers) => {
         const all = Object.values(answers).flatMap((answer) => valueOf(answer) ?? []);
         if (all.every(({ operational }) => operational === "up") || !(await pending.kubernetes).answered) return {};
-        return { movableIngress: await fromApi((server) => ports.api.movableIngress(server, inventory)) };
+        return { movableIngress: await fromApi((server) => server.services.movableIngress()) };
     });
     const entries = await Promise.all(Object.entries(pending).map(async ([key, fact]) => [key, await fact] as const));
     return { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>), ...(await movable) };
+}
+
+function whyUnreadable(error: unknown): string {
+    if (error instanceof StoredFormatError) return error.problems.map(({ message }) => message).join("; ");
+    throw error;
+}
+
+/** What `quorate status` reads of nodes and system workloads. */
+export async function kubernetesFacts({ nodes, components, leaders }: ClusterPorts): Promise<KubernetesFacts> {
+    const [all, daemonSets, deployments, backupSchedules, leases] = await Promise.all([
+        nodes.list({ withRequests: false }),
+        components.daemonSets(),
+        components.deployments(),
+        components.backupSchedules(),
+        leaders.leases(),
+    ]);
+    return {
+        nodes: all.map(({ name, ready, notReadyReason, cordoned, kubeletVersion, containerRuntimeVersion }) => {
+            return { name, ready, notReadyReason, cordoned, kubeletVersion, containerRuntimeVersion };
+        }),
+        podCidrs: Object.fromEntries(all.map(({ name, podCidr }) => [name, podCidr])),
+        withoutFlannel: all.filter((node) => node.lacksFlannel).map(({ name }) => name),
+        excluded: all.filter((node) => node.excluded && !node.cordoned).map(({ name }) => name),
+        daemonSets,
+        deployments,
+        leases,
+        backupSchedules,
+    };
 }
 
 type Resolved<T> = { readonly [Key in keyof T]: Awaited<T[Key]> };
@@ -108,22 +148,22 @@ async function partOf<T, Key extends keyof T>(answers: Promise<ByHost<T>>, key: 
 /** What every member says, and what each says of the others. */
 export async function etcdFacts(
     inventory: ClusterInventory,
-    { etcd }: Pick<ObservationPorts, "etcd">,
+    etcd: EtcdReadings,
     timeout: Duration,
 ): Promise<EtcdFacts> {
     const hosts = inventoryMembers(inventory);
     const [members, status, health, alarms] = await Promise.all([
-        askEach(hosts, timeout, (host) => etcd.members(host, { consistent: false })),
-        askEach(hosts, timeout, (host) => etcd.status(host)),
-        askEach(hosts, timeout, (host) => etcd.health(host)),
-        askEach(hosts, timeout, (host) => etcd.alarms(host)),
+        askEach(hosts, timeout, ({ name }) => etcd.members(name)),
+        askEach(hosts, timeout, ({ name }) => etcd.status(name)),
+        askEach(hosts, timeout, ({ name }) => etcd.health(name)),
+        askEach(hosts, timeout, ({ name }) => etcd.alarms(name)),
     ]);
     return { members, status, health, alarms };
 }
 
 async function apiServerFacts(
     inventory: ClusterInventory,
-    { apiServers, kubernetes }: ObservationPorts,
+    { components, at }: ClusterPorts,
     timeout: Duration,
 ): Promise<ApiServerFacts> {
     const controlPlanes = inventoryHosts(inventory, "control-plane");
@@ -132,26 +172,22 @@ async function apiServerFacts(
     const isOwn = inventory.installer === undefined;
     const [identity, endpointName] = isOwn ? [endpointAddress, name] : [name ?? endpointAddress, undefined];
     const through = (address: string, identity: string) =>
-        ask(() => apiServers.readiness({ address, port, identity }), timeout);
+        ask(() => components.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([
         askEach(controlPlanes, timeout, ({ name, address }) =>
-            apiServers.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
+            components.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
         ),
         askEach(directBalancers(inventory), timeout, ({ name, address }) =>
-            apiServers.readiness({ address, port: apiFrontendPort(inventory, name), identity }),
+            components.readiness({ address, port: apiFrontendPort(inventory, name), identity }),
         ),
         through(endpointAddress, identity),
         endpointName === undefined ? undefined : through(endpointName, endpointName),
-        askEach(controlPlanes, timeout, (host) => kubernetes.version(directServer(inventory, host))),
+        askEach(controlPlanes, timeout, (host) => at(directServer(inventory, host)).components.version()),
     ]);
     return { direct, throughBalancer, endpoint, ...(byName && { byName }), versions };
 }
 
-async function balancerServersOn(
-    inventory: ClusterInventory,
-    { loadBalancers }: ObservationPorts,
-    host: InventoryHost,
-) {
+async function balancerServersOn(inventory: ClusterInventory, { loadBalancers }: BalancerPorts, host: InventoryHost) {
     const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host.name);
     if (balancer === undefined) throw new Error("the inventory describes no load balancer on this host");
     return loadBalancers.servers(balancerOn(host, balancer));
@@ -159,7 +195,7 @@ async function balancerServersOn(
 
 async function askOwnBalancer(
     { balancerHook }: ClusterInventory,
-    { ownBalancer }: ObservationPorts,
+    { ownBalancer }: BalancerPorts,
     timeout: Duration,
 ): Promise<ClusterFacts["balancers"]> {
     if (balancerHook === undefined) return {};

@@ -1,12 +1,11 @@
 import type { ClusterInventory } from "../../model/inventory";
+import { etcdView } from "../adapters/etcd/etcdViews";
 import { settableBalancers } from "../cluster/balancers";
 import type { EtcdView } from "../cluster/etcd";
 import type { NodeView } from "../cluster/nodes";
-import type { EtcdHealth } from "../adapters/etcd/etcdOutput";
 import { serverViews } from "../endpoints/haproxy/serverViews";
-import { valueOf, type Answer } from "./answer";
+import { valueOf } from "./answer";
 import {
-    hostOfMember,
     knownAlarms,
     knownMembers,
     ownersOf,
@@ -51,7 +50,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
         bootIds: {},
         health: valueOf(facts.health),
         nodes: facts.kubernetes.answered ? facts.kubernetes.value.nodes : facts.kubernetes.why,
-        etcd: etcdView(inventory, facts),
+        etcd: observedEtcd(inventory, facts),
         apiServers: Object.fromEntries(
             Object.entries(facts.apiServers.direct).map(([host, answer]) => [host, whyUnready(answer)]),
         ),
@@ -66,28 +65,16 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
     };
 }
 
-function etcdView(inventory: ClusterInventory, facts: ClusterFacts): EtcdView | string {
+function observedEtcd(inventory: ClusterInventory, facts: ClusterFacts): EtcdView | string {
     const members = knownMembers(facts);
     if (members === undefined) return Object.values(unanswered(facts.etcd.members)).join("; ");
-    const views = members.map((member) => {
-        const host = hostOfMember(inventory, member) ?? "";
-        const { id, started, learner } = member;
-        return { host, id, started, learner, unhealthy: whyUnhealthy(facts.etcd.health[host]) };
-    });
-    const nameOf = (wanted: string) => views.find(({ id }) => id === wanted)?.host || `member ${wanted}`;
     const statuses = Object.values(facts.etcd.status).flatMap((answer) => valueOf(answer) ?? []);
     const [leader, ...others] = new Set(statuses.map(({ leaderId }) => leaderId));
-    return {
-        members: views,
-        leader: leader === undefined || others.length > 0 ? undefined : nameOf(leader),
-        alarms: knownAlarms(facts).map(({ memberId, alarm }) => ({ host: nameOf(memberId), alarm })),
-    };
-}
-
-function whyUnhealthy(answer: Answer<EtcdHealth> | undefined): string {
-    if (answer === undefined) return "it was not queried";
-    if (!answer.answered) return answer.why;
-    return answer.value.healthy ? "" : answer.value.reason || "no linearizable read";
+    const leaderId = others.length > 0 ? undefined : leader;
+    return etcdView(inventory, { members, leaderId, alarms: knownAlarms(facts) }, (_member, host) => {
+        const answer = facts.etcd.health[host];
+        return answer?.answered ? answer.value : (answer?.why ?? "it was not queried");
+    });
 }
 
 /** By host, why there is no answer. */

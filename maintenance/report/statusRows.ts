@@ -1,11 +1,12 @@
 import { inventoryHosts, inventoryNodes } from "../../model/inventory";
+import { hostOfMember } from "../adapters/etcd/etcdViews";
+import type { Readiness } from "../cluster/components";
+import type { EtcdMember } from "../cluster/etcd";
 import { valueOf, type Answer } from "../facts/answer";
-import { hostOfMember, knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
+import { knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
 import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
 import { serversOf } from "../endpoints/haproxy/serverViews";
-import type { Readiness } from "../adapters/kubernetes/apiServer";
-import type { EtcdMember } from "../adapters/etcd/etcdOutput";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
 
 /** One row a host of the inventory. */
@@ -33,7 +34,7 @@ export function etcdRows(observation: EtcdObservation): EtcdRow[] {
     const { inventory, facts } = observation;
     const live = knownMembers(facts);
     if (live === undefined) return inventory.etcd.members.map(({ host }) => etcdRow(observation, host, undefined));
-    const rows = live.map((member) => etcdRow(observation, hostOfMember(inventory, member) ?? null, member));
+    const rows = live.map((member) => etcdRow(observation, hostOfMember(inventory, member) || null, member));
     const order = [...inventory.hosts.map(({ name }) => name), null];
     const place = (host: string | null) => order.indexOf(host);
     return rows.sort((a, b) => place(a.host) - place(b.host));

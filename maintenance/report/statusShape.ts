@@ -1,9 +1,10 @@
 import type { InventoryHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
+import type { ReplicaCount } from "../cluster/components";
 import type { HealthSummary } from "../cluster/health";
+import type { NodeFacts } from "../cluster/nodes";
 import type { ObservedVersion } from "../facts/observedVersions";
 import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
-import type { DaemonSetFacts, DeploymentFacts, NodeFacts } from "../adapters/kubernetes/kubernetes";
 import type { ListedCertificate } from "./certificateList";
 
 /** Version of the shape of `quorate status --json`; raised when a field changes its meaning or goes away. */
@@ -37,9 +38,9 @@ export interface StatusReport {
     readonly versions: readonly ObservedVersion[];
     /** By host, the soonest to end first. */
     readonly certificates: readonly ListedCertificate[];
-    readonly daemonSets: readonly DaemonSetFacts[];
+    readonly daemonSets: readonly ReplicaCount[];
     /** Of kube-system. */
-    readonly deployments: readonly DeploymentFacts[];
+    readonly deployments: readonly ReplicaCount[];
     readonly healthChecks: readonly HealthSummary[];
     /** The newest of each store, or of each control plane that keeps its own; empty without a policy. */
     readonly snapshots: readonly SnapshotRow[];

@@ -1,35 +1,28 @@
 import { OWN_BALANCER } from "../../maintenance/cluster/balancers";
 import type { Answer } from "../../maintenance/facts/answer";
 import type { ClusterFacts } from "../../maintenance/facts/clusterFacts";
-import type { ObservationPorts } from "../../maintenance/facts/observationPorts";
 import type { ClusterInventory } from "../../model/inventory";
 
 /** Ports that answer what the facts say, and fail where the facts have no answer. */
-export function observationPorts(inventory: ClusterInventory, facts: ClusterFacts): ObservationPorts {
+export function observationPorts(inventory: ClusterInventory, facts: ClusterFacts) {
     const hostAt = (address: string) => inventory.hosts.find((host) => host.address === address)?.name ?? "";
     const hostOfServer = (server: string) => hostAt(new URL(server).hostname);
     const { endpoint } = inventory;
-    return {
-        systemd: {
-            services: async ({ name }) => ({
-                units: given(facts.units[name]),
-                controlPlane: given(facts.controlPlaneServices[name]),
-            }),
+    const byHost = (answers) => async (host: string) => given(answers[host]);
+    const kubernetes = (key: string) => async () => given(facts.kubernetes)[key];
+    const ports = {
+        at(server: string) {
+            const version = async () => given(facts.apiServers.versions[hostOfServer(server)]);
+            return { ...ports, components: { ...ports.components, version } };
         },
-        certificates: { onHost: async (host) => [...given(facts.certificates[host.name])] },
-        etcd: {
-            members: async (on) => [...given(facts.etcd.members[on.name])],
-            status: async (on) => given(facts.etcd.status[on.name]),
-            health: async (on) => given(facts.etcd.health[on.name]),
-            alarms: async (on) => [...given(facts.etcd.alarms[on.name])],
-            healthAt: () => Promise.reject(new Error("an observation asks each member on its own host")),
-            moveLeader: forbidden,
-            removeMember: forbidden,
-            addLearner: forbidden,
-            promote: forbidden,
-        },
-        memberDisks: { look: async (host) => given(facts.etcdDisks[host.name]) },
-        apiServers: {
+        certificates: { onHost: byHost(facts.certificates) },
+        etcd: Object.fromEntries(Object.entries(facts.etcd).map(([query, answers]) => [query, byHost(answers)])),
+        components: {
+            daemonSets: kubernetes("daemonSets"),
+            deployments: kubernetes("deployments"),
+            backupSchedules: kubernetes("backupSchedules"),
+            crashes: async () => given(facts.componentCrashes),
+            sandboxFailures: async () => given(facts.sandboxFailures),
             async readiness({ address }) {
                 if (address === endpoint.address) return given(facts.apiServers.endpoint);
                 if (address === endpoint.name) return given(facts.apiServers.byName);
@@ -42,36 +35,43 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             addresses: async (host) => [...given(facts.balancerAddresses[host.name])],
         },
         ownBalancer: { servers: async () => [...given(facts.balancers[OWN_BALANCER])] },
-        kubernetes: {
-            health: async () => given(facts.health),
-            facts: async () => given(facts.kubernetes),
-            version: async (server) => given(facts.apiServers.versions[hostOfServer(server)]),
+        nodes: {
+            async list() {
+                const { nodes, podCidrs, withoutFlannel, excluded } = given(facts.kubernetes);
+                return nodes.map((node) => ({
+                    ...node,
+                    podCidr: podCidrs[node.name],
+                    lacksFlannel: withoutFlannel.includes(node.name),
+                    excluded: excluded.includes(node.name),
+                }));
+            },
         },
+        leaders: { leases: kubernetes("leases") },
+        health: { results: async () => given(facts.health) },
+        lease: { read: async () => given(facts.lease) },
+        services: { movableIngress: async () => given(facts.movableIngress) },
         hosts: {
-            lock: async (host) => given(facts.hostLocks[host.name]),
-            hasEtcdData: async (host) => given(facts.etcdData[host.name]),
-            releaseState: async (host) => ({
-                active: given(facts.activeReleases[host.name]),
-                stagedKubeletFields: given(facts.stagedKubeletFields[host.name]),
+            services: async (host) => ({
+                units: given(facts.units[host]),
+                controlPlane: given(facts.controlPlaneServices[host]),
             }),
-            packageState: async (host) => given(facts.packages[host.name]),
-            dnsFailure: async (host) => given(facts.dnsFailures[host.name]),
-            podBridge: async (host) => given(facts.podBridges[host.name]),
+            releaseState: async (host) => ({
+                active: given(facts.activeReleases[host]),
+                stagedKubeletFields: given(facts.stagedKubeletFields[host]),
+            }),
+            etcdDisk: byHost(facts.etcdDisks),
+            hostLock: byHost(facts.hostLocks),
+            hasEtcdData: byHost(facts.etcdData),
+            packageState: byHost(facts.packages),
+            dnsFailure: byHost(facts.dnsFailures),
+            podBridge: byHost(facts.podBridges),
+            snapshotStatus: byHost(facts.snapshots),
         },
-        api: {
-            lease: async () => given(facts.lease),
-            componentCrashes: async () => given(facts.componentCrashes),
-            sandboxFailures: async () => given(facts.sandboxFailures),
-        },
-        snapshots: { last: async (host) => given(facts.snapshots[host.name]) },
     };
+    return ports;
 }
 
 function given<T>(answer: Answer<T> | undefined): T {
     if (answer?.answered) return answer.value;
     throw new Error(answer?.why ?? "not asked in this test");
-}
-
-function forbidden(): Promise<never> {
-    throw new Error("an observation changes nothing");
 }

@@ -1,12 +1,11 @@
+import type { BackupSchedule } from "../../maintenance/cluster/components";
+import type { EtcdMember, EtcdStatus, MemberDisk } from "../../maintenance/cluster/etcd";
 import { answered, type Answer } from "../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterFacts";
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
-import type { EtcdMember, EtcdStatus } from "../../maintenance/adapters/etcd/etcdOutput";
-import type { MemberDisk } from "../../maintenance/adapters/etcd/memberDisks";
 import type { BalancerServer } from "../../maintenance/endpoints/haproxy/haproxyOutput";
-import type { BackupSchedule } from "../../maintenance/adapters/kubernetes/backupSchedules";
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";

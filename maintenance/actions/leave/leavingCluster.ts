@@ -1,3 +1,5 @@
+// Loaded now: at its first use, it would hold up requests that are in flight.
+import "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";

@@ -4,6 +4,7 @@ import type { EtcdControl } from "../../cluster/etcd";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
+import { inventoryHost } from "../ssh/inventoryHost";
 import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 import { leadElsewhere } from "./leadership";
@@ -15,7 +16,12 @@ const POLL = Duration.milliseconds(250);
 /** etcd as a whole, asked at any control plane that answers. */
 export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: Clock): EtcdControl {
     const views = new EtcdViews(etcd, inventory);
+    const at = (host: string) => inventoryHost(inventory, host);
     return {
+        members: (host) => etcd.members(at(host), { consistent: false }),
+        status: (host) => etcd.status(at(host)),
+        health: (host) => etcd.health(at(host)),
+        alarms: (host) => etcd.alarms(at(host)),
         async view() {
             const { members, leader, alarms } = await views.view();
             return { members, leader, alarms };

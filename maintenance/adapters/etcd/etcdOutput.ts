@@ -1,43 +1,5 @@
 import { z } from "zod";
-
-/** A member as the cluster's list has it. `id` is hexadecimal, as etcdctl takes it. */
-export interface EtcdMember {
-    readonly id: string;
-    /** Empty until the member has started for the first time (TRAPS 4). */
-    readonly name: string;
-    readonly peerUrls: readonly string[];
-    readonly clientUrls: readonly string[];
-    readonly learner: boolean;
-    readonly started: boolean;
-}
-
-/** What a member says of itself. */
-export interface EtcdStatus {
-    readonly id: string;
-    /** Absent while there is no leader. */
-    readonly leaderId: string | undefined;
-    readonly learner: boolean;
-    readonly revision: number;
-    /** Entries of the log that it has applied: the same changes have the same number everywhere. */
-    readonly raftIndex: number;
-    readonly version: string;
-    readonly databaseBytes: number;
-    readonly databaseBytesInUse: number;
-    /** 0 when the member does not tell it. */
-    readonly databaseQuotaBytes: number;
-    readonly errors: readonly string[];
-}
-
-/** Whether a member answers a linearizable read. */
-export interface EtcdHealth {
-    readonly healthy: boolean;
-    readonly reason: string;
-}
-
-export interface EtcdAlarm {
-    readonly memberId: string;
-    readonly alarm: string;
-}
+import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
 
 /** Ids exceed what a JavaScript number holds, so they are read as text. */
 const ID_FIELDS = /"(ID|memberID|member_id|cluster_id|leader)":(\d+)/g;

@@ -1,8 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import type { EtcdMemberView, EtcdView } from "../../cluster/etcd";
+import type { EtcdView, EtcdMember, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
 import { errorLine } from "../../base/errorLine";
-import type { EtcdHealth, EtcdMember } from "./etcdOutput";
 import type { Etcd } from "./etcdctl";
 
 /** How long the first host is queried alone. It usually responds sooner, so a poll costs one command. */
@@ -44,33 +43,32 @@ export class EtcdViews {
     /** The same, with what each member says when it is asked itself. */
     async view(askLast?: string): Promise<Asked & EtcdView> {
         const { on, members } = await this.list(askLast);
-        const [views, { leaderId }, alarms] = await Promise.all([
-            this.memberViews(on, members),
+        const addresses = members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+        const [health, { leaderId }, alarms] = await Promise.all([
+            this.etcd.healthAt(on, addresses).catch(errorLine),
             this.etcd.status(on),
             this.etcd.alarms(on),
         ]);
-        const nameOf = (id: string) => views.find((member) => member.id === id)?.host || `member ${id}`;
-        return {
-            on,
-            members: views,
-            leader: leaderId === undefined ? undefined : nameOf(leaderId),
-            alarms: alarms.map(({ memberId, alarm }) => ({ host: nameOf(memberId), alarm })),
-        };
+        const healthOf = ({ clientUrls: [url] }: EtcdMember) =>
+            url === undefined ? "it has no client address" : typeof health === "string" ? health : health.get(url);
+        return { on, ...etcdView(this.inventory, { members, leaderId, alarms }, healthOf) };
     }
+}
 
-    /** Asks each member itself, at its own address: answers of others prove nothing about it. */
-    private async memberViews(on: InventoryHost, members: readonly EtcdMember[]): Promise<EtcdMemberView[]> {
-        const addresses = members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
-        const answers = await this.etcd.healthAt(on, addresses).catch(errorLine);
-        return members.map((member) => ({
-            host: hostOfMember(this.inventory, member),
-            id: member.id,
-            ...(member.name !== "" && { name: member.name }),
-            started: member.started,
-            learner: member.learner,
-            unhealthy: whyUnhealthy(member, answers),
-        }));
-    }
+/** Names members by their hosts. @param healthOf a member's own response, or why there is none */
+export function etcdView(
+    inventory: ClusterInventory,
+    found: { members: readonly EtcdMember[]; leaderId: string | undefined; alarms: readonly EtcdAlarm[] },
+    healthOf: (member: EtcdMember, host: string) => EtcdHealth | string | undefined,
+): EtcdView {
+    const members = found.members.map((member) => {
+        const { id, name, started, learner } = member;
+        const host = hostOfMember(inventory, member);
+        return { host, id, ...(name && { name }), started, learner, unhealthy: whyUnhealthy(healthOf(member, host)) };
+    });
+    const nameOf = (id: string) => members.find((member) => member.id === id)?.host || `member ${id}`;
+    const alarms = found.alarms.map(({ memberId, alarm }) => ({ host: nameOf(memberId), alarm }));
+    return { members, leader: found.leaderId && nameOf(found.leaderId), alarms };
 }
 
 /** Host in the inventory at whose address a member is; empty for a member that is on none of them. */
@@ -80,10 +78,7 @@ export function hostOfMember(inventory: ClusterInventory, { peerUrls }: EtcdMemb
     return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? declared ?? "";
 }
 
-/** @param answers a text says why there are none */
-function whyUnhealthy({ clientUrls: [url] }: EtcdMember, answers: ReadonlyMap<string, EtcdHealth> | string): string {
-    if (url === undefined) return "it has no client address";
-    if (typeof answers === "string") return answers;
-    const answer = answers.get(url);
-    return answer?.healthy ? "" : answer?.reason || "no linearizable read";
+function whyUnhealthy(health: EtcdHealth | string | undefined): string {
+    if (typeof health === "string") return health;
+    return health?.healthy ? "" : health?.reason || "no linearizable read";
 }

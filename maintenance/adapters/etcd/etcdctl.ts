@@ -1,14 +1,11 @@
 import { Duration } from "../../../model/duration";
+import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
 import {
     parseAlarms,
     parseEndpointHealth,
     parseEndpointStatus,
     parseHealthByEndpoint,
     parseMemberList,
-    type EtcdAlarm,
-    type EtcdHealth,
-    type EtcdMember,
-    type EtcdStatus,
 } from "./etcdOutput";
 import { COMMAND_SECONDS, etcdctl, etcdctlScript, findEtcdctl } from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";

@@ -1,10 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import type { EtcdStatus } from "../../cluster/etcd";
 import type { Leadership } from "../../cluster/membership";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
-import type { EtcdStatus } from "./etcdOutput";
 import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 

@@ -1,33 +1,16 @@
 import { Duration } from "../../../model/duration";
 import { showDiskScript } from "../../../steps/etcd/etcdScripts";
+import type { MemberDisk } from "../../cluster/etcd";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
-
-/** The disk that a member's data lies on. */
-export interface MemberDisk {
-    readonly freeBytes: number;
-    readonly totalBytes: number;
-    /** 99 of 100 writes of the log have taken no longer since the member began; undefined until there were enough. */
-    readonly usualSeconds: number | undefined;
-    /** What those of the last seconds took on average; undefined when there was none. */
-    readonly nowSeconds: number | undefined;
-}
-
-export interface MemberDisks {
-    look(host: RemoteHost): Promise<MemberDisk>;
-}
 
 const TIMEOUT = Duration.seconds(12);
 /** Fewer writes say nothing of the slowest in a hundred. */
 const ENOUGH_WRITES = 1000;
 
-/** The members' disks, over SSH. */
-export function openMemberDisks(remote: Remote): MemberDisks {
-    return {
-        look: async (host) =>
-            parseDisk(
-                await execOk(remote, host, showDiskScript(host), { timeout: TIMEOUT, what: "checking etcd's disk" }),
-            ),
-    };
+/** The disk of a host's member. */
+export async function readDisk(remote: Remote, host: RemoteHost): Promise<MemberDisk> {
+    const what = "checking etcd's disk";
+    return parseDisk(await execOk(remote, host, showDiskScript(host), { timeout: TIMEOUT, what }));
 }
 
 /** Reads the answer to `showDiskScript`. @throws Error for what is none */

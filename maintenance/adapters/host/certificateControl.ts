@@ -10,7 +10,7 @@ import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 import { prepareBalancer } from "./balancerCertificates";
-import { openCertificates } from "./certificateFiles";
+import { readCertificateFiles } from "./certificateFiles";
 import { BALANCER_DEADLINE, installBalancerScript } from "../../../steps/certificates/balancerScripts";
 import {
     IN_PLACE_DEADLINE,
@@ -65,7 +65,7 @@ export function openCertificateControl(
         return change(name, { ...RENEWAL, script }, report);
     };
     return {
-        onHost: (name) => openCertificates(remote).onHost(host(name)),
+        onHost: (name) => readCertificateFiles(remote, host(name)),
         async prepare(name) {
             const run = (script: string, what: string) => execOk(remote, host(name), script, { timeout: SHORT, what });
             if (isMemberAlone(name)) {

@@ -1,30 +1,17 @@
 import { X509Certificate } from "node:crypto";
 import { Duration } from "../../../model/duration";
-import type { HostLayout } from "../../../model/hostLayout";
+import type { InventoryHost } from "../../../model/inventory";
 import { showCertificatesScript } from "../../../steps/certificates/certificateScripts";
 import type { CertificateFacts } from "../../cluster/certificates";
-import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
-
-/** Certificates on hosts. */
-export interface Certificates {
-    /** Every Kubernetes and etcd certificate that is there; an empty list where nothing is installed. */
-    onHost(host: RemoteHost & { readonly layout?: HostLayout | undefined }): Promise<CertificateFacts[]>;
-}
+import { execOk, type Remote } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(10);
 const UNMANAGED = /^unmanaged$/m;
 
-/** Files on the hosts, over SSH; read here, so that a host forks little. */
-export function openCertificates(remote: Remote): Certificates {
-    return {
-        async onHost(host) {
-            const text = await execOk(remote, host, showCertificatesScript(host.layout), {
-                timeout: TIMEOUT,
-                what: "reading certificates",
-            });
-            return parseCertificates(text);
-        },
-    };
+/** Every Kubernetes and etcd certificate on a host. They are parsed here, so that the host forks little. */
+export async function readCertificateFiles(remote: Remote, host: InventoryHost): Promise<CertificateFacts[]> {
+    const script = showCertificatesScript(host.layout);
+    return parseCertificates(await execOk(remote, host, script, { timeout: TIMEOUT, what: "reading certificates" }));
 }
 
 /** Reads what `showCertificatesScript` prints. @throws Error naming a file without a readable certificate */

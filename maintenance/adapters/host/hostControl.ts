@@ -1,10 +1,11 @@
 import { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
+import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
 import {
     API_SERVER_START_DEADLINE,
     START_API_SERVER_UNIT,
     startApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
+import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
@@ -15,10 +16,14 @@ import {
     rebootScript,
     restartObstaclesScript,
 } from "../../../steps/reboot/rebootScripts";
+import { lookForDataScript } from "../../../steps/recover/recoverScripts";
+import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import { shellQuote } from "../../../steps/shellQuote";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { unservedByBalancer } from "../../endpoints/haproxy/balancerService";
+import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { openAllBalancers } from "../../endpoints/pound/loadBalancers";
 import { ingressPods } from "../proofs/ingressPods";
@@ -26,14 +31,18 @@ import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
 import { podNetworkProof, reachable } from "../proofs/podNetworkProof";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { HostKeyError, type Remote, RemoteError, UnreachableError } from "../ssh/remote";
+import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
+import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
 import { stopApiServer } from "./apiServerStop";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
 import { parsePackageState } from "./packageOutput";
+import { parseReleases } from "./releaseOutput";
 import { parseTraces } from "./restoreOutput";
+import { readSnapshotStatus } from "./snapshotLooks";
+import { readServices } from "./systemd";
 
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */
@@ -61,6 +70,16 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
     const teardown = openHostTeardown(remote);
     const at = (name: string) => inventoryHost(inventory, name);
     return {
+        services: (host) => readServices(remote, at(host), unitsOf(inventory, at(host))),
+        etcdDisk: (host) => readDisk(remote, at(host)),
+        hasEtcdData: (host) => hasEtcdData(remote, inventory, at(host)),
+        snapshotStatus: (host) => readSnapshotStatus(remote, at(host)),
+        releaseState: async (host) => parseReleases(await run(host, SHOW_ACTIVE, "reading its active release"), host),
+        dnsFailure: async (host) => (await run(host, dnsScript(inventory), "querying DNS")).trim(),
+        async podBridge(host) {
+            const { code, stdout } = await remote.exec(at(host), "ip -j -4 addr show dev cni0");
+            return code === 0 ? parseAddresses(stdout).reachable : [];
+        },
         bootId: async (host, limit = timeout) =>
             (await run(host, bootIdScript(at(host)), "reading its boot id", limit)).trim(),
         async rebootRequired(host) {
@@ -117,4 +136,16 @@ function markOf({ clusterName, foundingId }: ClusterInventory): ClusterMark | un
 function mayHaveRebooted(error: unknown): boolean {
     if (!(error instanceof RemoteError)) return false;
     return !(error instanceof UnreachableError) && !(error instanceof HostKeyError) && error.exit === undefined;
+}
+
+async function hasEtcdData(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
+    const script = host.layout
+        ? `[ ! -e ${shellQuote(host.layout.etcdDataDirectory)}/member/snap/db ] || echo data exists`
+        : lookForDataScript(inventory);
+    try {
+        return /^data /m.test(await execOk(remote, host, script, { what: "checking etcd's data" }));
+    } catch (error) {
+        if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
+        throw error;
+    }
 }

@@ -1,6 +1,5 @@
 import { createCipheriv, createHmac, createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync } from "node:crypto";
 import { bech32 } from "@scure/base";
-import { Decrypter } from "age-encryption";
 
 /** The beginning of an encrypted file for one more reader, which stands in place of its own. */
 export interface ForeignHeader {
@@ -24,6 +23,8 @@ export async function headerFor(beginning: Buffer, identities: string, recipient
     const mac = beginning.indexOf("\n--- ");
     const ownLength = beginning.indexOf("\n", mac + 1) + 1;
     if (mac === -1 || ownLength === 0) throw new Error("the file has no age header; it is damaged");
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- slow to load, and `quorate status` does not need it
+    const { Decrypter } = require("age-encryption") as typeof import("age-encryption");
     const decrypter = new Decrypter();
     identitiesIn(identities).forEach((identity) => decrypter.addIdentity(identity));
     const fileKey = Buffer.from(await decrypter.decryptHeader(beginning.subarray(0, ownLength)));

@@ -4,25 +4,15 @@ import { SNAPSHOT_STATE } from "../../../steps/snapshot/snapshotScripts";
 import { momentOf, type SnapshotLook } from "../../cluster/snapshots";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
-/** What control planes know of their snapshots. */
-export interface SnapshotLooks {
-    /** Undefined for a control plane that has not looked yet. */
-    last(host: RemoteHost): Promise<SnapshotLook | undefined>;
-}
-
 const TIMEOUT = Duration.seconds(5);
 
 /** The file that the snapshots' program leaves (steps/snapshot/report.sh), over SSH. */
-export function openSnapshotLooks(remote: Remote): SnapshotLooks {
-    return {
-        async last(host) {
-            const command = `[ ! -e ${SNAPSHOT_STATE} ] || cat ${SNAPSHOT_STATE}`;
-            const text = await execOk(remote, host, command, { timeout: TIMEOUT, what: "reading the snapshot status" });
-            const format = /^format (.*)$/m.exec(text)?.[1];
-            refuseNewerFormat("snapshotStatus", { format }, `${SNAPSHOT_STATE} on ${host.name}`);
-            return parseLook(text);
-        },
-    };
+export async function readSnapshotStatus(remote: Remote, host: RemoteHost): Promise<SnapshotLook | undefined> {
+    const command = `[ ! -e ${SNAPSHOT_STATE} ] || cat ${SNAPSHOT_STATE}`;
+    const text = await execOk(remote, host, command, { timeout: TIMEOUT, what: "reading the snapshot status" });
+    const format = /^format (.*)$/m.exec(text)?.[1];
+    refuseNewerFormat("snapshotStatus", { format }, `${SNAPSHOT_STATE} on ${host.name}`);
+    return parseLook(text);
 }
 
 /** Reads that file: `looked SECONDS`, `newest NAME STORE` for each store, `failure TEXT` after a look that failed. */

@@ -171,6 +171,13 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
     };
 }
 
+/** Requests to one server. Throws that server's own error, without waiting for an etcd election. */
+export function openServerCaller(access: ClusterAccess, server: string, timeout: Duration): ApiCaller {
+    const api = openApiCaller(access, [server], timeout);
+    const unwrap = (error: unknown) => Promise.reject(error instanceof NoAnswerError ? error.cause : error);
+    return { call: (type, request, options) => api.call(type, request, { ...options, failOver: false }).catch(unwrap) };
+}
+
 /** Gives up on a request after `timeout`: the client itself waits for ever. */
 function requestOptions(
     timeout: Duration,

@@ -1,50 +1,19 @@
 import { request } from "node:https";
 import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
+import type { ApiServerPath, Readiness } from "../../cluster/components";
 import { ApiError, openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import type { ClusterAccess } from "./kubeconfig";
 
-/** One way to an API server. */
-export interface ApiServerPath {
-    readonly address: string;
-    readonly port: number;
-    /** Address or name that the certificate must carry; the balancers pass TLS through, so it may differ from `address`. */
-    readonly identity: string;
-}
-
-/** What came back from `GET /readyz`. */
-export interface Readiness {
-    readonly status: number;
-    /** First line of the answer: `ok`, or what is not. */
-    readonly answer: string;
-    readonly milliseconds: number;
-    /** Empty when the certificate is the cluster's own and carries the identity. */
-    readonly certificateProblem: string;
-    readonly certificateNotAfter: Date;
-}
-
-/** Asks API servers whether they are ready. */
-export interface ApiServers {
-    /** @throws Error when there is no answer in time */
-    readiness(path: ApiServerPath): Promise<Readiness>;
-}
-
 /** The statuses of a server that refuses anonymous requests. */
 const REFUSALS = [401, 403];
 
-/**
- * @param certificateAuthority the cluster's CA in PEM
- * @param access credentials for a server that has the right certificate, and refuses anonymous requests
- */
-export function openApiServers(certificateAuthority: string, timeout: Duration, access?: ClusterAccess): ApiServers {
-    return {
-        async readiness(path) {
-            const found = await readiness(path, certificateAuthority, timeout);
-            if (access === undefined || !REFUSALS.includes(found.status) || found.certificateProblem) return found;
-            return { ...found, ...(await authenticated(path, access, timeout)) };
-        },
-    };
+/** Requests `/readyz`. Credentials go only to a server that has the right certificate, and refuses anonymous requests. */
+export async function readReadiness(access: ClusterAccess, timeout: Duration, path: ApiServerPath): Promise<Readiness> {
+    const found = await readiness(path, access.certificateAuthority, timeout);
+    if (!REFUSALS.includes(found.status) || found.certificateProblem) return found;
+    return { ...found, ...(await authenticated(path, access, timeout)) };
 }
 
 async function authenticated({ address, port, identity }: ApiServerPath, access: ClusterAccess, timeout: Duration) {

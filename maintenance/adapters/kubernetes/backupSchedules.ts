@@ -1,28 +1,6 @@
+import type { BackupSchedule, EndedBackup } from "../../cluster/components";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { listPages } from "./listPages";
-
-/** A schedule of Velero with what came of it. */
-export interface BackupSchedule {
-    readonly namespace: string;
-    readonly name: string;
-    /** As in cron. */
-    readonly schedule: string;
-    readonly paused: boolean;
-    readonly createdAt: Date;
-    /** The newest backup that has ended, well or not. */
-    readonly last: EndedBackup | undefined;
-    /** When the newest one was begun that has all it should. */
-    readonly completedAt: Date | undefined;
-}
-
-export interface EndedBackup {
-    readonly name: string;
-    /** `Completed`, `PartiallyFailed`, `Failed` or `FailedValidation`. */
-    readonly phase: string;
-    /** What Velero says of a failure; empty where it has put that into the backup's log. */
-    readonly reason: string;
-    readonly startedAt: Date;
-}
 
 interface Metadata {
     readonly namespace: string;

@@ -1,18 +1,7 @@
 import type { V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
+import type { ComponentCrash } from "../../cluster/components";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
-
-/** A controller manager or scheduler whose last exit was a failure of its own. */
-export interface ComponentCrash {
-    readonly component: string;
-    readonly pod: string;
-    readonly node: string;
-    readonly exitCode: number;
-    /** Whether kubelet has delayed the restart, as it does from the second exit in a row. */
-    readonly isBackedOff: boolean;
-    /** Undefined while it is not running. */
-    readonly restartedAt: Date | undefined;
-}
 
 const PODS = "/api/v1/namespaces/kube-system/pods";
 const ELECTED = ["kube-controller-manager", "kube-scheduler"];

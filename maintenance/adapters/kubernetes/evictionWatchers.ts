@@ -1,5 +1,6 @@
-import { AdmissionregistrationV1Api, type V1RuleWithOperations } from "@kubernetes/client-node";
+import type { V1RuleWithOperations } from "@kubernetes/client-node";
 import { orUndefined, type ApiCaller } from "./apiCaller";
+import { k8s } from "./client";
 
 /**
  * Whether an admission webhook or policy has a say in evictions: only then may one be refused for what the API's
@@ -7,11 +8,15 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
  */
 export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
     const [validating, mutating, policies] = await Promise.all([
-        api.call(AdmissionregistrationV1Api, (admission, o) => admission.listValidatingWebhookConfiguration({}, o)),
-        api.call(AdmissionregistrationV1Api, (admission, o) => admission.listMutatingWebhookConfiguration({}, o)),
+        api.call(k8s().AdmissionregistrationV1Api, (admission, o) =>
+            admission.listValidatingWebhookConfiguration({}, o),
+        ),
+        api.call(k8s().AdmissionregistrationV1Api, (admission, o) => admission.listMutatingWebhookConfiguration({}, o)),
         // Since Kubernetes 1.30.
         orUndefined(
-            api.call(AdmissionregistrationV1Api, (admission, o) => admission.listValidatingAdmissionPolicy({}, o)),
+            api.call(k8s().AdmissionregistrationV1Api, (admission, o) =>
+                admission.listValidatingAdmissionPolicy({}, o),
+            ),
         ),
     ]);
     const hooks = [

@@ -5,6 +5,7 @@ import type { Cluster, Context, KubeConfig, SecurityAuthentication, User } from 
 import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import { ConfigError } from "../../../model/configError";
 import { readTextFile } from "../../base/textFile";
+import { k8s } from "./client";
 import { KUBECONFIG_MAX_MIB, parseKubeconfig } from "./kubeconfigFile";
 
 /** A kubeconfig's text and, for relative file names in it, the folder it came from. */
@@ -46,10 +47,6 @@ interface Selection {
 /** Settings that are applied here. Any other, such as a credential plugin, a proxy or a file that may change, needs `KubeConfig`. */
 const EMBEDDED = ["name", "server", "caData", "tlsServerName", "certData", "keyData", "token"];
 
-/** Its index loads some 900 generated modules, and so does `KubeConfig`. */
-// eslint-disable-next-line @typescript-eslint/no-require-imports
-const loadClient = () => require("@kubernetes/client-node") as typeof import("@kubernetes/client-node");
-
 /** @throws ConfigError that names what is wrong with the selected context, and quotes no secret */
 export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const { subject } = source;
@@ -70,9 +67,9 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const clientCertificate = clientCertificateOf(subject, user);
     const isEmbedded = Object.entries({ ...cluster, ...user }).every(([key, set]) => !set || EMBEDDED.includes(key));
     // Now, so that loading does not count against the timeout of a request.
-    if (!isEmbedded) loadClient();
+    if (!isEmbedded) k8s();
     const configFor = (server: string, tlsServerName = cluster.tlsServerName) => {
-        const config = new (loadClient().KubeConfig)();
+        const config = new (k8s().KubeConfig)();
         config.loadFromOptions({
             clusters: [{ ...cluster, server, tlsServerName }],
             users: user === undefined ? [] : [user],

@@ -1,15 +1,12 @@
 import { createHash } from "node:crypto";
-import {
-    CertificatesV1Api,
-    type ConfigurationOptions,
-    type V1CertificateSigningRequest,
-} from "@kubernetes/client-node";
+import type { CertificatesV1Api, ConfigurationOptions, V1CertificateSigningRequest } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { changeInTurn } from "./changeInTurn";
+import { k8s } from "./client";
 
 /** The controller-manager signs; another one may have to take the lead first. */
 const DEADLINE = Duration.seconds(90);
@@ -24,7 +21,7 @@ export async function signKubeletRequest(api: ApiCaller, host: string, request: 
     const name = `quorate-${host}-${createHash("sha256").update(request).digest("hex").slice(0, 16)}`;
     await createOrFind(api, name, request);
     const read = () =>
-        api.call(CertificatesV1Api, (client, options) => client.readCertificateSigningRequest({ name }, options));
+        api.call(k8s().CertificatesV1Api, (client, options) => client.readCertificateSigningRequest({ name }, options));
     await changeInTurn(async () => approve(api, await read()));
     const { certificate } = await until({
         what: `a certificate for the kubelet of ${host}`,
@@ -37,7 +34,7 @@ export async function signKubeletRequest(api: ApiCaller, host: string, request: 
     // The cluster clears old requests by itself.
     const forget = (client: CertificatesV1Api, options: ConfigurationOptions) =>
         client.deleteCertificateSigningRequest({ name }, options);
-    await api.call(CertificatesV1Api, forget).catch(unanswered);
+    await api.call(k8s().CertificatesV1Api, forget).catch(unanswered);
     return Buffer.from(certificate, "base64").toString("utf8");
 }
 
@@ -72,7 +69,7 @@ async function createOrFind(api: ApiCaller, name: string, request: string): Prom
         },
     };
     try {
-        await api.call(CertificatesV1Api, (client, options) =>
+        await api.call(k8s().CertificatesV1Api, (client, options) =>
             client.createCertificateSigningRequest({ body }, options),
         );
     } catch (error) {
@@ -91,7 +88,7 @@ async function approve(api: ApiCaller, found: V1CertificateSigningRequest): Prom
     };
     const body = { ...found, status: { ...found.status, conditions: [...conditions, approved] } };
     const name = found.metadata?.name ?? "";
-    await api.call(CertificatesV1Api, (client, options) =>
+    await api.call(k8s().CertificatesV1Api, (client, options) =>
         client.replaceCertificateSigningRequestApproval({ name, body }, options),
     );
 }

@@ -1,7 +1,7 @@
-import { CoreV1Api } from "@kubernetes/client-node";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { Workload } from "../../cluster/pods";
 import type { ApiCaller } from "./apiCaller";
+import { k8s } from "./client";
 import { freshReads } from "./clusterReads";
 import { selectorText } from "./labelSelector";
 import { readOwner, requiredPods, shortage } from "./podOwners";
@@ -19,7 +19,7 @@ export async function lacking(api: ApiCaller, pod: Workload): Promise<string[]> 
     if (said.length > 0) return said;
     const wanted = found.spec?.replicas ?? 1;
     const query = { namespace: pod.namespace, labelSelector: selectorText(found.spec?.selector) };
-    const { items } = await api.call(CoreV1Api, (core, options) => core.listNamespacedPod(query, options));
+    const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNamespacedPod(query, options));
     const serving = items.filter(serves).length;
     return serving < requiredPods(wanted, pod) ? [`${ownerLabel(pod)} has ${serving} of ${wanted} pods ready`] : [];
 }

@@ -1,13 +1,13 @@
-import { CoreV1Api, type V1Node, type V1Taint } from "@kubernetes/client-node";
+import type { V1Node, V1Taint } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { EXCLUSION, type NodeControl, type NodeView, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { changeInTurn } from "./changeInTurn";
+import { k8s } from "./client";
 import { freshReads, type ClusterReads } from "./clusterReads";
-import { nodeFacts } from "./kubernetes";
 import { absentWork, ownWork, unreadyWork, workKey } from "./nodeWork";
-import type { Node } from "./node";
+import { type Node, nodeFacts, lacksFlannel } from "./node";
 import { podsOnNodes } from "./podsOnNodes";
 import type { Pod } from "./pod";
 import { deletePod } from "./podDeletion";
@@ -66,11 +66,11 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
     /** Changes what `change` returns, on the node as it is at that moment; nothing when it returns nothing. */
     const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
         changeInTurn(async () => {
-            const node = await api.call(CoreV1Api, (core, o) => core.readNode({ name }, o));
+            const node = await api.call(k8s().CoreV1Api, (core, o) => core.readNode({ name }, o));
             const wanted = change(node);
             if (wanted === undefined) return;
             const body = { ...wanted, metadata: { ...metadataOf(wanted), resourceVersion: resourceVersion(node) } };
-            await api.call(CoreV1Api, (core, o) => core.patchNode({ name, body }, o), MERGE_PATCH);
+            await api.call(k8s().CoreV1Api, (core, o) => core.patchNode({ name, body }, o), MERGE_PATCH);
         });
     /** The same; a node that was deleted has nothing that could be put back. */
     const patchIfThere = (...args: Parameters<typeof patch>) => orUndefined(patch(...args));
@@ -109,7 +109,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             return pods.map((pod) => `${pod.namespace}/${pod.name}`);
         },
         async remove(name) {
-            await orUndefined(api.call(CoreV1Api, (core, options) => core.deleteNode({ name }, options)));
+            await orUndefined(api.call(k8s().CoreV1Api, (core, options) => core.deleteNode({ name }, options)));
         },
         rebooters: () => readRebooters(api, reads),
         volumesAttached: (name, claims) => attachedVolumes(reads, name, claims),
@@ -123,16 +123,16 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
 }
 
 function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
-    const { name, ready, notReadyReason, cordoned } = nodeFacts(node);
+    const facts = nodeFacts(node);
     const taints = node.spec?.taints ?? [];
     const address = node.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
     return {
-        name,
+        ...facts,
         ...(address !== undefined && { address }),
-        ready,
-        notReadyReason,
-        cordoned,
-        cordonedByRun: cordoned ? node.metadata?.annotations?.[CORDONED_BY] : undefined,
+        podCidr: node.spec?.podCIDR,
+        lacksFlannel: lacksFlannel(node),
+        excluded: node.metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value,
+        cordonedByRun: facts.cordoned ? node.metadata?.annotations?.[CORDONED_BY] : undefined,
         notReadyTaints: taints.map(({ key }) => key).filter((key) => NOT_READY_TAINTS.has(key)),
         avoided: taints.some(({ key }) => key === AVOIDED_TAINT),
         reserved: taints.some(({ key, effect }) => key === CONTROL_PLANE_TAINT && effect !== "PreferNoSchedule"),

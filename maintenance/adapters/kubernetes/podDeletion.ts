@@ -1,5 +1,5 @@
-import { CoreV1Api } from "@kubernetes/client-node";
 import { ApiError, CONFLICT, NOT_FOUND, type ApiCaller } from "./apiCaller";
+import { k8s } from "./client";
 
 /** Tells a pod from a later one of the same name. */
 export interface PodIdentity {
@@ -12,7 +12,7 @@ export interface PodIdentity {
 export async function deletePod(api: ApiCaller, { namespace, name, uid }: PodIdentity): Promise<void> {
     const body = { preconditions: { uid } };
     try {
-        await api.call(CoreV1Api, (core, o) => core.deleteNamespacedPod({ namespace, name, body }, o));
+        await api.call(k8s().CoreV1Api, (core, o) => core.deleteNamespacedPod({ namespace, name, body }, o));
     } catch (error) {
         if (!isGone(error)) throw error;
     }

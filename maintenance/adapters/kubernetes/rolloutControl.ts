@@ -1,4 +1,4 @@
-import { AppsV1Api, type ConfigurationOptions } from "@kubernetes/client-node";
+import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
@@ -6,6 +6,7 @@ import type { RolloutControl, SinglePod } from "../../cluster/rollouts";
 import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
 import { changeInTurn } from "./changeInTurn";
+import { k8s } from "./client";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { RESTARTED_AT, type Deployment } from "./deployment";
 import { MERGE_PATCH } from "./nodeControl";
@@ -79,6 +80,6 @@ function restart(api: ApiCaller, pod: EvictedPod, at: string): Promise<void> {
         const body = { metadata: { resourceVersion }, spec: { template } };
         const patch = (apps: AppsV1Api, o: ConfigurationOptions) =>
             apps.patchNamespacedDeployment({ namespace, name, body }, o);
-        await api.call(AppsV1Api, patch, MERGE_PATCH);
+        await api.call(k8s().AppsV1Api, patch, MERGE_PATCH);
     });
 }

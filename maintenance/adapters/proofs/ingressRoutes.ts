@@ -1,13 +1,16 @@
-import { NetworkingV1Api, type V1Ingress } from "@kubernetes/client-node";
+import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../cluster/hosts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
+import { k8s } from "../kubernetes/client";
 
 /** Enough to find one among Ingresses of other proxies and paths of no application, few enough to be asked in seconds. */
 const MAX_ROUTES = 20;
 
 /** Routes of the Ingresses. The ingress controller need not serve them: they may be of another class, and their paths expressions. */
 export async function ingressRoutes(api: ApiCaller): Promise<IngressRoute[]> {
-    const list = await api.call(NetworkingV1Api, (networking, o) => networking.listIngressForAllNamespaces({}, o));
+    const list = await api.call(k8s().NetworkingV1Api, (networking, o) =>
+        networking.listIngressForAllNamespaces({}, o),
+    );
     return selectRoutes(list.items.map(routesOf));
 }
 

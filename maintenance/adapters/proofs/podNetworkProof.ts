@@ -1,9 +1,10 @@
-import { CoreV1Api, type V1Pod } from "@kubernetes/client-node";
+import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
 import type { Proof, Reachable } from "../../cluster/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
+import { k8s } from "../kubernetes/client";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { isFinished, isReady } from "../kubernetes/podView";
 import { isProbePod } from "../kubernetes/probePod";
@@ -93,7 +94,7 @@ async function probe(
 
 async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<string | undefined> {
     const service = await orUndefined(
-        api.call(CoreV1Api, (core, options) =>
+        api.call(k8s().CoreV1Api, (core, options) =>
             core.readNamespacedService({ namespace: "kube-system", name: dnsServiceName(inventory) }, options),
         ),
     );
@@ -112,7 +113,7 @@ async function remainingTargets(
         before.pods.map(async (pod) => {
             const [namespace = "", name = ""] = pod.split("/");
             const same = await orUndefined(
-                api.call(CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options)),
+                api.call(k8s().CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options)),
             );
             return same === undefined ? siblingsOf(api, namespace, name) : [same];
         }),
@@ -125,7 +126,7 @@ async function remainingTargets(
 
 /** Pods of the same controller, among the first of the namespace. They have its labels, so the same policies select them. */
 async function siblingsOf(api: ApiCaller, namespace: string, name: string): Promise<V1Pod[]> {
-    const { items } = await api.call(CoreV1Api, (core, options) =>
+    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
         core.listNamespacedPod({ namespace, limit: PAGE }, options),
     );
     // The API server appends five characters to a generateName.
@@ -145,7 +146,7 @@ async function targetsFor(api: ApiCaller, host: string, outOfService: readonly s
     const pods: V1Pod[] = [];
     for (let next: string | undefined; ;) {
         const query = { limit: PAGE, ...(next ? { _continue: next } : {}) };
-        const page = await api.call(CoreV1Api, (core, options) => core.listPodForAllNamespaces(query, options));
+        const page = await api.call(k8s().CoreV1Api, (core, options) => core.listPodForAllNamespaces(query, options));
         const inService = page.items.filter(({ spec }) => !outOfService.includes(spec?.nodeName ?? ""));
         pods.push(...inService.filter(({ metadata }) => !isolated.has(metadata?.namespace)));
         const targets = networkTargets(pods, host);

@@ -1,10 +1,11 @@
-import { CoreV1Api, NetworkingV1Api, type V1Pod } from "@kubernetes/client-node";
+import type { V1Pod } from "@kubernetes/client-node";
 import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { inService, inventoryNodes } from "../../../model/inventory";
 import { inPodScript } from "../../../steps/proofs/podScripts";
 import type { Proof } from "../../cluster/hosts";
 import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { k8s } from "../kubernetes/client";
 import { controllerOf, isReady } from "../kubernetes/podView";
 import { canProbeFrom, isProbePod } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -39,7 +40,9 @@ export async function probeFromPod(context: ProbeContext, probes: HostProbes): P
 /** The namespaces that have a NetworkPolicy. */
 export async function isolatedNamespaces(api: ApiCaller): Promise<ReadonlySet<string | undefined>> {
     const policies = await orUndefined(
-        api.call(NetworkingV1Api, (networking, options) => networking.listNetworkPolicyForAllNamespaces({}, options)),
+        api.call(k8s().NetworkingV1Api, (networking, options) =>
+            networking.listNetworkPolicyForAllNamespaces({}, options),
+        ),
     );
     return new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
 }
@@ -102,7 +105,7 @@ async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | u
 
 async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
     const fieldSelector = `spec.nodeName=${node}`;
-    const { items } = await api.call(CoreV1Api, (core, options) =>
+    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
         core.listPodForAllNamespaces({ fieldSelector }, options),
     );
     return items.filter(canProbeFrom);
@@ -111,7 +114,7 @@ async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
 /** The output in the same kind of pod on two nodes in service, because one may be broken too. @throws if errors leave no output */
 async function runOnOtherNodes(context: ProbeContext, like: V1Pod, script: string): Promise<string[]> {
     const { api, inventory, host } = context;
-    const { items } = await api.call(CoreV1Api, (core, options) => core.listNode({}, options));
+    const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNode({}, options));
     const ready = new Set(
         items.filter((node) => isReady(node) && !node.spec?.unschedulable).map(({ metadata }) => metadata?.name),
     );

@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
-import { CoreV1Api, type V1Pod } from "@kubernetes/client-node";
+import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import { systemClock } from "../../base/clock";
 import { until } from "../../base/until";
 import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "../kubernetes/apiCaller";
+import { k8s } from "../kubernetes/client";
 import { isFinished } from "../kubernetes/podView";
 import { PROBE_LABEL, probePod } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -34,7 +35,8 @@ const shortHash = (text: string): string => createHash("sha256").update(text).di
 export async function startProbePod(context: ProbeContext, node: string, namespace: string): Promise<V1Pod | string> {
     const { api, host } = context;
     const name = `quorate-network-probe-${shortHash(`${host} ${node}`)}`;
-    const read = () => api.call(CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options));
+    const read = () =>
+        api.call(k8s().CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options));
     if ((await orUndefined(read())) === undefined) {
         const refusal = await create(context, node, namespace, name);
         if (refusal !== "") return refusal;
@@ -66,7 +68,7 @@ async function create(
     const image = (await execOk(remote, inventoryHost(inventory, node), SHOW_SANDBOX_IMAGE, listing)).trim();
     const body = probePod(name, shortHash(host), node, image || DEFAULT_IMAGE);
     try {
-        await api.call(CoreV1Api, (core, options) => core.createNamespacedPod({ namespace, body }, options), {
+        await api.call(k8s().CoreV1Api, (core, options) => core.createNamespacedPod({ namespace, body }, options), {
             isAdmitted: true,
         });
         return "";
@@ -84,7 +86,7 @@ async function create(
 /** Deletes the probe pods of this node's check, also those of a killed run. @param keptOn a node whose pod stays */
 export async function removeProbePods({ api, host }: ProbeContext, keptOn?: string): Promise<void> {
     const labelSelector = `${PROBE_LABEL}=${shortHash(host)}`;
-    const { items } = await api.call(CoreV1Api, (core, options) =>
+    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
         core.listPodForAllNamespaces({ labelSelector }, options),
     );
     await Promise.all(items.filter(({ spec }) => spec?.nodeName !== keptOn).map((pod) => remove(api, pod)));
@@ -93,7 +95,7 @@ export async function removeProbePods({ api, host }: ProbeContext, keptOn?: stri
 /** A pod whose deletion is forbidden stops at its deadline. */
 async function remove(api: ApiCaller, { metadata: { namespace = "", name = "" } = {} }: V1Pod): Promise<void> {
     try {
-        await api.call(CoreV1Api, (core, options) => core.deleteNamespacedPod({ namespace, name }, options), {
+        await api.call(k8s().CoreV1Api, (core, options) => core.deleteNamespacedPod({ namespace, name }, options), {
             isAdmitted: true,
         });
     } catch (error) {

@@ -1,27 +1,18 @@
+import { openClusterPorts } from "../../adapters/openClusterPorts";
 import { accessTo } from "../clusterAccess";
 import { openRemote } from "../openRemote";
 import { dataFormat, type ClusterOptions } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { openEtcd } from "../../adapters/etcd/etcdctl";
 import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
 import { KUBECONFIG } from "../../cluster/certificates";
 import { answered } from "../../facts/answer";
-import type { ObservationPorts } from "../../facts/observationPorts";
 import { gatherFacts } from "../../facts/gatherFacts";
-import { openApiServers } from "../../adapters/kubernetes/apiServer";
-import { openCertificates } from "../../adapters/host/certificateFiles";
-import { openMemberDisks } from "../../adapters/etcd/memberDisks";
 import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
-import { openKubernetes } from "../../adapters/kubernetes/kubernetes";
 import { openAllBalancers } from "../../endpoints/pound/loadBalancers";
 import { openOwnBalancer } from "../../endpoints/hook/ownBalancer";
 import type { Remote } from "../../adapters/ssh/remote";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
-import { openSnapshotLooks } from "../../adapters/host/snapshotLooks";
-import { openHostInspection } from "../../adapters/host/hostInspection";
-import { openApiInspection } from "../../adapters/kubernetes/apiInspection";
-import { openSystemd } from "../../adapters/host/systemd";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { statusMetrics } from "../../report/statusMetrics";
@@ -30,8 +21,7 @@ import type { StatusOptions } from "./statusCommand";
 import { compareClusterFile } from "../matchClusterFile";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
-import type { Duration } from "../../../model/duration";
-import { type ClusterInventory, inService } from "../../../model/inventory";
+import { inService } from "../../../model/inventory";
 import { systemClock } from "../../base/clock";
 
 /** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
@@ -65,9 +55,11 @@ export async function withStatus<T>(
     const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {
         const inventory = inService(outputs.inventory);
-        const ports = openPorts(inventory, remote, access, options.timeout);
+        const settings = { inventory, route: undefined, timeout: options.timeout, clock: systemClock };
+        const balancers = { loadBalancers: openAllBalancers(remote), ownBalancer: openOwnBalancer() };
+        const ports = { ...openClusterPorts(remote, access, settings), ...balancers };
         const [gathered, { differences }] = await Promise.all([
-            gatherFacts(inventory, ports, { timeout: options.timeout, clock: systemClock }),
+            gatherFacts(inventory, ports, settings),
             compareClusterFile(outputs, remote, options, io),
         ]);
         const facts = { ...gathered, fileDifferences: differences };
@@ -79,25 +71,4 @@ export async function withStatus<T>(
     } finally {
         remote.close();
     }
-}
-
-function openPorts(
-    inventory: ClusterInventory,
-    remote: Remote,
-    access: ClusterAccess,
-    timeout: Duration,
-): ObservationPorts {
-    return {
-        systemd: openSystemd(remote),
-        certificates: openCertificates(remote),
-        etcd: openEtcd(remote),
-        memberDisks: openMemberDisks(remote),
-        loadBalancers: openAllBalancers(remote),
-        ownBalancer: openOwnBalancer(),
-        apiServers: openApiServers(access.certificateAuthority, timeout, access),
-        kubernetes: openKubernetes(access, timeout, inventory.outOfService),
-        snapshots: openSnapshotLooks(remote),
-        hosts: openHostInspection(remote, inventory),
-        api: openApiInspection(access, timeout),
-    };
 }

@@ -5,7 +5,7 @@ import { defragJob } from "../../../maintenance/actions/etcd/defrag";
 import { servingSoon } from "../../../maintenance/actions/leave/servingControlPlanes";
 import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
-import { openSnapshotLooks } from "../../../maintenance/adapters/host/snapshotLooks";
+import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotLooks";
 import { openSnapshots } from "../../../maintenance/adapters/host/snapshotProgram";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { listSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotList";
@@ -182,7 +182,7 @@ describe("the version of a stored format", () => {
         it("of the snapshot status is refused when newer", async () => {
             const file = "/var/lib/quorate/snapshots/state";
             host().write(file, "format 2\n");
-            await assert.rejects(openSnapshotLooks(remote()).last(cp1), refusal(`${file} on cp1`, "format"));
+            await assert.rejects(readSnapshotStatus(remote(), cp1), refusal(`${file} on cp1`, "format"));
         });
     });
 

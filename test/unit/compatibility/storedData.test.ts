@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { ownership } from "../../../maintenance/actions/leave/ownership";
 import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
-import { openSnapshotLooks } from "../../../maintenance/adapters/host/snapshotLooks";
+import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotLooks";
 import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/inventoryRecord";
 import { AVOIDED_TAINT, CORDONED_BY } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
@@ -226,7 +226,7 @@ describe("what the released version stored", () => {
         });
 
         it("is read: the result of the last snapshot check", async () => {
-            const look = await openSnapshotLooks(remote()).last(cp1);
+            const look = await readSnapshotStatus(remote(), cp1);
             const { takenAt } = releasedJson(`snapshot/${releasedJson("host/restore").snapshot}.json`);
             assert.deepEqual([look?.newest, look?.failure], [{ "own disk": new Date(takenAt) }, ""]);
             assert.ok(look!.lookedAt >= new Date(takenAt));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseCertificates } from "../../../../maintenance/adapters/host/certificateFiles";
-import { nodeFacts } from "../../../../maintenance/adapters/kubernetes/kubernetes";
 import { parseAddresses } from "../../../../maintenance/adapters/host/addressOutput";
+import { nodeFacts } from "../../../../maintenance/adapters/kubernetes/node";
 import { testAuthority } from "../../../fakes/testCertificates";
 import { tail } from "../../../../maintenance/adapters/ssh/remote";
 import { shellQuote } from "../../../../steps/shellQuote";

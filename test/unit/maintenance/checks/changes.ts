@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { answered } from "../../../../maintenance/facts/answer";
 import { CLIENT_CERTIFICATE, KUBECONFIG } from "../../../../maintenance/cluster/certificates";
-import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
-import type { KubernetesFacts } from "../../../../maintenance/adapters/kubernetes/kubernetes";
+import type { ClusterFacts, KubernetesFacts } from "../../../../maintenance/facts/clusterFacts";
 import { NOW, sampleDisk, sampleMember, sampleServer, sampleStatus } from "../../../fakes/sampleFacts";
 
 /** What a test changes in the facts of a healthy cluster. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { sentence } from "../../../../maintenance/checks/judge";
+import type { Readiness } from "../../../../maintenance/cluster/components";
 import { answered, type Answer, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
-import type { Readiness } from "../../../../maintenance/adapters/kubernetes/apiServer";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { apiServerRows } from "../../../../maintenance/report/statusRows";
 import { Duration } from "../../../../model/duration";

@@ -187,13 +187,13 @@ describe("--cluster", () => {
             const named = { ...inventory, endpoint: { ...inventory.endpoint, name: "api.example.org" } };
             const ports = observationPorts(named, healthyFacts(named));
             const dialed = new Map<string, string>();
-            const readiness: typeof ports.apiServers.readiness = (path) => {
+            const readiness: typeof ports.components.readiness = (path) => {
                 dialed.set(path.address, path.identity);
-                return ports.apiServers.readiness(path);
+                return ports.components.readiness(path);
             };
             await gatherFacts(
                 named,
-                { ...ports, apiServers: { readiness } },
+                { ...ports, components: { readiness } },
                 { timeout: Duration.seconds(60), clock: systemClock },
             );
             assert.equal(dialed.get(named.endpoint.address), "api.example.org");

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
+import { parseTraces } from "../../../../maintenance/adapters/host/restoreOutput";
 import { balancerServers } from "../../../../maintenance/checks/balancerServers";
 import { sharedFacts } from "../../../../maintenance/facts/sharedFacts";
 import { ask, unanswered } from "../../../../maintenance/facts/answer";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
-import type { ObservationPorts } from "../../../../maintenance/facts/observationPorts";
 import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { observationPorts } from "../../../fakes/observationPorts";
@@ -13,9 +13,14 @@ import { healthyFacts, observation } from "../../../fakes/sampleFacts";
 const TIMEOUT = Duration.milliseconds(200);
 const never = () => new Promise<never>(() => undefined);
 
-function gather(ports: ObservationPorts, timeout = TIMEOUT) {
+function gather(ports, timeout = TIMEOUT) {
     return gatherFacts(sampleInventory(), ports, { timeout, clock: fakeClock() });
 }
+
+const withNodes = (ports, list) => ({
+    ...ports,
+    at: (url) => ({ ...ports.at(url), nodes: { list: () => list(url) } }),
+});
 
 describe("gathering facts", () => {
     const inventory = sampleInventory();
@@ -33,7 +38,8 @@ describe("gathering facts", () => {
                 each.backend === "ingress-http" && each.name === "cp3" ? { ...each, operational: "down" } : each,
             );
         const problems = async (movableIngress) => {
-            const facts = await gather({ ...ports, api: { ...ports.api, movableIngress } }, Duration.seconds(30));
+            ports.services = { movableIngress };
+            const facts = await gather(ports, Duration.seconds(30));
             return balancerServers.findings({ ...sharedFacts({ inventory, facts }), going: [] }).length;
         };
         const podOn = (node) => async () => [{ backend: "ingress-http", pods: [{ node, ready: true }] }];
@@ -51,15 +57,16 @@ describe("gathering facts", () => {
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
     });
 
+    it("says why a damaged host lock cannot be parsed", async () => {
+        const ports = observationPorts(inventory, healthyFacts(inventory));
+        ports.hosts.hostLock = async (host) => parseTraces('claim {"id":\n', host).claim;
+        assert.match((await gather(ports)).hostLocks.cp1.value, /is damaged/);
+    });
+
     it("is not held up by hosts that never answer", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
-        const stuck: ObservationPorts = {
-            ...ports,
-            systemd: {
-                services: (host, ...rest) => (host.name === "cp1" ? never() : ports.systemd.services(host, ...rest)),
-            },
-            kubernetes: { facts: never, health: never, version: never },
-        };
+        const services = (host) => (host === "cp1" ? never() : ports.hosts.services(host));
+        const stuck = { ...withNodes(ports, never), hosts: { ...ports.hosts, services } };
         const started = Date.now();
         const facts = await gather(stuck);
         assert.ok(Date.now() - started < 5000);
@@ -71,17 +78,13 @@ describe("gathering facts", () => {
     it("asks a control plane for the nodes when nothing answers at the endpoint", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const servers: string[] = [];
-        const facts = await gather({
-            ...ports,
-            kubernetes: {
-                ...ports.kubernetes,
-                async facts(server) {
-                    servers.push(server);
-                    if (server !== "https://10.89.0.23:6443") throw new Error("connection refused");
-                    return ports.kubernetes.facts(server);
-                },
-            },
-        });
+        const facts = await gather(
+            withNodes(ports, async (server) => {
+                servers.push(server);
+                if (server !== "https://10.89.0.23:6443") throw new Error("connection refused");
+                return ports.nodes.list();
+            }),
+        );
         assert.equal(facts.kubernetes.answered, true);
         assert.equal(servers[0], "https://10.89.0.10:6443");
         assert.equal(servers.length, 4);
@@ -94,16 +97,13 @@ describe("gathering facts", () => {
         }));
         const ports = observationPorts(inventory, facts);
         const servers: string[] = [];
-        await gather({ ...ports, kubernetes: { ...ports.kubernetes, facts: (at) => (servers.push(at), never()) } });
+        await gather(withNodes(ports, (at) => (servers.push(at), never())));
         assert.deepEqual(servers, ["https://10.89.0.10:6443"]);
     });
 
     it("tells why the endpoint failed when no control plane answers either", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
-        const facts = await gather({
-            ...ports,
-            kubernetes: { ...ports.kubernetes, facts: (server) => Promise.reject(new Error(`refused by ${server}`)) },
-        });
+        const facts = await gather(withNodes(ports, (server) => Promise.reject(new Error(`refused by ${server}`))));
         assert.deepEqual(facts.kubernetes, unanswered("refused by https://10.89.0.10:6443"));
     });
 });

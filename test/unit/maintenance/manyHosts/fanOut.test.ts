@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { openNodeControl } from "../../../../maintenance/adapters/kubernetes/nodeControl";
+import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { withKeys } from "../../../../maintenance/init/hostKeys";
 import { Duration } from "../../../../model/duration";
@@ -32,12 +33,16 @@ describe("the status of 300 workers", () => {
     const facts = healthyFacts(inventory);
     const ports = observationPorts(inventory, facts);
     const gather = (services, timeout: Duration) =>
-        gatherFacts(inventory, { ...ports, systemd: { services } }, { timeout, clock: fakeClock() });
+        gatherFacts(
+            inventory,
+            { ...ports, hosts: { ...ports.hosts, services: (name) => services(inventoryHost(inventory, name)) } },
+            { timeout, clock: fakeClock() },
+        );
 
     it("queries a tenth of them at a time", async () => {
         const seen = concurrency();
         const services = (host) => {
-            const result = ports.systemd.services(host, [], false);
+            const result = ports.hosts.services(host.name);
             return host.role === "worker" ? seen.pass(result) : result;
         };
         assert.deepEqual(await gather(services, Duration.seconds(60)), facts);
@@ -46,7 +51,7 @@ describe("the status of 300 workers", () => {
 
     it("gives a worker its whole timeout, also behind workers that never respond", async () => {
         const services = (host) =>
-            host.name === "w300" ? ports.systemd.services(host, [], false) : new Promise(() => undefined);
+            host.name === "w300" ? ports.hosts.services(host.name) : new Promise(() => undefined);
         const { units } = await gather(services, Duration.milliseconds(20));
         assert.deepEqual([units.w299?.answered, units.w300?.answered], [false, true]);
     });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
+import type { BackupSchedule } from "../../../../maintenance/cluster/components";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { colours, noColours, paintFor } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";
-import type { BackupSchedule } from "../../../../maintenance/adapters/kubernetes/backupSchedules";
 import { QUORATE_VERSION } from "../../../../model/quorateVersion";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { NOW, observation, sampleBackups, sampleMember, sampleServer } from "../../../fakes/sampleFacts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { leadershipOf, voices } from "../../../../../maintenance/adapters/etcd/leadership";
-import type { EtcdStatus } from "../../../../../maintenance/adapters/etcd/etcdOutput";
+import type { EtcdStatus } from "../../../../../maintenance/cluster/etcd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 const said = (id: string, leaderId: string | undefined, raftIndex: number, learner = false): EtcdStatus => ({

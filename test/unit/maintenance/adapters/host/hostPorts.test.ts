@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { adminScript } from "../../../../../steps/connections/connectionScripts";
 import { openEtcd } from "../../../../../maintenance/adapters/etcd/etcdctl";
-import { openCertificates } from "../../../../../maintenance/adapters/host/certificateFiles";
+import { readCertificateFiles } from "../../../../../maintenance/adapters/host/certificateFiles";
 import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
 import { openLoadBalancers } from "../../../../../maintenance/endpoints/haproxy/loadBalancer";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
@@ -107,7 +107,7 @@ describe("certificates over SSH", () => {
         const hosts = remote({
             "BEGIN CERTIFICATE": { stdout: `file /etc/kubernetes/pki/ca.crt\n${testAuthority().pem}` },
         });
-        assert.equal((await openCertificates(hosts).onHost(cp1)).length, 1);
+        assert.equal((await readCertificateFiles(hosts, cp1)).length, 1);
         assert.equal(hosts.asked.length, 1);
         assert.doesNotMatch(hosts.asked[0]?.command ?? "", /PRIVATE|\bcat\b|client-key-data/);
     });

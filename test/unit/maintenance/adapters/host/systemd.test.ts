@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openSystemd } from "../../../../../maintenance/adapters/host/systemd";
+import { readServices } from "../../../../../maintenance/adapters/host/systemd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { QUIET_SERVICES } from "../../../../fakes/sampleFacts";
 import { bashHost } from "../../../steps/bashHost";
@@ -9,7 +9,7 @@ const cp1 = sampleInventory().hosts.find(({ name }) => name === "cp1")!;
 
 describe("a host's services over SSH", () => {
     const host = bashHost();
-    const read = () => openSystemd(bashRemote(host)).services(cp1, ["containerd", "kubelet"], true);
+    const read = () => readServices(bashRemote(host), { ...cp1, role: "control-plane" }, ["containerd", "kubelet"]);
     beforeEach(() =>
         host().fake(
             "systemctl",

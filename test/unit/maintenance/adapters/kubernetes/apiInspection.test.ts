@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { openApiInspection } from "../../../../../maintenance/adapters/kubernetes/apiInspection";
+import { openServerCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openRunLease } from "../../../../../maintenance/adapters/kubernetes/runRecords";
+import { sandboxFailures } from "../../../../../maintenance/adapters/kubernetes/sandboxFailures";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type Answers, type TestApiServer } from "../../../../fakes/apiServer";
 import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
@@ -34,7 +36,7 @@ describe("inspecting the API", () => {
             contexts: [{ name: "x", context: { cluster: "c", user: "u" } }],
             "current-context": "x",
         });
-        return openApiInspection(readKubeconfig({ subject: "test", text }), Duration.seconds(20));
+        return openServerCaller(readKubeconfig({ subject: "test", text }), server.url, Duration.seconds(20));
     }
 
     before(() => void (authority = testAuthority()));
@@ -47,7 +49,7 @@ describe("inspecting the API", () => {
             "/api/v1/pods": { body: { items: pods } },
             "/api/v1/events": { body: { items: events } },
         });
-        assert.deepEqual(await api.sandboxFailures(server.url), [
+        assert.deepEqual(await sandboxFailures(api), [
             {
                 pod: "shop/web",
                 node: "w2",
@@ -60,12 +62,12 @@ describe("inspecting the API", () => {
 
     it("makes one request while no pod waits for a sandbox", async () => {
         const api = await open({ "/api/v1/pods": { body: { items: [pod("image", "True")] } } });
-        assert.deepEqual(await api.sandboxFailures(server.url), []);
+        assert.deepEqual(await sandboxFailures(api), []);
         assert.equal(server.authorizations.length, 1);
     });
 
     it("reads the holder of the Lease", async () => {
         const api = await open({ [LEASE]: { body: { metadata: {}, spec: { holderIdentity: "ann" } } } });
-        assert.equal((await api.lease(server.url))?.holder, "ann");
+        assert.equal((await openRunLease(api).read())?.holder, "ann");
     });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openApiServers } from "../../../../../maintenance/adapters/kubernetes/apiServer";
+import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type TestApiServer } from "../../../../fakes/apiServer";
@@ -27,7 +27,7 @@ describe("asking API servers for /readyz", () => {
 
     it("tells status, answer, time and the certificate's end", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, IN_AN_HOUR);
-        const readiness = await openApiServers(authority.pem, TIMEOUT).readiness(path);
+        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
         assert.equal(readiness.status, 200);
         assert.equal(readiness.answer, "ok");
         assert.equal(readiness.certificateProblem, "");
@@ -49,35 +49,35 @@ describe("asking API servers for /readyz", () => {
             users: [{ name: "a", user: { token: "secret" } }],
         });
         const access = readKubeconfig({ subject: "test", text });
-        await openApiServers(authority.pem, TIMEOUT, access).readiness({ ...path, identity: "10.0.0.1" });
+        await readReadiness(access, TIMEOUT, { ...path, identity: "10.0.0.1" });
         assert.deepEqual(servers[0].authorizations, [undefined]);
-        assert.equal((await openApiServers(authority.pem, TIMEOUT, access).readiness(path)).status, 401);
+        assert.equal((await readReadiness(access, TIMEOUT, path)).status, 401);
         assert.deepEqual(servers[0].authorizations, [undefined, undefined, "Bearer secret"]);
     });
 
     it("tells what is not ready", async () => {
         const path = await start(authority, { "/readyz": { status: 500, body: "[-]etcd failed\n[+]log ok\n" } });
-        const readiness = await openApiServers(authority.pem, TIMEOUT).readiness(path);
+        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
         assert.deepEqual([readiness.status, readiness.answer], [500, "[-]etcd failed"]);
     });
 
     it("names a certificate of another authority", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
         const other = testAuthority();
-        const { certificateProblem } = await openApiServers(other.pem, TIMEOUT).readiness(path);
+        const { certificateProblem } = await readReadiness({ certificateAuthority: other.pem }, TIMEOUT, path);
         assert.match(certificateProblem, /not trusted by the cluster's CA/);
     });
 
     it("names an expired certificate and still tells its end", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, new Date("2020-01-01T00:00:00Z"));
-        const readiness = await openApiServers(authority.pem, TIMEOUT).readiness(path);
+        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
         assert.match(readiness.certificateProblem, /CERT_HAS_EXPIRED/);
         assert.deepEqual(readiness.certificateNotAfter, new Date("2020-01-01T00:00:00Z"));
     });
 
     it("names a certificate that lacks the address clients dial", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
-        const { certificateProblem } = await openApiServers(authority.pem, TIMEOUT).readiness({
+        const { certificateProblem } = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, {
             ...path,
             identity: "10.89.0.10",
         });
@@ -89,17 +89,23 @@ describe("asking API servers for /readyz", () => {
             { ...authority, issue: (_, end) => authority.issue("192.0.2.10", end) },
             { "/readyz": { body: "ok" } },
         );
-        const readiness = await openApiServers(authority.pem, TIMEOUT).readiness({ ...path, identity: "192.0.2.10" });
+        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, {
+            ...path,
+            identity: "192.0.2.10",
+        });
         assert.equal(readiness.certificateProblem, "");
     });
 
     it("gives up on a server that hangs", async () => {
         const path = await start(authority, {});
-        await assert.rejects(openApiServers(authority.pem, SHORT).readiness(path), /no response within 400ms/);
+        await assert.rejects(
+            readReadiness({ certificateAuthority: authority.pem }, SHORT, path),
+            /no response within 400ms/,
+        );
     });
 
     it("fails at once where nobody listens", async () => {
         const path = { address: "127.0.0.1", port: 1, identity: "127.0.0.1" };
-        await assert.rejects(openApiServers(authority.pem, TIMEOUT).readiness(path), /ECONNREFUSED/);
+        await assert.rejects(readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path), /ECONNREFUSED/);
     });
 });

@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
-import { openKubernetes } from "../../../../../maintenance/adapters/kubernetes/kubernetes";
+import { openClusterPorts } from "../../../../../maintenance/adapters/openClusterPorts";
+import { kubernetesFacts } from "../../../../../maintenance/facts/gatherFacts";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type Answers, type TestApiServer } from "../../../../fakes/apiServer";
 import veleroAnswers from "../../../../fakes/veleroAnswers.json";
+import { FakeRemote } from "../../../../fakes/fakeRemote";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
 
 const TIMEOUT = Duration.seconds(20);
@@ -62,6 +65,14 @@ const ANSWERS: Answers = {
     },
     "/apis/velero.io/v1/schedules": { status: 404, body: "404 page not found" },
 };
+
+function openKubernetes(access, timeout, outOfService = []) {
+    const { at } = openClusterPorts(new FakeRemote({}), access, {
+        inventory: { ...sampleInventory(), outOfService },
+        timeout,
+    });
+    return { facts: (url) => kubernetesFacts(at(url)), version: (url) => at(url).components.version() };
+}
 
 describe("the Kubernetes port", () => {
     let authority: TestAuthority;

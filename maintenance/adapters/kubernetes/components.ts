@@ -1,0 +1,53 @@
+import type { V1DaemonSet, VersionInfo } from "@kubernetes/client-node";
+import type { ReplicaCount, ComponentReadings } from "../../cluster/components";
+import type { ApiCaller } from "./apiCaller";
+import { readJson } from "./apiRead";
+import { readBackupSchedules } from "./backupSchedules";
+import { freshReads, readEach } from "./clusterReads";
+import { componentCrashes } from "./componentCrashes";
+import type { Deployment } from "./deployment";
+import type { Pod } from "./pod";
+import { sandboxFailures } from "./sandboxFailures";
+
+/** Components over the Kubernetes API. */
+export function openComponents(
+    api: ApiCaller,
+    outOfService: readonly string[] = [],
+): Omit<ComponentReadings, "readiness"> {
+    const { list } = freshReads(api);
+    return {
+        version: async () => (await readJson<VersionInfo>(api, "/version")).gitVersion,
+        async daemonSets() {
+            const pods = readEach(outOfService, (node) => list("v1/pods", { node }));
+            const [sets, excused] = await Promise.all([list("apps/v1/daemonsets"), pods]);
+            return sets.map((set) => daemonSetFacts(set, excused.flat()));
+        },
+        deployments: async () => (await list("apps/v1/deployments", { namespace: "kube-system" })).map(deploymentFacts),
+        backupSchedules: () => readBackupSchedules(api),
+        crashes: () => componentCrashes(api),
+        sandboxFailures: () => sandboxFailures(api),
+    };
+}
+
+function daemonSetFacts(set: V1DaemonSet, excused: readonly Pod[]): ReplicaCount {
+    const unready = excused
+        .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === set.metadata?.uid))
+        .filter(({ status }) => !status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"));
+    // A pod that does not tolerate its node's taints counts as misscheduled, and not as desired.
+    const nodes = new Set(unready.map(({ spec }) => spec?.nodeName)).size - (set.status?.numberMisscheduled ?? 0);
+    return {
+        namespace: set.metadata?.namespace ?? "",
+        name: set.metadata?.name ?? "",
+        desired: (set.status?.desiredNumberScheduled ?? 0) - Math.max(nodes, 0),
+        ready: set.status?.numberReady ?? 0,
+    };
+}
+
+function deploymentFacts({ metadata, spec, status }: Deployment): ReplicaCount {
+    return {
+        namespace: metadata?.namespace ?? "",
+        name: metadata?.name ?? "",
+        desired: spec?.replicas ?? 1,
+        ready: status?.readyReplicas ?? 0,
+    };
+}
