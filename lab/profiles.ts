@@ -96,6 +96,11 @@ export const profiles = {
         hosts: ["lb1", "cp1", "cp2", "cp3"],
         variant: "keepalived",
     },
+    "kube-vip": {
+        about: "kubeadm on three control planes that also run all pods, with a stand-in for kube-vip as the endpoint",
+        hosts: ["lb1", "cp1", "cp2", "cp3"],
+        variant: "kube-vip",
+    },
     single: { about: "kubeadm on one control plane and one worker", hosts: ["lb1", "cp1", "w1"], variant: "single" },
     "kubespray-defaults": {
         about: "two control planes without a VIP, nginx on three workers, and etcd 3.5 with a member on a worker",

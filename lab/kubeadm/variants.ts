@@ -5,6 +5,7 @@ import { findHost, labNetwork } from "../topology";
 import { etcdUnits } from "./etcdUnits";
 import { kubeadm, kubespray } from "./installers";
 import { keepalivedOnControlPlanes } from "./keepalived";
+import { kubeVip } from "./kubeVip";
 import { nginxOnWorkers } from "./nginxProxy";
 import type { Part } from "./part";
 
@@ -23,6 +24,7 @@ export const VARIANTS = {
     kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm] },
     kubespray: { endpoint: labNetwork.virtualAddress, parts: [kubespray, etcdUnits(["cp1", "cp2", "cp3"], "bundle")] },
     keepalived: { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, keepalivedOnControlPlanes] },
+    "kube-vip": { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, kubeVip] },
     single: { endpoint: FIRST_CONTROL_PLANE, parts: [kubeadm] },
     "kubespray-defaults": {
         endpoint: FIRST_CONTROL_PLANE,
