@@ -72,7 +72,9 @@ export const clusterFileSchema = z.strictObject({
     name: nameSchema.describe("Names the run directory and the snapshots, so each cluster needs its own."),
     installer: z.enum(["kubeadm", "kubespray"]).describe("The tool that created the cluster."),
     context: z.string().min(1).optional().describe("kubeconfig context; the current one is used if it is missing."),
-    id: storedText("a UID", (text) => /^[0-9a-f]+(-[0-9a-f]+)*$/.test(text)).describe("UID of kube-system."),
+    id: storedText("a UID", (text) => /^[0-9a-f]+(-[0-9a-f]+)*$/.test(text))
+        .optional()
+        .describe("UID of kube-system. A file without it serves only to renew expired certificates."),
     caHash: storedText("a hash, as in sha256:...", (text) => /^sha256:[0-9a-f]{64}$/.test(text)).describe(
         "Hash of the CA's public key. A kubeconfig with another CA is refused.",
     ),
@@ -153,7 +155,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         etcd: { topology: isExternal ? "external" : "stacked", members },
         network: { ...file.network, mode: "none" },
         caHash: file.caHash,
-        foundingId: file.id.replaceAll("-", ""),
+        foundingId: file.id?.replaceAll("-", ""),
         snapshotRecipients: file.snapshots?.recipients,
         snapshotPolicy: null,
     };

@@ -5,7 +5,7 @@ import { droppedTagProblems } from "../../model/yamlTags";
 import { readTextFile } from "../base/textFile";
 import type { StackOutputs } from "./pulumi/stackOutputs";
 
-const CREATE = "create it with `quorate discover > FILE`";
+const CREATE = "create it with `quorate discover --save FILE`";
 
 /** Keys by which the files that are easily confused with a cluster file are recognized. */
 const OTHER_FILES: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const OTHER_FILES: Readonly<Record<string, string>> = {
 export function readClusterFile(path: string): StackOutputs {
     const subject = `--cluster ${path}`;
     const text = readTextFile(path, { source: "--cluster", maxMiB: 4, remedy: CREATE, lenient: true });
-    const file = parseClusterFile(parseYaml(text, subject), subject);
+    const file = parseClusterFile(parseClusterYaml(text, subject), subject);
     requireBalancers(file, subject);
     return { inventory: clusterFileInventory(file, subject), kubeconfig: undefined, context: file.context };
 }
@@ -31,13 +31,13 @@ function requireBalancers({ hosts, balancers }: ClusterFile, subject: string): v
         .filter(({ name, role }) => role === "load-balancer" && !described.includes(name))
         .map(({ name }) => ({
             path: "balancers",
-            message: `lacks the load balancer ${name}; run \`quorate discover\` again, or remove that host`,
+            message: `lacks the load balancer ${name}; run \`quorate discover --save FILE\`, or remove that host`,
         }));
     if (problems.length > 0) throw new ConfigError(subject, problems);
 }
 
-/** Never quotes the text: it may be a kubeconfig. */
-function parseYaml(text: string, subject: string): object {
+/** The data of a cluster file, not yet validated. @throws ConfigError that never quotes the text, which may be a kubeconfig */
+export function parseClusterYaml(text: string, subject: string): object {
     const refuse = (message: string) => new ConfigError(subject, [{ path: "(whole)", message }]);
     const document = parseDocument(text, { merge: true, logLevel: "error" });
     const problems = document.errors.map(({ linePos, code }) => ({

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { type Installer, limitOf, reworded } from "../../model/installers";
 import { RefusedError } from "../base/refusedError";
+import { incompleteFileError } from "../cluster/fileDifference";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /** What `--cluster` changes in every command. */
@@ -33,6 +34,8 @@ export function installerLimits(): InstallerLimits {
             installer = inventory.installer;
             isData = json === true || format !== undefined;
             const name = `${nameOf(command)}${packages === undefined ? "" : " --packages"}`;
+            if (inventory.foundingId === undefined && !/^(certs|resume|abort|unlock)\b/.test(name))
+                throw incompleteFileError(name);
             const limit = installer && limitOf(name, installer);
             if (limit === undefined) return;
             throw new RefusedError(

@@ -15,6 +15,7 @@ import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
+import { incompleteFileError } from "../cluster/fileDifference";
 import { accessTo } from "./clusterAccess";
 import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
@@ -121,5 +122,6 @@ export async function renewCerts(
     refuseUnknownHosts(request.host, cluster.inventory);
     if (await actions.needsExpiredRenewal(cluster, request.host))
         return run(actions.expiredCertificatesJob(cluster, request), sessionOf({ ...options, probe: false }, io));
+    if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
     return run(actions.certsJob(cluster, request, io), sessionOf(options, io));
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Document, isScalar, visit } from "yaml";
 import type { ClusterFileInput } from "../../model/clusterFile";
+import { FLOW_WIDTH } from "../base/editYaml";
 import { printable } from "../base/textWidth";
 
 const HEADER = ` Written by \`quorate discover\`. Review it, and pass it to each command with --cluster.
@@ -14,9 +15,6 @@ const COMMENTS: Readonly<Record<string, string>> = {
     id: "A kubeconfig or a snapshot of another cluster is recognized by these.",
     hosts: "To log in at another name or address, add ssh: { address: DESTINATION } to a host.",
 };
-
-/** Lines up to this length stay on one line. */
-const WIDTH = 100;
 
 /** The values that differ from the defaults; undefined if there are none. */
 export function withoutDefaults<T extends object>(values: T | undefined, defaults: object): Partial<T> | undefined {
@@ -37,7 +35,7 @@ export function clusterFileText(file: ClusterFileInput, hostComments: ReadonlyMa
             if (isScalar(key) && comment !== undefined) key.commentBefore = ` ${comment}`;
         },
         Map(_, map, path) {
-            if (path.length > 1) map.flow = JSON.stringify(map).length <= WIDTH;
+            if (path.length > 1) map.flow = JSON.stringify(map).length <= FLOW_WIDTH;
             const comment = map.has("role") ? hostComments.get(String(map.get("name"))) : undefined;
             if (comment !== undefined) map.commentBefore = ` ${printable(comment).replaceAll("\n", " ")}`;
         },

@@ -55,6 +55,8 @@ function nodeDifferences(inventory: ClusterInventory, { id, nodes }: ClusterIden
     const declared = inventoryNodes(inventory);
     const skipped = inventory.outOfService ?? [];
     const differ = (subject: string, found: string, affectsData = false) => [{ subject, found, affectsData }];
+    if (inventory.foundingId === undefined)
+        return differ("id", "it is missing, as in a file that was written without the API");
     const isRecreated = id.replaceAll("-", "") !== inventory.foundingId;
     return [
         ...(isRecreated ? differ("kube-system", `its UID is ${id}, which is not the file's id`) : []),
@@ -90,7 +92,7 @@ export function otherMachine(caHash: string, { address }: InventoryHost, found: 
 }
 
 /** None if the host's CA file is missing or damaged. */
-function rootCaHashes(found: HostDescription): readonly string[] {
+export function rootCaHashes(found: HostDescription): readonly string[] {
     try {
         return keyHashes(Buffer.from(found["root-ca"] ?? "", "base64").toString());
     } catch {

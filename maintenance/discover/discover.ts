@@ -22,6 +22,13 @@ import { discoverBalancers } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
 import { findBalancerHosts, findEtcdHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
+import {
+    knownBalancers,
+    type PreviousFile,
+    refuseOtherCluster,
+    withFileSettings,
+    withHostSettings,
+} from "./previousFile";
 import { type Login, resolveOn } from "./reachHosts";
 
 /** Where to look, and what only the operator knows. */
@@ -33,6 +40,7 @@ export interface DiscoveryRequest {
     readonly name?: string | undefined;
     /** SSH destinations. */
     readonly balancers: readonly string[];
+    readonly previous?: PreviousFile;
 }
 
 /** A discovered cluster. */
@@ -44,14 +52,16 @@ export interface Discovery {
     readonly warnings: readonly string[];
 }
 
-const SUBJECT = "the discovered cluster";
+/** For errors in discovered values. */
+export const SUBJECT = "the discovered cluster";
 const NETWORK_DEFAULTS = { services: "10.96.0.0/12", domain: "cluster.local" };
 
 /** Reads a cluster, and changes nothing. @throws RefusedError; ConfigError for a discovered value that is not safe to use */
 export async function discover(request: DiscoveryRequest): Promise<Discovery> {
-    const { login } = request;
+    const { login, previous = {} } = request;
     const objects = await readClusterObjects(request.api);
     const caHash = caHashOf(objects, request.access);
+    refuseOtherCluster(previous, { id: objects.id, caHash });
     const nodes = await findNodes(login, objects.nodes);
     const servers = [...nodes, ...(await findEtcdHosts(login, nodes))];
     refuseAny(
@@ -60,20 +70,21 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
             .map(({ entry }) => `etcd on ${entry.name} has neither --data-dir nor ETCD_DATA_DIR`),
         "quorate reads etcd's flags and variables, not its --config-file",
     );
-    const found = [...servers, ...(await findBalancerHosts(login, request.balancers, servers))];
+    const balancerNames = [...request.balancers, ...knownBalancers(previous)];
+    const found = [...servers, ...(await findBalancerHosts(login, balancerNames, servers))];
     const draft: ClusterFileInput = {
         kind: CLUSTER_FILE_KIND,
         formatVersion: STORED_FORMATS.clusterFile.version,
-        name: request.name ?? defaultName(objects),
-        installer: found.some(hasKubesprayPaths) ? "kubespray" : "kubeadm",
+        name: request.name ?? previous.name ?? defaultName(objects),
+        installer: installerOf(found),
         context: request.context,
         id: objects.id,
         caHash,
         versions: { kubernetes: objects.version, etcd: "0.0.0" },
-        endpoint: await endpointOf(objects, request, nodes[0]),
+        endpoint: await endpointOf({ ...objects.kubeadm, server: request.access.server }, login, nodes[0]),
         network: networkOf(objects),
         ssh: withoutDefaults(login.ssh, {}),
-        hosts: found.map(entryOf),
+        hosts: found.map((host) => entryOf(host, previous)),
     };
     const failures = found.flatMap(({ entry, failure }) =>
         failure === undefined ? [] : [[entry.name, failure] as const],
@@ -97,9 +108,9 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     );
     refuseAny(
         idle.map(({ name }) => `${name} runs no HAProxy for ${first.endpoint.address}:${first.endpoint.port}`),
-        "start HAProxy there, or leave out that --balancer",
+        "start HAProxy there, or remove that host from --balancer and from the cluster file",
     );
-    const file: ClusterFileInput = {
+    const discovered: ClusterFileInput = {
         ...draft,
         versions: { ...draft.versions, etcd: etcd.version },
         hosts: draft.hosts.map((host) => ({
@@ -108,6 +119,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         })),
         balancers: balancers.haproxy.length === 0 ? undefined : balancers,
     };
+    const file = withFileSettings(discovered, previous);
     const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));
     const warnings = [
         ...failures.map(
@@ -119,9 +131,15 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     return { text: clusterFileText(file, comments), inventory: inventoryOf(file), warnings };
 }
 
-function entryOf({ entry: { name, role, address, layout }, destination }: FoundHost): HostInput {
-    const ssh = withoutDefaults({ address: destination }, { address });
-    return { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})) };
+/** A host's entry in the file. */
+export function entryOf(host: FoundHost, previous: PreviousFile): HostInput {
+    const { name, role, address, layout } = host.entry;
+    const ssh = withoutDefaults({ address: host.destination }, { address });
+    return withHostSettings(
+        { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})) },
+        host,
+        previous,
+    );
 }
 
 /** kubeadm calls every cluster `kubernetes`, and runs are stored by the cluster's name. */
@@ -131,6 +149,11 @@ function defaultName({ kubeadm, id }: ClusterObjects): string {
         .slice(0, 40)
         .match(/[a-z0-9]+/g) ?? ["kubernetes"];
     return [...words, id.slice(0, 6)].join("-");
+}
+
+/** The tool whose paths the hosts have. */
+export function installerOf(hosts: readonly FoundHost[]): ClusterFileInput["installer"] {
+    return hosts.some(hasKubesprayPaths) ? "kubespray" : "kubeadm";
 }
 
 function hasKubesprayPaths({ entry: { layout } }: FoundHost): boolean {
@@ -160,16 +183,16 @@ function networkOf({ kubeadm: { networking }, dnsService }: ClusterObjects): Clu
 }
 
 /** kubeadm's endpoint, else the kubeconfig's, else the first control plane. Loopback leads to a node-local proxy or a tunnel. */
-async function endpointOf(
-    { kubeadm: { controlPlaneEndpoint } }: ClusterObjects,
-    { access, login }: DiscoveryRequest,
+export async function endpointOf(
+    { controlPlaneEndpoint, server }: Partial<Record<"controlPlaneEndpoint" | "server", string | undefined>>,
+    login: Login,
     on: FoundHost,
 ): Promise<ClusterFileInput["endpoint"]> {
     const apiPort = on.entry.layout?.apiPort ?? layoutOf({}).apiPort;
     const withPort = (port: number) => (port === layoutOf({}).apiPort ? {} : { port });
     for (const [text, defaultPort] of [
         [controlPlaneEndpoint, apiPort],
-        [access.server, 443],
+        [server, 443],
     ] as const) {
         const [, host, port = defaultPort] = /^(?:https:\/\/)?(\w[\w.-]*)(?::(\d+))?(?:\/|$)/.exec(text ?? "") ?? [];
         const [address] = host === undefined ? [] : await resolveOn(login, on, host);

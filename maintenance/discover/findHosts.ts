@@ -17,7 +17,8 @@ export interface FoundHost extends Reached {
 /** The first is a control plane that SSH has reached. */
 export type FoundNodes = readonly [FoundHost, ...FoundHost[]];
 
-const FIX_SSH =
+/** What to do about a host that SSH does not reach. */
+export const FIX_SSH =
     "check that `ssh HOST sudo true` works without a prompt; pass --ssh-user, --ssh-address NAME=DESTINATION or --ask-sudo-password as needed";
 const UNITS: Readonly<Record<string, string>> = { containerd: "containerd", "cri-o": "crio", docker: "docker" };
 
@@ -54,7 +55,8 @@ export async function findNodes(login: Login, nodes: readonly ListedNode[]): Pro
     return [first, ...others, ...workers.map((host) => (host.failure === undefined ? host : guessed(host)))];
 }
 
-function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Reached): FoundHost {
+/** A node with the address and layout that its host shows. */
+export function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Reached): FoundHost {
     const advertised = reached.found["api.advertise-address"] ?? "";
     // An etcd on a worker is an application's.
     const layout = { runtimeUnit: UNITS[runtime], ...(role === "control-plane" && observedLayout(reached.found)) };
@@ -126,10 +128,11 @@ export async function findBalancerHosts(
             if (typeof result === "string") return `SSH does not reach load balancer ${name} (${result})`;
             const address = result.found["source"];
             if (address === undefined) return `load balancer ${name} has no route to ${peer}`;
-            return { ...result, entry: { name: hostname(result), role: "load-balancer", address } };
+            const listed = login.known?.find((host) => host.name === name || host.address === address);
+            return { ...result, entry: { name: listed?.name ?? hostname(result), role: "load-balancer", address } };
         }),
     );
-    const all = [...known, ...allFound(hosts)];
+    const all = [...known, ...allFound(hosts, `${FIX_SSH}; remove a retired load balancer from the cluster file`)];
     const isFirst = (host: FoundHost) => all.find(({ found }) => found["boot-id"] === host.found["boot-id"]) === host;
     return all.slice(known.length).filter(isFirst);
 }
@@ -139,10 +142,10 @@ function hostname({ destination, found }: Reached): string {
     return name.startsWith("localhost") ? destination : name;
 }
 
-function allFound(results: readonly (FoundHost | string)[]): FoundHost[] {
+function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): FoundHost[] {
     refuseAny(
         results.filter((result) => typeof result === "string"),
-        FIX_SSH,
+        next,
     );
     return results.filter((result) => typeof result !== "string");
 }

@@ -1,19 +1,27 @@
 import { posix } from "node:path";
 import type { Duration } from "../../model/duration";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
-import { describeScript } from "../../steps/discover/discoverScripts";
+import { DESCRIBE_MANIFESTS, describeScript } from "../../steps/discover/discoverScripts";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
 
 /** What steps/discover/describe.sh prints, by key. Empty values are omitted, and the others are not validated. */
 export type HostDescription = Readonly<Record<string, string>>;
 
+interface Query {
+    readonly timeout: Duration;
+    readonly peer?: string | undefined;
+    /** Whether the static pod manifests count, too. */
+    readonly withManifests?: boolean;
+}
+
 /** Reads a host's identity and the settings of its running API server and etcd member. @throws RemoteError */
 export async function describeHost(
     remote: Remote,
     host: RemoteHost,
-    { timeout, peer }: { readonly timeout: Duration; readonly peer?: string | undefined },
+    { timeout, peer, withManifests }: Query,
 ): Promise<HostDescription> {
-    const output = await execOk(remote, host, describeScript(peer), { timeout, what: "reading its settings" });
+    const read = (script: string) => execOk(remote, host, script, { timeout, what: "reading its settings" });
+    const output = (withManifests ? await read(DESCRIBE_MANIFESTS) : "") + (await read(describeScript(peer)));
     return Object.fromEntries(
         [...output.matchAll(/^(\S+) +(\S.*)$/gm)].map(([, key = "", value = ""]) => [key, value]),
     );

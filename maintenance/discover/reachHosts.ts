@@ -1,4 +1,5 @@
 import { isIPv4 } from "node:net";
+import type { HostInput } from "../../model/clusterFile";
 import type { Duration } from "../../model/duration";
 import { resolveScript } from "../../steps/discover/discoverScripts";
 import { parseDescribed } from "../adapters/host/described";
@@ -10,16 +11,20 @@ import { describeHost, type HostDescription } from "./hostDescription";
 /** How discovery logs in. */
 export interface Login {
     readonly remote: Remote;
-    readonly ssh: { readonly user?: string; readonly port?: number };
+    readonly ssh: RemoteHost["ssh"];
     /** SSH destinations that the operator has given, by the name or address that the cluster uses. */
     readonly destinations: Readonly<Record<string, string>>;
     readonly timeout: Duration;
+    /** The hosts of the file that is being updated. */
+    readonly known?: readonly HostInput[] | undefined;
 }
 
 /** A host that SSH has reached. */
 export interface Reached {
     readonly destination: string;
     readonly found: HostDescription;
+    /** The login of its entry in `known`. */
+    readonly ssh?: HostInput["ssh"];
 }
 
 /** A host to look for. */
@@ -31,20 +36,30 @@ export interface Wanted {
     readonly mismatch?: (found: HostDescription) => string | undefined;
     /** See `describeScript`. */
     readonly peer?: string | undefined;
+    readonly withManifests?: boolean;
 }
 
-/** Tries the operator's destination, or else the name and then the address. Returns the failure of each if none is the host. */
-export async function reach(login: Login, { name, address, mismatch, peer }: Wanted): Promise<Reached | string> {
+/** The entry with this name, else with this address. */
+export function knownHost(
+    hosts: Login["known"],
+    { name, address }: Pick<Wanted, "name" | "address">,
+): HostInput | undefined {
+    return hosts?.find((host) => host.name === name) ?? hosts?.find((host) => host.address === address);
+}
+
+/** Tries the operator's destination, or else the file's, the name and the address. Returns the failure of each if none is the host. */
+export async function reach(login: Login, { name, address, mismatch, ...query }: Wanted): Promise<Reached | string> {
     const given = new Map(Object.entries(login.destinations)).get(name);
+    const { ssh, address: before = name } = knownHost(login.known, { name, address }) ?? {};
     const failures: string[] = [];
-    for (const destination of new Set(given === undefined ? [name, address ?? name] : [given])) {
+    for (const destination of new Set(
+        given === undefined ? [ssh?.address ?? before, name, address ?? name] : [given],
+    )) {
         try {
-            const found = await describeHost(login.remote, hostAt(login, destination), {
-                timeout: login.timeout,
-                peer,
-            });
+            const host = hostAt(login, { destination, ssh });
+            const found = await describeHost(login.remote, host, { timeout: login.timeout, ...query });
             const problem = mismatch?.(found);
-            if (problem === undefined) return { destination, found };
+            if (problem === undefined) return { destination, found, ssh };
             failures.push(`${destination} ${problem}`);
         } catch (error) {
             failures.push(`${destination}: ${withoutName(errorLine(error), destination)}`);
@@ -54,14 +69,16 @@ export async function reach(login: Login, { name, address, mismatch, peer }: Wan
 }
 
 /** Named after its destination: connections are kept by name, and the next attempt must not reuse this one's. */
-function hostAt({ ssh }: Login, destination: string): RemoteHost {
-    return { name: destination, address: destination, ssh };
+function hostAt(login: Login, { destination, ssh: own }: Omit<Reached, "found">): RemoteHost {
+    const { user = login.ssh.user, port = login.ssh.port } = own ?? {};
+    const name = own?.port === undefined ? destination : `${destination}:${port}`;
+    return { name, address: destination, ssh: { user, port: port && Number(port) } };
 }
 
 /** The IPv4 addresses of a name, as a host resolves it: its /etc/hosts or DNS may know more than the operator's. */
-export async function resolveOn(login: Login, { destination }: Reached, name: string): Promise<readonly string[]> {
+export async function resolveOn(login: Login, on: Reached, name: string): Promise<readonly string[]> {
     if (isIPv4(name)) return [name];
     const what = `resolving ${name}`;
-    const output = await execOk(login.remote, hostAt(login, destination), resolveScript([name], 20), { what });
+    const output = await execOk(login.remote, hostAt(login, on), resolveScript([name], 20), { what });
     return parseDescribed(output).values(name).filter(isIPv4).sort();
 }

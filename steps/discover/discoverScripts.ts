@@ -7,6 +7,14 @@ export function describeScript(peer = ""): string {
     return maintenanceScript("describe-host", { peer }, OWN_SERVERS, API_FLAG, loadScript(__dirname, "describe.sh"));
 }
 
+/** Prints the same from a control plane's static pod manifests. */
+export const DESCRIBE_MANIFESTS = maintenanceScript(
+    "describe-manifests",
+    {},
+    API_FLAG,
+    loadScript(__dirname, "describeManifests.sh"),
+);
+
 /** Prints a line for each IPv4 address of each name, in the resolver's order: the name, a tab and the address. @param seconds for each name */
 export function resolveScript(names: readonly string[], seconds: number): string {
     const lookUp = `timeout "$seconds" getent ahostsv4 -- "$name" | awk -v name="$name" '!seen[$1]++ { print name "\\t" $1 }'`;

@@ -8,6 +8,8 @@ import { addNames, listOption, numberOption } from "../options/optionValues";
 export interface DiscoverOptions extends ClusterOptions {
     readonly name?: string;
     readonly balancer: readonly string[];
+    readonly controlPlane: readonly string[];
+    readonly save?: string;
     readonly sshUser?: string;
     readonly sshPort?: number;
     readonly sshAddress?: Readonly<Record<string, string>>;
@@ -18,7 +20,7 @@ export function discoverCommand(io: Io): Command {
     const command = new Command("discover")
         .summary("describe a kubeadm or Kubespray cluster, for --cluster")
         .description(
-            "Reads a cluster through its kubeconfig and SSH, and changes nothing. Prints a cluster file on standard output, and on standard error what would fail requests during a reboot.\nExits with 4 for a cluster that quorate cannot maintain, and if a control plane, etcd host or load balancer cannot be read.",
+            "Reads a cluster through its kubeconfig and SSH, and changes nothing. Saves a cluster file or prints it on standard output, and lists on standard error what would fail requests during a reboot.\nExits with 4 for a cluster that quorate cannot maintain, and if a control plane, etcd host or load balancer cannot be read.",
         );
     [
         ...inGroup("The cluster:", [
@@ -36,7 +38,18 @@ export function discoverCommand(io: Io): Command {
                 "SSH destination of a load balancer that is not a node; repeatable",
                 "none",
             ),
+            listOption(
+                "--control-plane <host>",
+                "after certificates have expired: read this control plane over SSH alone, for `quorate certs renew`; repeat it for each one",
+                "none",
+            ).conflicts("balancer"),
             timeoutOption({ meaning: "timeout for each request", value: "20s" }),
+        ]),
+        ...inGroup("Output:", [
+            new Option(
+                "--save <file>",
+                "create or update this cluster file atomically; an update keeps your keys and comments, and reuses the file's context, logins and load balancers",
+            ),
         ]),
         ...inGroup("SSH:", [
             new Option("--ssh-user <user>", "user on every host (default: that of your SSH configuration)"),
@@ -58,8 +71,8 @@ export function discoverCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["> cluster.yaml", "the cluster of the current context"],
-            ["--balancer lb1 --balancer lb2 --ssh-user admin > cluster.yaml", "with two HAProxy hosts"],
+            ["--save cluster.yaml", "create the file, or update it"],
+            ["--balancer lb1 --balancer lb2 --ssh-user admin --save cluster.yaml", "with two HAProxy hosts"],
         ]),
     );
     return command.action(async (options: DiscoverOptions) => {

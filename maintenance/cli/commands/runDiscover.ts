@@ -4,10 +4,14 @@ import { nameSchema } from "../../../model/fields";
 import { inventoryHosts } from "../../../model/inventory";
 import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
-import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
 import type { Io } from "../../base/io";
 import { discover, type Discovery } from "../../discover/discover";
+import type { PreviousFile } from "../../discover/previousFile";
+import type { Login } from "../../discover/reachHosts";
+import { openSavedFile } from "../../discover/savedFile";
+import { discoverWithoutApi } from "../../discover/withoutApi";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
@@ -17,34 +21,65 @@ import type { DiscoverOptions } from "./discoverCommand";
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),
     "--balancer": z.array(destinationSchema),
+    "--control-plane": z.array(destinationSchema),
     "--ssh-user": storedUser.optional(),
     "--ssh-address": z.record(z.string(), destinationSchema),
 });
 
-/** Prints the cluster file, and the findings on standard error. @throws ConfigError, RefusedError */
+const RENEWAL_STEPS = `this file serves only to renew expired certificates, and must list every control plane. Next:
+  1. Run \`quorate certs renew --cluster FILE\`.
+  2. If your kubeconfig has expired too, copy /etc/kubernetes/admin.conf from a control plane.
+  3. Complete the file with \`quorate discover --save FILE\`.`;
+
+/** Saves or prints the cluster file, and prints the findings on standard error. @throws ConfigError, RefusedError */
 export async function runDiscover(options: DiscoverOptions, io: Io): Promise<void> {
-    const { name, balancer: balancers, sshUser: user, sshPort: port, sshAddress: destinations = {}, timeout } = options;
-    const given = { "--name": name, "--balancer": balancers, "--ssh-user": user, "--ssh-address": destinations };
-    parseConfig(OPTIONS, given, "command line");
-    const source = userKubeconfig(options, io.environment);
-    const access = readKubeconfig(source);
-    const api = openApiCaller(access, [access.server], timeout);
-    const report = (text: string) => void io.stderr.write(`${text}\n`);
-    report(`quorate: reading the cluster of context ${source.context} and its hosts; nothing is changed`);
+    const { name, balancer, controlPlane, save, sshUser: user, sshAddress: destinations = {}, timeout } = options;
+    const given = { "--name": name, "--balancer": balancer, "--ssh-user": user, "--ssh-address": destinations };
+    parseConfig(OPTIONS, { ...given, "--control-plane": controlPlane }, "command line");
+    const saved = save === undefined || save === "-" ? undefined : openSavedFile(save);
+    const previous = saved?.previous ?? {};
+    const report = (text: string) => void io.stderr.write(`quorate: ${text}\n`);
+    const read =
+        controlPlane.length === 0
+            ? throughApi(options, previous, io)
+            : (login: Login) => discoverWithoutApi({ login, name, previous }, controlPlane);
     const remote = await openRemote(options, io);
     try {
-        const ssh = { ...(user !== undefined && { user }), ...(port !== undefined && { port }) };
-        const login = { remote, ssh, destinations, timeout };
-        const found = await discover({ api, access, login, context: source.context, name, balancers });
-        io.stdout.write(found.text);
-        report(`quorate: ${summary(found)}`);
-        for (const warning of found.warnings) report(`quorate: warning: ${warning}`);
+        const port = options.sshPort ?? (Number(previous.ssh?.port) || undefined);
+        const ssh = { user: user ?? previous.ssh?.user, port };
+        const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts });
+        if (saved === undefined) io.stdout.write(found.text);
+        else report(saved.save(found.text));
+        report(controlPlane.length === 0 ? summary(found) : RENEWAL_STEPS);
+        for (const warning of found.warnings) report(`warning: ${warning}`);
+        if (controlPlane.length > 0) return;
         const gaps = await availabilityGaps(remote, found.inventory);
-        if (gaps.length > 0) report(`\nRequests can fail during maintenance:\n\n${gapsText(gaps)}\n`);
-        report("quorate: save and review the file, then run `quorate status --cluster FILE`");
+        if (gaps.length > 0) io.stderr.write(`\nRequests can fail during maintenance:\n\n${gapsText(gaps)}\n\n`);
+        report(`${saved ? "" : "save and "}review the file, then run \`quorate status --cluster FILE\``);
     } finally {
         remote.close();
     }
+}
+
+/** Reads the kubeconfig at once, so that a mistake shows before any password prompt. */
+function throughApi(options: DiscoverOptions, previous: PreviousFile, io: Io): (login: Login) => Promise<Discovery> {
+    const { name, balancer: balancers, timeout } = options;
+    const source = userKubeconfig(options, io.environment, previous.context);
+    const access = readKubeconfig(source);
+    const api = openApiCaller(access, [access.server], timeout);
+    const context = options.context ?? previous.context ?? source.context;
+    io.stderr.write(`quorate: reading the cluster of context ${source.context} and its hosts; nothing is changed\n`);
+    return (login) =>
+        discover({ api, access, login, context, name, balancers, previous }).catch((error: unknown) => {
+            // Behind a load balancer, expired certificates show only as a closed connection.
+            const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
+            const next = previous.hosts
+                ? "`quorate certs renew --cluster FILE`"
+                : "`quorate discover --control-plane HOST --save FILE` with every control plane";
+            if (isDown)
+                error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
+            throw error;
+        });
 }
 
 function summary({ inventory }: Discovery): string {

@@ -60,7 +60,7 @@ describe("--cluster", () => {
 
         for (const [what, text, message] of [
             ["a newer format", "formatVersion: 2\nother: shape\n", /formatVersion: is 2; this quorate reads 1/],
-            ["the output of a failed discovery", "", /is empty; create it with `quorate discover > FILE`/],
+            ["the output of a failed discovery", "", /is empty; create it with `quorate discover --save FILE`/],
             ["a kubeconfig", "kind: Config\nclusters: []\n", /is a kubeconfig; pass it with --kubeconfig/],
             ["a stack's outputs", '{"inventory": {}}', /pass it with --outputs/],
             [

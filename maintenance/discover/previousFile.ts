@@ -1,0 +1,80 @@
+import type { ClusterFileInput, HostInput } from "../../model/clusterFile";
+import { RefusedError } from "../base/refusedError";
+import { withoutDefaults } from "./clusterFileText";
+import type { FoundHost } from "./findHosts";
+import { knownHost } from "./reachHosts";
+
+/** A cluster file that discovery updates, as it is written; empty for a new one. */
+export type PreviousFile = Partial<ClusterFileInput>;
+
+/** The wrong kubeconfig context must not point a cluster's name, hook and keys at another cluster. @throws RefusedError */
+export function refuseOtherCluster(previous: PreviousFile, found: Pick<ClusterFileInput, "id" | "caHash">): void {
+    const key = previous.id !== undefined && found.id !== undefined ? "id" : "caHash";
+    if (previous[key] === undefined || previous[key] === found[key]) return;
+    throw new RefusedError(
+        "discover",
+        [`the file describes another cluster: its ${key} is ${previous[key]}, but this cluster's is ${found[key]}`],
+        "pass the right --context, or save to another file; if the cluster was recreated, remove id and caHash from the file",
+    );
+}
+
+/** The load balancer hosts to inspect again. Those behind a hook need not run anything that discovery knows. */
+export function knownBalancers(previous: PreviousFile): string[] {
+    return hasHook(previous) ? [] : balancerHosts(previous).map(({ name }) => name);
+}
+
+/** A host's entry with the operator's settings: its pool, its SSH login, and the paths that discovery cannot see. */
+export function withHostSettings(entry: HostInput, { found, failure }: FoundHost, previous: PreviousFile): HostInput {
+    const before = knownHost(previous.hosts, entry);
+    if (before === undefined) return entry;
+    const { outOfService, layout: { runtimeUnit, etcdCaFile, etcdCertFile, etcdKeyFile, encryptionFile } = {} } =
+        before;
+    if (failure !== undefined) return { ...before, name: entry.name, role: entry.role, address: entry.address };
+    const isMounted = entry.layout?.encryptionFile !== undefined && found["api.encryption-on-host"] === undefined;
+    const chosen = {
+        ...(entry.layout?.runtimeUnit === undefined &&
+            !["crio", "docker"].includes(runtimeUnit ?? "") && { runtimeUnit }),
+        ...(etcdCaFile === entry.layout?.etcdCaFile && { etcdCertFile, etcdKeyFile }),
+        ...(isMounted && { encryptionFile }),
+    };
+    const address = entry.ssh?.address ?? (before.ssh?.address && entry.address);
+    return {
+        ...before,
+        etcd: undefined,
+        ...entry,
+        ssh: withoutDefaults({ ...before.ssh, address }, {}),
+        layout: withoutDefaults({ ...entry.layout, ...withoutDefaults(chosen, {}) }, {}),
+        outOfService: entry.role === "worker" ? outOfService : undefined,
+    };
+}
+
+/** The discovered file with every key that only the operator writes, and with its hosts in the previous order. */
+export function withFileSettings(file: ClusterFileInput, previous: PreviousFile): ClusterFileInput {
+    const isMissing = ({ name }: HostInput): boolean => !file.hosts.some((host) => host.name === name);
+    const hosts = [...file.hosts, ...(hasHook(previous) ? balancerHosts(previous).filter(isMissing) : [])];
+    const order = [...(previous.hosts ?? []), ...hosts].map(({ name }) => name);
+    return {
+        ...previous,
+        ...file,
+        network: withoutDefaults({ pods: previous.network?.pods, ...file.network }, {}),
+        hosts: hosts.sort((left, right) => order.indexOf(left.name) - order.indexOf(right.name)),
+        ...(hasHook(previous) && { balancers: hookBalancers(previous, hosts) }),
+    };
+}
+
+function hookBalancers({ balancers }: PreviousFile, hosts: readonly HostInput[]): ClusterFileInput["balancers"] {
+    const exists = ([server]: [string, number]): boolean => hosts.some(({ name }) => name === server);
+    const hookBackends = balancers?.hookBackends?.map((backend) => ({
+        ...backend,
+        servers: Object.fromEntries(Object.entries(backend.servers).filter(exists)),
+    }));
+    return { ...balancers, hookBackends };
+}
+
+function hasHook({ balancers }: PreviousFile): boolean {
+    return balancers?.balancerHook !== undefined;
+}
+
+function balancerHosts({ hosts = [] }: PreviousFile): HostInput[] {
+    return hosts.filter(({ role }) => role === "load-balancer");
+}

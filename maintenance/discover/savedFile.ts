@@ -1,0 +1,73 @@
+import { isUtf8 } from "node:buffer";
+import { existsSync, statSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import { parse } from "yaml";
+import { type ClusterFileInput, clusterFileSchema, parseClusterFile } from "../../model/clusterFile";
+import { parseConfig } from "../../model/parseConfig";
+import { refuseNewerFormat } from "../../model/storedFormat";
+import { parseClusterYaml } from "../adapters/readClusterFile";
+import { editYaml, entryKey, isMapping } from "../base/editYaml";
+import { RefusedError } from "../base/refusedError";
+import { refuseUnwritable, replaceFile } from "../base/replaceFile";
+import { decodeText, encodeLike, readBytes } from "../base/textFile";
+
+/** The file of `quorate discover --save`. */
+export interface SavedFile {
+    /** What it holds; nothing if it is missing or empty. */
+    readonly previous: Partial<ClusterFileInput>;
+    /** Writes it atomically, and returns what to report. @throws RefusedError if it was edited since it was opened */
+    save(discovered: string): string;
+}
+
+const KIND = { source: "--save", maxMiB: 4, lenient: true };
+
+/** @throws ConfigError for a file that cannot be written, or that holds anything but a cluster file */
+export function openSavedFile(path: string): SavedFile {
+    refuseUnwritable(path, KIND.source);
+    const subject = `${KIND.source} ${path}`;
+    const read = (): Buffer => (existsSync(path) ? readBytes(path, KIND) : Buffer.alloc(0));
+    const bytes = read();
+    const text = decodeText(bytes, path, KIND);
+    const isNew = text.trim() === "";
+    const previous = isNew ? {} : parseClusterYaml(text, subject);
+    refuseNewerFormat("clusterFile", previous, subject);
+    parseConfig(clusterFileSchema.partial(), previous, subject);
+    // Latin-1 preserves the bytes of a comment in any 8-bit encoding.
+    const isLegacy = text.includes("\uFFFD") && !isUtf8(bytes);
+    const original = isLegacy ? Buffer.from(bytes.toString("latin1")) : bytes;
+    return {
+        previous,
+        save(discovered) {
+            if (!read().equals(bytes))
+                throw new RefusedError("discover", [`${path} was edited during discovery`], "run the command again");
+            if (isNew) {
+                replaceFile(path, discovered);
+                return `wrote ${path}`;
+            }
+            const file: unknown = parse(discovered);
+            const wanted = withWrittenDefaults(file, previous, parseClusterFile(file, subject));
+            const edit = editYaml(decodeText(original, path, KIND), wanted as object);
+            if (edit.changes.length === 0) return `${path} is up to date`;
+            const encoded = encodeLike(original, edit.text);
+            replaceFile(`${path}.bak`, bytes, statSync(path).mode);
+            replaceFile(path, isLegacy ? Buffer.from(encoded.toString(), "latin1") : encoded);
+            return [`updated ${path}; the previous version is ${path}.bak`, ...edit.changes].join("\n  ");
+        },
+    };
+}
+
+/** Discovery omits defaults, but one that the operator has written out stays. @param effective `found` with all defaults */
+function withWrittenDefaults(found: unknown, written: unknown, effective: unknown): unknown {
+    if (Array.isArray(found) && Array.isArray(written) && Array.isArray(effective)) {
+        const entries = new Map(written.map((entry, index) => [entryKey(entry, index), entry]));
+        return found.map((entry, at) => withWrittenDefaults(entry, entries.get(entryKey(entry, at)), effective[at]));
+    }
+    if (!isMapping(written) || !isMapping(effective))
+        return found === undefined && isDeepStrictEqual(written, effective) ? written : found;
+    const values = isMapping(found) ? found : {};
+    const kept = Object.keys(written).map((key) => [
+        key,
+        withWrittenDefaults(values[key], written[key], effective[key]),
+    ]);
+    return kept.some(([, value]) => value !== undefined) ? { ...values, ...Object.fromEntries(kept) } : found;
+}

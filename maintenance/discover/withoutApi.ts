@@ -1,0 +1,96 @@
+import { X509Certificate } from "node:crypto";
+import { isIPv4 } from "node:net";
+import { CLUSTER_FILE_KIND, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
+import type { ClusterFileInput } from "../../model/clusterFile";
+import { STORED_FORMATS } from "../../model/storedFormat";
+import { RefusedError } from "../base/refusedError";
+import { clusterFileText, withoutDefaults } from "./clusterFileText";
+import { ownClusterError } from "./clusterObjects";
+import { rootCaHashes } from "./differences";
+import { type Discovery, type DiscoveryRequest, endpointOf, entryOf, installerOf, SUBJECT } from "./discover";
+import { findEtcdHosts, FIX_SSH, type FoundHost, nodeHost, refuseAny } from "./findHosts";
+import type { HostDescription } from "./hostDescription";
+import { refuseOtherCluster, withFileSettings } from "./previousFile";
+import { type Login, reach } from "./reachHosts";
+
+/**
+ * Describes the control planes from their manifests, over SSH alone. The file lacks `id` and the workers, so it serves only to renew
+ * expired certificates.
+ * @param destinations of the control planes
+ * @throws RefusedError, ConfigError
+ */
+export async function discoverWithoutApi(
+    { login, name, previous = {} }: Pick<DiscoveryRequest, "login" | "name" | "previous">,
+    destinations: readonly string[],
+): Promise<Discovery> {
+    if (previous.id !== undefined)
+        refuseAny(
+            ["the file is complete already"],
+            "run `quorate certs renew --cluster FILE`, or save to another file",
+        );
+    const reached = await Promise.all(destinations.map((destination) => findControlPlane(login, destination)));
+    const [first, ...others] = new Map(reached.map((host) => [host.found["boot-id"], host])).values();
+    const [caHash] = rootCaHashes(first?.found ?? {});
+    if (first === undefined || caHash === undefined)
+        throw new RefusedError("discover", [`${destinations[0]} has no readable cluster CA`], "restore its ca.crt");
+    refuseAny(
+        others
+            .filter(({ found }) => !rootCaHashes(found).includes(caHash))
+            .map(({ destination }) => `${destination} has another CA than ${first.destination}`),
+        "pass only the control planes of one cluster",
+    );
+    refuseOtherCluster(previous, { caHash });
+    const hosts = [first, ...others, ...(await findEtcdHosts(login, [first, ...others]))];
+    const found: ClusterFileInput = {
+        kind: CLUSTER_FILE_KIND,
+        formatVersion: STORED_FORMATS.clusterFile.version,
+        name: name ?? previous.name ?? `kubernetes-${caHash.slice(-6)}`,
+        installer: installerOf(hosts),
+        caHash,
+        versions: { kubernetes: first.found["api.version"] ?? "v0.0.0", etcd: first.found["etcd.version"] ?? "0.0.0" },
+        endpoint: await endpointOf({ server: first.found["server"] }, login, first),
+        ssh: withoutDefaults(login.ssh, {}),
+        hosts: hosts.map((host) => entryOf(host, previous)),
+    };
+    const file = withFileSettings(found, previous);
+    const inventory = clusterFileInventory(parseClusterFile(file, SUBJECT), SUBJECT);
+    return { text: clusterFileText(file, new Map()), inventory, warnings: omittedPeers(hosts) };
+}
+
+async function findControlPlane(login: Login, destination: string): Promise<FoundHost> {
+    const refuse = (problem: string, next: string) => new RefusedError("discover", [problem], next);
+    const result = await reach(login, { name: destination, withManifests: true });
+    if (typeof result === "string") throw refuse(`SSH does not reach ${destination} (${result})`, FIX_SSH);
+    const { own, runtime = "containerd", "api.advertise-address": address = "" } = result.found;
+    if (own !== undefined) throw ownClusterError();
+    if (!isIPv4(address))
+        throw refuse(
+            `${destination} has no kube-apiserver manifest with an IPv4 --advertise-address`,
+            "pass only control planes to --control-plane",
+        );
+    const name = nodeName(result.found);
+    if (name !== undefined)
+        return nodeHost({ name, role: "control-plane", address, bootId: undefined, runtime }, result);
+    throw refuse(
+        `the node name of ${destination} is unknown, because /var/lib/kubelet/pki/kubelet-client-current.pem has none`,
+        "run `kubeadm certs renew all` on each control plane, and restart its static pods",
+    );
+}
+
+/** Never the host name, which may differ: the renewal signs a kubelet certificate for this name. */
+function nodeName(found: HostDescription): string | undefined {
+    try {
+        const { subject } = new X509Certificate(Buffer.from(found["kubelet-certificate"] ?? "", "base64"));
+        return /^CN=system:node:(.+)$/m.exec(subject)?.[1];
+    } catch {
+        return undefined;
+    }
+}
+
+/** Only a hint: --initial-cluster has the members at the time that one joined. */
+function omittedPeers(hosts: readonly FoundHost[]): string[] {
+    const peers = hosts.flatMap(({ found }) => found["etcd.initial-cluster"]?.match(/(?<=\/\/)[\d.]+(?=:)/g) ?? []);
+    return [...new Set(peers)]
+        .filter((peer) => !hosts.some(({ found }) => found["addresses"]?.split(" ").includes(peer)))
+        .map((peer) => `etcd had a member at ${peer}; if that host still exists, add it with --control-plane`);
+}

@@ -1,0 +1,220 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { parse } from "yaml";
+import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
+import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
+import { editYaml } from "../../../../maintenance/base/editYaml";
+import { run } from "../../../../maintenance/cli/main";
+import { discover } from "../../../../maintenance/discover/discover";
+import { openSavedFile } from "../../../../maintenance/discover/savedFile";
+import { discoverWithoutApi } from "../../../../maintenance/discover/withoutApi";
+import { Duration } from "../../../../model/duration";
+import { startApiServer } from "../../../fakes/apiServer";
+import { CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";
+import { fakeIo } from "../../../fakes/fakeIo";
+import { testAuthority } from "../../../fakes/testCertificates";
+import { bashHost } from "../../steps/bashHost";
+
+const timeout = Duration.seconds(60);
+const OWN_KEYS = `# Ask Zoë before you change these.
+snapshots: { recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p] }
+healthChecks: []
+balancers:
+  balancerHook: "/usr/local/bin/f5" # the appliance
+`;
+
+describe("quorate discover --save", function () {
+    this.timeout(180_000);
+    const host = bashHost();
+    const answers = {};
+    let authority, server, cluster: ExistingCluster;
+    const path = () => host().at("/cluster.yaml");
+    const text = () => host().read("/cluster.yaml");
+    const change = (from, to) => writeFileSync(path(), text().replace(from, to));
+    const kubeconfig = (url) =>
+        JSON.stringify({
+            clusters: [{ name: "c", cluster: { server: url, "certificate-authority-data": btoa(authority.pem) } }],
+            contexts: [{ name: "c", context: { cluster: "c" } }],
+            "current-context": "c",
+        });
+
+    before(async () => (server = await startApiServer((authority = testAuthority()), answers)));
+    after(() => server.close());
+    beforeEach(() => (cluster = new ExistingCluster(authority.pem)));
+
+    async function save(file = path()) {
+        Object.assign(answers, cluster.answers());
+        const access = readKubeconfig({ subject: "test", text: kubeconfig(server.url) });
+        const { previous, save } = openSavedFile(file);
+        const login = { remote: cluster, ssh: {}, destinations: {}, timeout, known: previous.hosts };
+        const api = openApiCaller(access, [server.url], timeout);
+        return save((await discover({ api, access, login, balancers: [], previous })).text);
+    }
+
+    async function quorate(...args) {
+        const { io, printed } = fakeIo({ environment: { HOME: host().at("/") } });
+        return { code: await run(args, io), ...printed() };
+    }
+
+    for (const [how, encode] of Object.entries({
+        "UTF-8": (content) => Buffer.from(content),
+        "UTF-16 with CRLF": (content) => Buffer.from(`\uFEFF${content.replaceAll("\n", "\r\n")}`, "utf16le"),
+        "Latin-1": (content) => Buffer.from(content, "latin1"),
+    }))
+        it(`adds a node to a file in ${how}, and keeps every other byte`, async () => {
+            await save();
+            change(/name: kubernetes-\w+/, "name: prod");
+            change("192.0.2.10", "192.0.2.10, port: 6443");
+            change("192.0.2.21", "192.0.2.21, layout: { etcdCertFile: /own.crt, etcdKeyFile: /own.key }");
+            change("192.0.2.31 }", "192.0.2.31, pool: gpu, ssh: { address: gpu, user: ann } } # rack 4");
+            cluster.machine("w1").reachedAt = ["gpu"];
+            const before = text() + OWN_KEYS;
+            writeFileSync(path(), encode(before));
+            assert.match(await save(), /is up to date$/);
+            cluster.machines.push(machine("w2", 32, "worker"));
+            assert.match(await save(), /\.bak\n {2}hosts\[w2.example.org\]: added$/);
+            const added = "$&\n  - { name: w2.example.org, role: worker, address: 192.0.2.32 }";
+            assert.equal(readFileSync(path(), "latin1"), encode(before.replace("# rack 4", added)).toString("latin1"));
+            assert.deepEqual(readFileSync(`${path()}.bak`), encode(before));
+        });
+
+    it("logs in as the file says, and keeps the entry of a worker in repair", async () => {
+        await save();
+        change("192.0.2.21", "192.0.2.21, ssh: { address: first, port: 2201 }");
+        change("192.0.2.31", "192.0.2.31, outOfService: true, ssh: { address: gpu }");
+        [cluster.machine("cp1").reachedAt, cluster.machine("w1").reachedAt] = [["first"], []];
+        const exec = cluster.exec.bind(cluster);
+        cluster.exec = async (to, command) => {
+            assert.equal(to.ssh.port, (to.ssh.address ?? to.address) === "first" ? 2201 : undefined);
+            return exec(to, command);
+        };
+        assert.match(await save(), /is up to date$/);
+    });
+
+    it("does not forget a load balancer that the command line omits", async () => {
+        await save();
+        change("hosts:\n", "$&  - { name: lb1, role: load-balancer, address: 192.0.2.11 }\n");
+        await assert.rejects(save(), /SSH does not reach load balancer lb1/);
+    });
+
+    it("fills an empty file through a link, and keeps its mode", async () => {
+        host().write("/cluster.yaml", "", 0o640);
+        symlinkSync(path(), host().at("/link"));
+        await save(host().at("/link"));
+        assert.equal(parse(text()).id, CLUSTER_ID);
+        assert.deepEqual(
+            [host().mode("/cluster.yaml"), lstatSync(host().at("/link")).isSymbolicLink()],
+            ["0640", true],
+        );
+    });
+
+    it("refuses the file of another cluster until its identity is removed", async () => {
+        writeFileSync(path(), CLUSTER_FILE.replace(CLUSTER_ID, "abc-def"));
+        await assert.rejects(save(), /another cluster.*remove id and caHash/);
+        change(/^(id|caHash): .*\n/gm, "");
+        await save();
+        assert.equal(readClusterFile(path()).inventory.clusterName, "prod");
+    });
+
+    it("overwrites neither another kind of file, nor a misspelled key, nor a concurrent edit", () => {
+        writeFileSync(path(), kubeconfig(server.url));
+        assert.throws(() => openSavedFile(path()), /is a kubeconfig/);
+        writeFileSync(path(), `${CLUSTER_FILE}healthCheks: []\n`);
+        assert.throws(() => openSavedFile(path()), /healthCheks/);
+        writeFileSync(path(), CLUSTER_FILE);
+        const opened = openSavedFile(path());
+        change("name: prod", "name: edited");
+        assert.throws(() => opened.save(CLUSTER_FILE), /edited during discovery/);
+    });
+
+    it("keeps the values of aliases and merge keys whose anchor changes or is removed", () => {
+        const yaml = "- &a { name: a, ssh: &s { user: ann }, x: 1 }\n- { name: b, ssh: *s }\n- { <<: *a, name: c }\n";
+        const [a, b, c] = parse(yaml, { merge: true });
+        for (const data of [
+            [b, c],
+            [{ ...a, ssh: { user: "bob" } }, b, c],
+            [a, b, { name: "c", x: 1 }],
+            [c, b, a],
+        ])
+            assert.deepEqual(parse(editYaml(yaml, data).text, { merge: true }), data);
+        assert.match(editYaml(yaml, [a, b, { ...c, x: 2 }]).text, /ssh: \*s.*<<: \*a/s);
+    });
+
+    describe("after the certificates have expired", () => {
+        function controlPlane() {
+            const manifest = (name, tag, ...flags) =>
+                host().write(
+                    `/etc/kubernetes/manifests/${name}.yaml`,
+                    host().moved(
+                        `${flags.map((flag) => `    - --${flag}\n`).join("")}    image: mirror:5000/${name}:${tag}\n`,
+                    ),
+                );
+            manifest(
+                "kube-apiserver",
+                "v1.36.3",
+                "advertise-address=192.0.2.21",
+                "client-ca-file=/etc/kubernetes/pki/ca.crt",
+            );
+            manifest("kube-controller-manager", "v1.36.3", "root-ca-file=/etc/kubernetes/pki/ca.crt");
+            manifest(
+                "etcd",
+                "3.6.10-0",
+                "data-dir=/data",
+                "initial-cluster=a=https://192.0.2.21:2380,b=https://192.0.2.22:2380",
+            );
+            const request = "req -x509 -newkey ed25519 -nodes -subj /CN=system:node:cp1.example.org -keyout - -out -";
+            const pem = execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" });
+            host().write("/var/lib/kubelet/pki/kubelet-client-current.pem", pem);
+            host().write("/etc/kubernetes/pki/ca.crt", authority.pem);
+            host().write("/etc/kubernetes/admin.conf", "    server: https://192.0.2.10:8443\n");
+            host().fake("pgrep", "exit 1");
+            host().fake("ip", "echo 2: eth0 inet 192.0.2.21/24");
+            return { remote: { exec: async (_, command) => host().run(command) }, ssh: {}, destinations: {}, timeout };
+        }
+
+        it("leaves the file alone, and names the way over SSH", async () => {
+            const expired = await startApiServer(authority, {}, new Date(Date.now() - 60_000));
+            host().write("/.kube/config", kubeconfig(expired.url));
+            writeFileSync(path(), CLUSTER_FILE);
+            const results = [await quorate("discover"), await quorate("discover", "--save", path())];
+            await expired.close();
+            assert.match(results[0].err, /has expired.*quorate discover --control-plane HOST/s);
+            assert.match(results[1].err, /has expired.*quorate certs renew --cluster/s);
+            assert.deepEqual([results[1].code, text()], [1, CLUSTER_FILE]);
+        });
+
+        it("reads stopped control planes, allows only a renewal, and completes the file afterwards", async () => {
+            const found = await discoverWithoutApi({ login: controlPlane() }, ["192.0.2.21"]);
+            openSavedFile(path()).save(found.text);
+            const { hosts, endpoint, versions, name } = parse(text());
+            const layout = { etcdDataDirectory: "/data" };
+            assert.deepEqual(hosts, [
+                { name: "cp1.example.org", role: "control-plane", address: "192.0.2.21", layout },
+            ]);
+            assert.deepEqual([endpoint.port, versions], [8443, { kubernetes: "v1.36.3", etcd: "3.6.10" }]);
+            assert.match(found.warnings.join("\n"), /^etcd had a member at 192.0.2.22.*$/);
+
+            // Without host keys, the built-in client refuses to connect.
+            const options = ["--cluster", path(), "--ssh", "builtin"];
+            for (const command of [["reboot"], ["snapshot", "create"]])
+                assert.match((await quorate(...command, ...options)).err, /has no id.*discover --save/s);
+            assert.match((await quorate("certs", "renew", ...options)).err, /needs ssh.hostKey/);
+
+            await save();
+            const complete = parse(text());
+            assert.deepEqual([complete.id, complete.name, complete.hosts.length], [CLUSTER_ID, name, 4]);
+        });
+
+        it("guesses no node name, and replaces no complete file", async () => {
+            const login = controlPlane();
+            await assert.rejects(
+                discoverWithoutApi({ login, previous: parse(CLUSTER_FILE) }, ["a"]),
+                /complete already/,
+            );
+            host().write("/var/lib/kubelet/pki/kubelet-client-current.pem", "");
+            await assert.rejects(discoverWithoutApi({ login }, ["a"]), /node name of a is unknown/);
+        });
+    });
+});
