@@ -14,9 +14,15 @@ export async function kubectl(args: readonly string[], options: RunOptions = {})
     return run(path.join(directory, "bin/kubectl"), args, { ...options, env: { KUBECONFIG: kubeconfigPath() } });
 }
 
-/** Applies objects. Retries, because a custom resource is rejected until its operator's webhook is reachable. */
-export async function applyObjects(items: readonly object[]): Promise<void> {
+/**
+ * Applies objects, and throws if one is rejected.
+ * @param client runs kubectl. The default retries, because a custom resource is rejected until its operator's webhook is reachable
+ */
+export async function applyObjects(items: readonly object[], client: typeof kubectl = retried): Promise<void> {
     const input = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-    const args = ["apply", "--server-side", "--force-conflicts", "--filename=-"];
-    await untilSucceeds("kubectl apply to succeed", APPLY_MS, () => kubectl(args, { input }));
+    await client(["apply", "--server-side", "--force-conflicts", "--filename=-"], { input });
+}
+
+function retried(args: readonly string[], options?: RunOptions): Promise<string> {
+    return untilSucceeds("kubectl apply to succeed", APPLY_MS, () => kubectl(args, options));
 }

@@ -128,7 +128,8 @@ export class ClusterLab extends HostsLab {
         return ["node", "dist/maintenance/cli/main.js", ...words, ...outputs];
     }
 
-    private assignments(): string[] {
+    /** The arguments of `env` for {@link program}. */
+    assignments(): string[] {
         const runs = { XDG_STATE_HOME: path.join(this.state, "runs") };
         return Object.entries({ ...this.environment, ...runs }).map(([name, value]) => `${name}=${value}`);
     }

@@ -5,7 +5,7 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { sshAddress } from "../../lab/hosts/traits";
 import { importImage } from "../../lab/hosts/upload";
 import { prepareLab } from "../../lab/prepare";
-import { type Finished, finish, run } from "../../lab/process";
+import { type Finished, finish, run, type RunOptions } from "../../lab/process";
 import { Progress } from "../../lab/progress";
 import { stateDirectory } from "../../lab/settings";
 import { findHost } from "../../lab/topology";
@@ -106,9 +106,10 @@ export class HostsLab {
     }
 
     /** Runs a command of the machine in the lab's network. */
-    inNamespace(words: readonly string[]): Promise<Finished> {
+    inNamespace(words: readonly string[], options: RunOptions = {}): Promise<Finished> {
         const environment = { QUORATE_LAB_STATE: this.state };
         return finish("nsenter", [this.network, ...words], {
+            ...options,
             env: environment,
             cwd: this.checkout,
         });

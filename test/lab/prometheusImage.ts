@@ -1,11 +1,9 @@
 import path from "node:path";
 import { imageLayers } from "../../lab/artifacts/bundle";
 import { ensureDebianFiles } from "../../lab/artifacts/debian";
-import { writeImageArchive } from "../../lab/artifacts/imageArchive";
+import { ensureImageArchive } from "../../lab/artifacts/imageArchive";
 import type { ImageRecipe } from "../../lab/artifacts/imageCatalogue";
-import { ensureCached } from "../../lab/cache";
 import { Progress } from "../../lab/progress";
-import { recipeHash } from "../../lab/settings";
 
 /** Debian's Prometheus. It needs the C library, which is in the packet-filter layer. */
 export const prometheusImage: ImageRecipe = {
@@ -21,9 +19,5 @@ export async function ensurePrometheusImage(): Promise<string> {
     const progress = new Progress();
     const files = await ensureDebianFiles("prometheus", ["prometheus"], progress);
     const layers = await imageLayers(prometheusImage, (program) => path.join(files, program), progress);
-    const archive = (directory: string) => path.join(directory, "prometheus.tar");
-    const entry = `artifacts/prometheus-image-${recipeHash(prometheusImage, layers)}`;
-    return archive(
-        await ensureCached(entry, (directory) => writeImageArchive(prometheusImage, layers, archive(directory))),
-    );
+    return ensureImageArchive(prometheusImage, layers);
 }

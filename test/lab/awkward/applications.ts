@@ -1,10 +1,8 @@
-import { writeFileSync } from "node:fs";
-import path from "node:path";
-import { imageReference } from "../../../lab/artifacts/imageCatalogue";
+import { ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
-import { kubectlOk } from "../cluster/pods";
+import { applyObjects, kubectlOk } from "../cluster/pods";
 import { ask } from "../strangers/ingresses";
 
 /** Applications as people write them: behind the ingress, with a preStop of their own, without a budget. By name, their replicas. */
@@ -13,15 +11,12 @@ export const APPLICATIONS: Readonly<Record<string, number>> = { alone: 1, pair: 
 const OTHERS = ["w1", "w2"];
 /** Longer than ingress proxies take to hear of an endpoint that leaves. */
 const PRE_STOP_SECONDS = 8;
-const PORT = 8080;
 
 /** Makes them with all their pods on w3, and waits until each is served. */
 export async function startApplications(lab: ClusterLab): Promise<void> {
-    const file = path.join(lab.state, "applications.json");
     const items = Object.entries(APPLICATIONS).flatMap(([name, replicas]) => application(name, replicas));
-    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
     await kubectlOk(lab, "cordon", ...OTHERS);
-    await kubectlOk(lab, "apply", "-f", file);
+    await applyObjects(lab, items);
     for (const name of Object.keys(APPLICATIONS)) {
         await kubectlOk(lab, "rollout", "status", `deployment/${name}`, "--timeout=120s");
     }
@@ -51,34 +46,6 @@ export async function nodesOf(lab: ClusterLab, name: string): Promise<readonly s
 }
 
 function application(name: string, replicas: number): readonly object[] {
-    const metadata = { name, namespace: "default" };
-    const labels = { app: name };
-    const backend = { service: { name, port: { name: "http" } } };
-    const rule = { host: `${name}.lab.test`, http: { paths: [{ path: "/", pathType: "Prefix", backend }] } };
-    const template = { metadata: { labels }, spec: { terminationGracePeriodSeconds: 20, containers: [container()] } };
-    return [
-        {
-            apiVersion: "apps/v1",
-            kind: "Deployment",
-            metadata,
-            spec: { replicas, selector: { matchLabels: labels }, template },
-        },
-        {
-            apiVersion: "v1",
-            kind: "Service",
-            metadata,
-            spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: PORT }] },
-        },
-        { apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata, spec: { rules: [rule] } },
-    ];
-}
-
-function container(): object {
-    return {
-        name: "web",
-        image: imageReference("agnhost"),
-        args: ["netexec", `--http-port=${PORT}`],
-        readinessProbe: { httpGet: { path: "/healthz", port: PORT }, periodSeconds: 1 },
-        lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } },
-    };
+    const container = { lifecycle: { preStop: { sleep: { seconds: PRE_STOP_SECONDS } } }, resources: {} };
+    return ordinaryObjects({ namespace: "default", name, host: `${name}.lab.test` }, { replicas, container });
 }

@@ -5,8 +5,8 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { run } from "../../../lab/process";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
-import { applyObjects, succeeds } from "./hardened";
-import { kubectlOk } from "./pods";
+import { succeeds } from "./hardened";
+import { applyObjects, kubectlOk } from "./pods";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const SECRET = "planted-5ecret-value";
@@ -99,7 +99,7 @@ export function doctorCases(lab: ClusterLab): void {
             await kubectlOk(lab, "create", "namespace", "sick");
             await kubectlOk(lab, "wait", "-n", "sick", "--for=create", "serviceaccount/default");
             await kubectlOk(lab, "-n", "sick", "create", "secret", "generic", "a", `--from-literal=a=${SECRET}`);
-            await succeeds(applyObjects(lab, pod("well"), ...SICK));
+            await applyObjects(lab, [pod("well"), ...SICK]);
             await kubectlOk(lab, "-n", "sick", "delete", "pod", "finalizer", "--wait=false");
         });
         after(() => kubectlOk(lab, "delete", "namespace", "sick", "--timeout=120s"));

@@ -1,22 +1,14 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
-import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { until } from "../../../lab/wait";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
+import { applyObjects } from "./pods";
 
 /** The output of a command that must succeed. */
 export async function succeeds(command): Promise<string> {
     const { status, stdout, stderr } = await command;
     assert.equal(status, 0, stderr + stdout);
     return stdout;
-}
-
-/** `kubectl apply`. */
-export function applyObjects(lab: ClusterLab, ...items: readonly object[]) {
-    const file = path.join(lab.state, "objects.json");
-    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }), { mode: 0o600 });
-    return lab.kubectl("apply", "--request-timeout=30s", "--filename", file);
 }
 
 /** What the `hardened` preset and metrics-server do to a new cluster. */
@@ -87,7 +79,7 @@ export async function assertNetworkPolicyEnforced(
     const kubectl = (...words) => lab.kubectl("--request-timeout=2m", "--namespace", namespace, ...words);
     await succeeds(kubectl("create", "namespace", namespace));
     await untilPrinted("the default ServiceAccount", deadlineMs, () => kubectl("get", "serviceaccounts"), /default/);
-    await succeeds(applyObjects(lab, pod("server", ["netexec", "--http-port=8080"]), pod("client", ["pause"])));
+    await applyObjects(lab, [pod("server", ["netexec", "--http-port=8080"]), pod("client", ["pause"])]);
     const address = () => kubectl("get", "pod", "server", "-o", "jsonpath={.status.podIP}");
     const { stdout: server } = await untilPrinted("the server's address", deadlineMs, address, /\d/);
     const untilConnection = (result: string) =>
@@ -100,11 +92,9 @@ export async function assertNetworkPolicyEnforced(
             describe: ({ stderr }) => stderr,
         });
     await untilConnection("accepted");
-    await succeeds(applyObjects(lab, policy("deny-all", [])));
+    await applyObjects(lab, [policy("deny-all", [])]);
     await untilConnection("dropped");
-    await succeeds(
-        applyObjects(lab, policy("client", [{ from: [{ podSelector: { matchLabels: { app: "client" } } }] }])),
-    );
+    await applyObjects(lab, [policy("client", [{ from: [{ podSelector: { matchLabels: { app: "client" } } }] }])]);
     await untilConnection("accepted");
     await succeeds(kubectl("delete", "namespace", namespace));
 }

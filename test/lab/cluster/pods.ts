@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
+import { applyObjects as applyWith } from "../../../lab/cluster/kubectl";
 import type { ClusterLab } from "../clusterLab";
 
 /** A pod that does nothing, on one node. */
@@ -23,9 +24,7 @@ export const IDLE = "quorate.test/idle=true";
 
 /** Starts idle pods, control planes included, and waits until they are ready. */
 export async function startIdle(lab: ClusterLab, pods: readonly IdlePod[]): Promise<void> {
-    const file = path.join(lab.state, "idle.json");
-    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items: pods.map(manifest) }));
-    await kubectlOk(lab, "apply", "-f", file);
+    await applyObjects(lab, pods.map(manifest));
     const all = ["pod", "--selector", IDLE, "--all-namespaces"];
     await kubectlOk(lab, "wait", "--for=condition=Ready", ...all, "--timeout=120s");
 }
@@ -92,9 +91,14 @@ function manifest({ name, node, namespace = "default", finalizer, slow }: IdlePo
     };
 }
 
-/** `kubectl apply` of these objects. */
-export async function applyObjects(lab: ClusterLab, items: readonly object[]): Promise<void> {
-    const file = path.join(lab.state, "objects.json");
-    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-    await kubectlOk(lab, "apply", "-f", file);
+/** Applies objects in a test's lab, without retries. @throws Error with kubectl's message */
+export function applyObjects(lab: ClusterLab, items: readonly object[]): Promise<void> {
+    return applyWith(items, async (args, options) => {
+        const { status, stdout, stderr } = await lab.inNamespace(
+            ["env", ...lab.assignments(), "kubectl", ...args],
+            options,
+        );
+        if (status !== 0) throw new Error(stderr);
+        return stdout;
+    });
 }

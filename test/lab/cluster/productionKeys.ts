@@ -13,7 +13,8 @@ import { shellQuote } from "../../../steps/shellQuote";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { Beside } from "./beside";
-import { applyObjects, succeeds } from "./hardened";
+import { succeeds } from "./hardened";
+import { applyObjects } from "./pods";
 
 const VIP = labNetwork.virtualAddress;
 /** This machine, in the lab's network. */
@@ -101,7 +102,7 @@ export function productionKeyCases(lab: ClusterLab): void {
         await run("openssl", ["req", "-x509", "-days", "1", "-newkey", "rsa:2048", "-nodes", ...subject, ...files]);
         const stringData = { "tls.crt": readFileSync(cert(), "utf8"), "tls.key": readFileSync(key(), "utf8") };
         const secret = { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata: { name: "web" } };
-        await succeeds(applyObjects(lab, { ...secret, stringData }));
+        await applyObjects(lab, [{ ...secret, stringData }]);
         const proxyProtocolFrom = ["lb1", "lb2"].map((name) => `${findHost(name).address}/32`);
         lab.configureWorkloads(({ ingress, applications: [web, ...others], ...workloads }) => ({
             ...workloads,
@@ -197,21 +198,19 @@ export function productionKeyCases(lab: ClusterLab): void {
             resources: { requests: { storage: "1Ti" } },
         };
         try {
-            const { stderr: rejection } = await applyObjects(lab, pod("helper-pod", { hostPath: { path: "/opt" } }));
-            await succeeds(
-                applyObjects(
-                    lab,
-                    object("v1", "PersistentVolumeClaim", "data", { spec: claim }),
-                    pod("db", { persistentVolumeClaim: { claimName: "data" } }),
-                    pod("web", { configMap: { name: "none" } }),
-                ),
-            );
+            const helper = pod("helper-pod", { hostPath: { path: "/opt" } });
+            const rejection = await applyObjects(lab, [helper]).catch((error: Error) => error.message);
+            await applyObjects(lab, [
+                object("v1", "PersistentVolumeClaim", "data", { spec: claim }),
+                pod("db", { persistentVolumeClaim: { claimName: "data" } }),
+                pod("web", { configMap: { name: "none" } }),
+            ]);
             const multus = `plugin type="multus" failed (add): Multus: [${NAMESPACE}/web]: error waiting for pod: Unauthorized`;
             const events = [
                 await event("PersistentVolumeClaim", "data", "ProvisioningFailed", rejection),
                 await event("Pod", "web", "FailedCreatePodSandBox", multus),
             ];
-            await succeeds(applyObjects(lab, ...events));
+            await applyObjects(lab, events);
             const expected = [
                 /^pod keys\/db provisioner-refused .*security\.privilegedNamespaces/m,
                 /^pod keys\/web multus-token .*security\.extendTokenExpiration/m,

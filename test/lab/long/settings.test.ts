@@ -10,7 +10,8 @@ import { labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { memberNames } from "../cluster/changed";
 import { kubeletConfig } from "../cluster/cis";
-import { applyObjects, succeeds } from "../cluster/hardened";
+import { succeeds } from "../cluster/hardened";
+import { applyObjects } from "../cluster/pods";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
 import { bootIds, noDrift, nothingLeft } from "../cluster/traces";
@@ -207,15 +208,15 @@ describe("a cluster with extra settings", function () {
             cert,
         ]);
         const stringData = { "tls.crt": readFileSync(cert, "utf8"), "tls.key": readFileSync(key, "utf8") };
-        await succeeds(
-            applyObjects(lab, {
+        await applyObjects(lab, [
+            {
                 apiVersion: "v1",
                 kind: "Secret",
                 type: "kubernetes.io/tls",
                 metadata: { name: "web" },
                 stringData,
-            }),
-        );
+            },
+        ]);
         const ingress = (cluster) => [cluster.endpoint.ingress[0], { name: "ingress-https", port: 443 }];
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingress: ingress(cluster) } }));
         lab.configureWorkloads((workloads) => ({
@@ -249,7 +250,7 @@ describe("a cluster with extra settings", function () {
             { apiVersion: "apps/v1", kind: "Deployment", ...deployment },
             { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", ...autoscaler },
         ];
-        await succeeds(applyObjects(lab, ...objects));
+        await applyObjects(lab, objects);
         const ready = () => lab.kubectl("get", "deployment", "busy", "-o", "jsonpath={.status.readyReplicas}");
         await untilPrinted("two replicas", 120_000, ready, /^2$/);
         const stress = lab.startProgram(
