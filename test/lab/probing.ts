@@ -84,7 +84,7 @@ export interface Beside {
  * @param options what it asks, and how often
  */
 export async function probeBeside(
-    lab: ClusterLab,
+    lab: Pick<ClusterLab, "state" | "startQuorate">,
     name: string,
     work: (prober: ChildProcess) => Promise<void>,
     options: readonly string[],
@@ -118,7 +118,7 @@ export async function probeBeside(
  * @param load what it asks, and how often
  */
 export async function whileProbing(
-    lab: ClusterLab,
+    lab: Pick<ClusterLab, "state" | "startQuorate">,
     name: string,
     work: () => Promise<void>,
     load = APPLICATION,

@@ -18,3 +18,9 @@ export function journal(lab: Pick<ClusterLab, "runs">): JournalEntry[] {
     const file = path.join(newestRun(lab), "journal.ndjson");
     return existsSync(file) ? parseJournal(readFileSync(file, "utf8")) : [];
 }
+
+/** The sizes of the batches that a run has started. */
+export function batchSizes(entries: readonly JournalEntry[]): number[] {
+    const states = entries.flatMap((entry) => (entry.kind === "host" && entry.state !== "back" ? [entry.state] : []));
+    return (states.join("").match(/(away)+/g) ?? []).map((starts) => starts.length / "away".length);
+}

@@ -22,14 +22,18 @@ export async function onEach(
 }
 
 /** Every entry of every host's /etc, with its mode, owner and content. */
-export async function etcOfHosts(lab: ClusterLab): Promise<string[]> {
+export async function etcOfHosts(lab: ClusterLab, hosts: readonly string[] = HOSTS): Promise<string[]> {
     const list = "{ find /etc -printf '%p %y %m %u %l\\n'; find /etc -type f -exec sha256sum {} +; } | sort";
-    const lists = Object.entries(await onEach(lab, HOSTS, list));
+    const lists = Object.entries(await onEach(lab, hosts, list));
     return lists.flatMap(([host, text]) => text.split("\n").map((line) => `${host} ${line}`));
 }
 
-export async function assertEtcUnchanged(lab: ClusterLab, before: readonly string[]): Promise<void> {
-    const [then, now] = [new Set(before), new Set(await etcOfHosts(lab))];
+export async function assertEtcUnchanged(
+    lab: ClusterLab,
+    before: readonly string[],
+    hosts: readonly string[] = HOSTS,
+): Promise<void> {
+    const [then, now] = [new Set(before), new Set(await etcOfHosts(lab, hosts))];
     const differences = {
         gone: [...then].filter((line) => !now.has(line)),
         added: [...now].filter((line) => !then.has(line)),
@@ -37,12 +41,16 @@ export async function assertEtcUnchanged(lab: ClusterLab, before: readonly strin
     assert.deepEqual(differences, { gone: [], added: [] });
 }
 
-/** Adds the lines and installs the packages that discovery prints, one host at a time, until it prints no more. */
-export async function closeGaps(operator: Operator): Promise<void> {
+/**
+ * Adds the lines and installs the packages that discovery prints, one host at a time, until it prints no more.
+ * @param inherent the gaps that no edit of this cluster closes
+ */
+export async function closeGaps(operator: Operator, inherent: readonly string[] = []): Promise<void> {
     const { lab } = operator;
-    const gaps = printedGaps(await operator.discover());
+    const open = async () => printedGaps(await operator.discover()).filter(({ id }) => !inherent.includes(id));
+    const gaps = await open();
     if (gaps.length === 0) return;
-    for (const host of HOSTS) {
+    for (const host of operator.hosts) {
         const own = gaps.filter(({ hosts }) => hosts.some((name) => name.split(".")[0] === host));
         for (const { install } of own) if (install !== undefined) await lab.install(host, install);
         const edits = own.flatMap((gap) => gap.edits);
@@ -60,7 +68,7 @@ export async function closeGaps(operator: Operator): Promise<void> {
             await operator.awaitHealthy();
         }
     }
-    assert.deepEqual(printedGaps(await operator.discover()), []);
+    assert.deepEqual(await open(), []);
 }
 
 async function activate(lab: ClusterLab, host: string, file: string): Promise<void> {

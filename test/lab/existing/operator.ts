@@ -3,7 +3,9 @@ import type { ChildProcess } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { apiBalancers, type VariantName } from "../../../lab/kubeadm/variants";
 import type { Finished } from "../../../lab/process";
+import { profiles } from "../../../lab/profiles";
 import { type InstalledPackage, installPackage } from "../../contract/support/installedPackage";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 
@@ -15,7 +17,17 @@ export class Operator {
     /** OpenSSH ignores HOME, so its configuration is named by a variable. */
     environment: Readonly<Record<string, string>>;
 
-    constructor(readonly lab: ClusterLab) {
+    /** The cluster's hosts. */
+    readonly hosts: readonly string[];
+    private readonly balancers: readonly string[];
+
+    constructor(
+        readonly lab: ClusterLab,
+        profile: VariantName = "kubeadm",
+    ) {
+        const { hosts } = profiles[profile];
+        this.balancers = apiBalancers(profile, hosts);
+        this.hosts = [...this.balancers, ...hosts.filter((host) => !host.startsWith("lb"))];
         const home = this.file("home");
         mkdirSync(path.join(home, ".kube"), { recursive: true });
         copyFileSync(lab.kubeconfig, path.join(home, ".kube/config"));
@@ -45,6 +57,11 @@ export class Operator {
         writeFileSync(this.file(FILE), text);
     }
 
+    /** The lab's state directory. */
+    get state(): string {
+        return this.lab.state;
+    }
+
     /** Where the cluster's runs are. */
     get runs(): string {
         const { name } = parse(this.clusterFile) as { name: string };
@@ -57,7 +74,11 @@ export class Operator {
 
     /** Writes the cluster file, and returns what discovery has reported. */
     async discover(): Promise<string> {
-        const words = this.words("node_modules/.bin/quorate", "discover", "--balancer", "lb1", "--balancer", "lb2");
+        const words = this.words(
+            "node_modules/.bin/quorate",
+            "discover",
+            ...this.balancers.flatMap((host) => ["--balancer", host]),
+        );
         const { status, stdout, stderr } = await this.lab.inNamespace(words);
         assert.equal(status, 0, stderr);
         this.clusterFile = stdout;

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
@@ -7,21 +6,20 @@ import { finish } from "../../../lab/process";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
-import { until } from "../../../lab/wait";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
-import { bootIds, lockHolder } from "../cluster/traces";
+import { bootIds } from "../cluster/traces";
 import { type ClusterLab, suiteCluster } from "../clusterLab";
 import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
 import { Operator } from "../existing/operator";
-import { countedInRun, countedText, RATE, ROUTE, underLoad } from "../probing";
+import { killWhen, LOAD, nothingLeft, rebootsAll, withoutFailedRequest } from "../existing/runs";
+import { countedText, ROUTE } from "../probing";
 
 const GUIDE = path.join(root, "docs/guide/existing-cluster.md");
-const LOAD = underLoad(RATE.light);
 
 let operator: Operator;
 
@@ -80,14 +78,14 @@ function availability(lab: ClusterLab, rounds: number): void {
         const { stdout, stderr } = await operator.succeeds("reboot", "--dry-run");
         for (const warning of [/no usable admin socket/, /take the VIP back/, /stops before its clients have left/])
             assert.match((stdout + stderr).replace(/\s+/g, " "), warning);
-        await rebootsAll(lab, () => operator.succeeds("reboot", ...ROUTE, ...LOAD, "--budget-failed", "100000"));
+        await rebootsAll(operator, () => operator.succeeds("reboot", ...ROUTE, ...LOAD, "--budget-failed", "100000"));
         console.log(`      ${countedText(operator)}`);
     });
 
     for (let round = 1; round <= rounds; round++) {
         it(`availability: with the printed lines, a reboot of all hosts fails no request (${round} of ${rounds})`, async () => {
             await closeGaps(operator);
-            await rebootsAll(lab, () => withoutFailedRequest("reboot", ...ROUTE));
+            await rebootsAll(operator, () => withoutFailedRequest(operator, "reboot", ...ROUTE));
         });
     }
 }
@@ -99,7 +97,7 @@ function packages(lab: ClusterLab): void {
         await onEach(lab, HOSTS, `rm -rf /srv/updates; apt-mark unhold kept\n${updates}`);
         const versions = "dpkg-query --show kubelet kubeadm kubectl";
         const before = await onEach(lab, NODES, versions);
-        await withoutFailedRequest("upgrade", "--packages", "all", ...ROUTE);
+        await withoutFailedRequest(operator, "upgrade", "--packages", "all", ...ROUTE);
         assert.deepEqual(await onEach(lab, NODES, versions), before);
         for (const host of HOSTS)
             assert.equal(
@@ -127,7 +125,7 @@ function packages(lab: ClusterLab): void {
                   ).size;
         for (const [index] of hosts.entries()) {
             const words = index === 0 ? ["reboot", "--host", hosts.join(), ...ROUTE] : ["resume"];
-            await killWhen(() => rebooting() > index, words);
+            await killWhen(operator, () => rebooting() > index, words);
         }
         await operator.succeeds("resume", "--no-probe");
         const after = await bootIds(lab, HOSTS);
@@ -136,7 +134,7 @@ function packages(lab: ClusterLab): void {
             ["lb1", "lb2", "cp2", "w1"],
         );
         await assertEtcUnchanged(lab, etc);
-        await nothingLeft(lab);
+        await nothingLeft(operator);
     });
 }
 
@@ -155,12 +153,12 @@ function data(lab: ClusterLab): void {
             );
         };
         const before = await serials();
-        await withoutFailedRequest("certs", "renew");
+        await withoutFailedRequest(operator, "certs", "renew");
         assert.deepEqual(
             (await serials()).filter((serial) => before.includes(serial)),
             [],
         );
-        await nothingLeft(lab);
+        await nothingLeft(operator);
     });
 
     it("data: a snapshot is restored, and its encrypted Secrets are readable", async () => {
@@ -206,7 +204,7 @@ function ssh(lab: ClusterLab): void {
             assert.equal(status, 4, stderr + stdout);
             assert.match(stdout + stderr, /SSH (reache[sd]|destination)/);
             assert.deepEqual(await state(), before);
-            await nothingLeft(lab);
+            await nothingLeft(operator);
         });
     }
 
@@ -229,48 +227,4 @@ function ssh(lab: ClusterLab): void {
         assert.ok(![stdout, stderr, ...Object.values(logs)].join().includes(SUDO_PASSWORD));
         assert.equal((await finish("grep", ["-rF", SUDO_PASSWORD, newestRun(operator)])).status, 1);
     });
-}
-
-async function withoutFailedRequest(...words: readonly string[]): Promise<void> {
-    await operator.succeeds(...words, ...LOAD);
-    console.log(`      ${countedText(operator)}`);
-    assert.equal(countedInRun(operator).failed, 0);
-}
-
-/** The work reboots every host, and changes nothing in /etc. */
-async function rebootsAll(lab: ClusterLab, work: () => Promise<unknown>): Promise<void> {
-    const [etc, before] = [await etcOfHosts(lab), await bootIds(lab, HOSTS)];
-    await work();
-    const after = await bootIds(lab, HOSTS);
-    for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
-    await assertEtcUnchanged(lab, etc);
-    await nothingLeft(lab);
-}
-
-async function nothingLeft(lab: ClusterLab): Promise<void> {
-    await operator.awaitHealthy();
-    assert.doesNotMatch(await kubectlOk(lab, "get", "nodes"), /SchedulingDisabled/);
-    assert.equal(await lockHolder(lab), "");
-    await onEach(lab, HOSTS, "test ! -e /var/lib/quorate/owner");
-}
-
-/** Runs quorate, and kills it once the condition holds. */
-async function killWhen(holds: () => boolean, words: readonly string[]): Promise<void> {
-    const child = operator.startQuorate(...words, "--no-probe");
-    const closed = once(child, "close");
-    let said = "";
-    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => (said += String(data)));
-    try {
-        await until({
-            what: `quorate ${words[0]} to reach the next reboot`,
-            deadlineMs: 15 * 60_000,
-            observe: () => holds() || child.exitCode !== null,
-            satisfied: Boolean,
-            describe: () => said,
-        });
-        assert.equal(child.exitCode, null, said);
-    } finally {
-        child.kill("SIGKILL");
-        await closed;
-    }
 }

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { profiles } from "../../../lab/profiles";
 import { findHost } from "../../../lab/topology";
-import type { JournalEntry } from "../../../maintenance/engine/journal/journal";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
-import { journal } from "../cluster/runFolders";
+import { batchSizes, journal } from "../cluster/runFolders";
 import { bootIds, lockHolder } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { countedInRun, countedText, ROUTE, underLoad } from "../probing";
@@ -15,12 +14,6 @@ const BATCH = 6;
 const RATE = 10;
 
 const secondsSince = (start: number): string => `${Math.round((Date.now() - start) / 1000)} s`;
-
-/** The sizes of the batches that a run has started. */
-function batchSizes(entries: readonly JournalEntry[]): number[] {
-    const states = entries.flatMap((entry) => (entry.kind === "host" && entry.state !== "back" ? [entry.state] : []));
-    return (states.join("").match(/(away)+/g) ?? []).map((starts) => starts.length / "away".length);
-}
 
 describe("a cluster with 24 workers", function () {
     this.timeout(30 * 60_000);
