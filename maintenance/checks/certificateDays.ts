@@ -1,3 +1,4 @@
+import { profileOf } from "../../steps/host/hostProfile";
 import { KUBECONFIG, LAST_DAYS, renewerOf, USER_CERTIFICATE, WARN_DAYS, type Renewer } from "../cluster/certificates";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
@@ -63,8 +64,8 @@ function unread({ facts }: Observation, host: string): Finding[] {
 
 function soonEnding(observation: Observation, host: string): Finding[] {
     // On a stock kubeadm node, kubelet's self-signed certificate expires after a year, and no client verifies it.
-    const isUnverified = (path: string) =>
-        observation.inventory.installer !== undefined && path.endsWith("/kubelet.crt");
+    const { keepsServingCertificate } = profileOf(observation.inventory.hosts.find(({ name }) => name === host));
+    const isUnverified = (path: string) => keepsServingCertificate && path.endsWith("/kubelet.crt");
     return certificatesOf(observation, host)
         .filter(({ path, daysLeft }) => daysLeft < WARN_DAYS && !isUnverified(path))
         .map(({ path, daysLeft, notAfter, isUnmanaged }) => {

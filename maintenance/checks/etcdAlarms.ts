@@ -1,19 +1,20 @@
+import type { Remedies } from "../../model/remedies";
 import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../cluster/etcd";
+import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { problem, stays, type Check } from "./check";
 import { corruptMemberAdvice } from "./memberWords";
 
-const NEXT: Readonly<Record<string, (host: string, etcd: EtcdView) => string>> = {
-    NOSPACE: () => "run `quorate etcd repair`: until then etcd refuses writes; do not restart its members",
-    CORRUPT: (host, etcd) => `${corruptMemberAdvice(host, etcd)}; do not restart the member with its current data`,
-};
-
-function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView): string {
+function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: Remedies): string {
     if (found.host === UNIDENTIFIED_MEMBER)
         return "no majority of the members has the same data; restore a snapshot with `quorate restore`";
     if (isOrphaned(found, etcd))
-        return "run `quorate etcd repair`: the member has been removed, but etcd refuses writes until its alarm is cleared";
-    return NEXT[found.alarm]?.(found.host, etcd) ?? "look the alarm up in the etcd documentation first";
+        return `${remedies.disarmAlarm}: the member has been removed, but etcd refuses writes until its alarm is cleared`;
+    if (found.alarm === "NOSPACE")
+        return `${remedies.freeSpace}: until then etcd refuses writes; do not restart its members`;
+    if (found.alarm === "CORRUPT")
+        return `${corruptMemberAdvice(found.host, etcd, remedies)}; do not restart the member with its current data`;
+    return "look the alarm up in the etcd documentation first";
 }
 
 /** No member has raised an alarm; one that leaves for good takes its own with it. */
@@ -31,7 +32,7 @@ export const etcdAlarms: Check<MemberFacts> = {
                     subject: host,
                     found: `etcd alarm ${alarm}`,
                     expected: "no alarm",
-                    next: nextStep({ host, alarm }, etcd),
+                    next: nextStep({ host, alarm }, etcd, remediesFor(view.inventory)),
                 }),
             );
     },

@@ -1,4 +1,5 @@
 import { inventoryMembers } from "../../model/inventory";
+import { remediesFor } from "../distributions/distribution";
 import { revisionLag } from "../facts/etcdLag";
 import { valueOf } from "../facts/answer";
 import { problem, warning, type Check, type Finding } from "./check";
@@ -34,7 +35,7 @@ function lag({ facts }: Observation, host: string): Finding[] {
     ];
 }
 
-function quota({ facts }: Observation, host: string): Finding[] {
+function quota({ inventory, facts }: Observation, host: string): Finding[] {
     const status = valueOf(facts.etcd.status[host]);
     if (status === undefined || status.databaseQuotaBytes === 0) return [];
     const share = status.databaseBytes / status.databaseQuotaBytes;
@@ -44,7 +45,7 @@ function quota({ facts }: Observation, host: string): Finding[] {
             subject: host,
             found: `its etcd database fills ${Math.round(share * 100)} % of the quota`,
             expected: `less than ${QUOTA_SHARE * 100} %`,
-            next: "run `quorate etcd defrag`; after a burst of writes, run `quorate etcd compact` first",
+            next: remediesFor(inventory).defragment,
         }),
     ];
 }

@@ -1,4 +1,6 @@
+import type { Remedies } from "../../model/remedies";
 import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
+import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { hostInWords } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
@@ -55,17 +57,17 @@ function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy
                     subject: hostInWords(member),
                     found: `its etcd member fails a linearizable read (${member.unhealthy})`,
                     expected: "a response within 3 s",
-                    next: `${readMemberLog(view.inventory)}${ifLost(member, members)}`,
+                    next: `${readMemberLog(view.inventory)}${ifLost(member, members, remediesFor(view.inventory))}`,
                 }),
             )
     );
 }
 
 /** Several members that fail at once rarely have all lost their data, and none of them could be replaced. */
-function ifLost({ host, id }: EtcdMemberView, members: readonly EtcdMemberView[]): string {
-    if (host === "") return `, and if it is permanently lost, run \`quorate etcd remove ${id}\``;
-    const isOnlyOne = members.every((other) => other.id === id || isHealthyVoter(other));
-    return isOnlyOne ? `, and if its data is lost or damaged, ${replaceMember(host, members)}` : "";
+function ifLost({ host, id }: EtcdMemberView, members: readonly EtcdMemberView[], remedies: Remedies): string {
+    if (host === "") return `, and if it is permanently lost, run ${remedies.removeMember(id)}`;
+    if (!members.every((other) => other.id === id || isHealthyVoter(other))) return "";
+    return `, and if its data is lost or damaged, ${replaceMember(host, members, remedies.replaceMember(host))}`;
 }
 
 function leader({ leader: host }: EtcdView): Finding[] {

@@ -1,4 +1,5 @@
 import type { EtcdMemberView } from "../cluster/etcd";
+import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { replaceMember, startMembers } from "./memberWords";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
@@ -8,13 +9,11 @@ export const etcdMembers: Check<MemberFacts> = {
     name: "etcd-members",
     title: "etcd has exactly the declared members, all of them voters",
 
-    findings: (view) =>
-        typeof view.etcd === "string"
-            ? [noList(view, view.etcd)]
-            : [
-                  ...asDeclared(view, view.etcd.members),
-                  ...view.etcd.members.filter(({ host }) => stays(view, host)).flatMap(unfit),
-              ],
+    findings(view) {
+        if (typeof view.etcd === "string") return [noList(view, view.etcd)];
+        const staying = view.etcd.members.filter(({ host }) => stays(view, host));
+        return [...asDeclared(view, view.etcd.members), ...staying.flatMap((member) => unfit(view, member))];
+    },
 };
 
 function noList({ inventory }: MemberFacts, why: string): Finding {
@@ -22,13 +21,14 @@ function noList({ inventory }: MemberFacts, why: string): Finding {
         subject: "etcd",
         found: `no member returns the member list (${why})`,
         expected: `${inventory.etcd.members.length} members`,
-        next: `${startMembers(inventory)}, or if most of them are permanently lost, run \`quorate recover\``,
+        next: `${startMembers(inventory)}, or if most of them are permanently lost, ${remediesFor(inventory).recoverQuorum}`,
     });
 }
 
 /** While hosts join and leave for good, the declaration is ahead of etcd or behind. */
 function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[]): Finding[] {
     if (view.forGood) return [];
+    const remedies = remediesFor(view.inventory);
     const missing = view.inventory.etcd.members.filter(({ host }) => !members.some((member) => member.host === host));
     return [
         ...missing.map(({ name, host, peerUrl }) =>
@@ -36,7 +36,7 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
                 subject: host,
                 found: `etcd has no member ${name} at ${peerUrl}`,
                 expected: "the member that the inventory declares",
-                next: `${replaceMember(host, members)}; if the host was reinstalled, update its hostKey and run \`pulumi up\``,
+                next: `${replaceMember(host, members, remedies.replaceMember(host))}; if the host was reinstalled, ${remedies.rejoinHost}`,
             }),
         ),
         ...members
@@ -46,13 +46,14 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
                     subject: "etcd",
                     found: `member ${id} is on no host of the inventory`,
                     expected: "only declared members",
-                    next: `declare its host; only if that host is retired or permanently lost, ${removal(id)} while all others are healthy`,
+                    next: `declare its host; only if that host is retired or permanently lost, remove it with ${remedies.removeMember(id)} while all others are healthy`,
                 }),
             ),
     ];
 }
 
-function unfit(member: EtcdMemberView): Finding[] {
+function unfit({ inventory }: MemberFacts, member: EtcdMemberView): Finding[] {
+    const remedies = remediesFor(inventory);
     const { id, host, started, learner } = member;
     if (!started) {
         return [
@@ -60,7 +61,7 @@ function unfit(member: EtcdMemberView): Finding[] {
                 subject: hostInWords(member),
                 found: "its etcd member was added but has never started",
                 expected: "a started member",
-                next: `run \`pulumi up\` to finish the join, or ${removal(id)}`,
+                next: `${remedies.finishJoin}, or remove it with ${remedies.removeMember(id)}`,
             }),
         ];
     }
@@ -70,7 +71,7 @@ function unfit(member: EtcdMemberView): Finding[] {
             subject: hostInWords(member),
             found: "its etcd member is a learner",
             expected: "a voter",
-            next: `wait until it is in sync, then run \`pulumi up\`, or \`quorate etcd promote ${host}\``,
+            next: `wait until it is in sync, then ${remedies.promoteMember(host, id)}`,
         }),
     ];
 }
@@ -78,8 +79,4 @@ function unfit(member: EtcdMemberView): Finding[] {
 /** Whose member it is. */
 export function hostInWords({ host, id }: EtcdMemberView): string {
     return host || `unknown host of member ${id}`;
-}
-
-function removal(id: string): string {
-    return `remove it with \`quorate etcd remove ${id}\``;
 }

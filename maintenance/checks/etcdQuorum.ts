@@ -1,3 +1,4 @@
+import { remediesFor } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { listed, problem, type Check } from "./check";
@@ -46,20 +47,21 @@ function hasQuorum({ facts }: Observation): boolean {
 /** @param survivors reachable voting members with data @param unknown hosts that may be up, but could not be inspected */
 function nextStep(view: Observation, survivors: readonly string[], unknown: readonly string[]): string {
     const { inventory, facts } = view;
+    const remedies = remediesFor(inventory);
     const { needed, unreachable } = memberHosts(view);
     if (survivors.length >= needed)
-        return `${listed(survivors)} still ${survivors.length > 1 ? "have their" : "has its"} data: ${readMemberLog(inventory)}, and check port 2380 between the members${needed > 1 ? ". If a member's data is damaged, run `quorate recover --gone HOST`" : ""}`;
+        return `${listed(survivors)} still ${survivors.length > 1 ? "have their" : "has its"} data: ${readMemberLog(inventory)}, and check port 2380 between the members${needed > 1 ? `. If a member's data is damaged, ${remedies.recoverDamaged}` : ""}`;
     if (unknown.length > 0) return `fix SSH access to ${listed(unknown)}, then check the status again`;
     const wait = `wait for ${listed(unreachable)} to come back (check power and network); etcd then resumes without data loss. If permanently lost, `;
     if (survivors.length === 0)
         return unreachable.length === 0
             ? "no voting member has data: pick a snapshot from `quorate snapshot list` and run `quorate restore NAME`"
-            : `${wait}recreate the cluster and run \`quorate restore NAME --from-cluster ${inventory.clusterName}\``;
+            : `${wait}recreate the cluster and ${remedies.restoreElsewhere(inventory.clusterName)}`;
     // To choose the newest log, `quorate recover` queries every survivor.
     const stopped = survivors.length > 1 ? survivors.filter((host) => !facts.etcd.status[host]?.answered) : [];
     return [
         survivors.length + unreachable.length >= needed ? wait : "",
         stopped.length > 0 ? `start etcd on ${listed(stopped)}, then ` : "",
-        `run \`quorate recover\`, which rebuilds etcd from the data on ${listed(survivors)}`,
+        `${remedies.recoverQuorum}, which rebuilds etcd from the data on ${listed(survivors)}`,
     ].join("");
 }

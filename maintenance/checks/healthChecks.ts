@@ -1,5 +1,5 @@
-import { editAdvice } from "../../model/installers";
 import type { HealthResult } from "../cluster/health";
+import { remediesFor } from "../distributions/distribution";
 import type { Observation } from "../facts/clusterFacts";
 import { type Check, problem, warning } from "./check";
 
@@ -18,10 +18,7 @@ export const healthChecks: Check<
                     subject: `health check ${check.name}`,
                     found: `${object} ${failure}`,
                     expected: "that the check passes",
-                    next: editAdvice(
-                        "wait until it has recovered, or change the check's entry of `healthChecks`",
-                        inventory.installer,
-                    ),
+                    next: `wait until it has recovered, or ${remediesFor(inventory).editKey("change the check's entry of `healthChecks`")}`,
                 }),
             ),
 };

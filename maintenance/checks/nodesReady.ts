@@ -1,4 +1,5 @@
-import { inventoryNodes, type ClusterInventory } from "../../model/inventory";
+import { inventoryNodes } from "../../model/inventory";
+import { remediesFor } from "../distributions/distribution";
 import type { NodeFacts, SharedFacts } from "../facts/sharedFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
@@ -62,27 +63,28 @@ function unknown(why: string): Finding {
 }
 
 function unfit(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[] {
-    return unfitNodes(view.inventory.hosts, live, view.bootIds)
+    return unfitNodes(view.inventory, live, view.bootIds)
         .filter(({ finding, cordoned }) => stays(view, finding.subject) || !cordoned)
         .map(({ finding }) => finding);
 }
 
 /** Nodes that are missing or not Ready. That does not depend on who goes, so a plan finds them once for all its steps. */
 const unfitNodes = lastResult(
-    (hosts: ClusterInventory["hosts"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
-        inventoryNodes({ hosts }).flatMap(({ name }) => {
+    (inventory: SharedFacts["inventory"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
+        inventoryNodes(inventory).flatMap(({ name }) => {
             const node = nodesByName(live).get(name)?.[0];
-            if (node === undefined) return [{ finding: missing(name), cordoned: false }];
+            if (node === undefined)
+                return [{ finding: missing(name, remediesFor(inventory).registerNode), cordoned: false }];
             return notReady(node, live, bootIds[name]).map((finding) => ({ finding, cordoned: node.cordoned }));
         }),
 );
 
-function missing(name: string): Finding {
+function missing(name: string, remedy: string): Finding {
     return problem({
         subject: name,
         found: "the cluster has no such node",
         expected: "the node that the inventory declares",
-        next: "if its Node was deleted, run `systemctl restart kubelet` on the host, then `quorate reconcile`; a new host joins with `pulumi up`",
+        next: `if its Node was deleted, ${remedy}`,
     });
 }
 

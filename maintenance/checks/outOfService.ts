@@ -1,4 +1,4 @@
-import { editAdvice } from "../../model/installers";
+import { remediesFor } from "../distributions/distribution";
 import { answered, type Answer } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { warning, type Check } from "./check";
@@ -14,7 +14,7 @@ export const outOfService: Check<Pick<Observation, "inventory">> = {
                 subject: name,
                 found: "the worker is out of service and was not checked",
                 expected: "in service",
-                next: editAdvice("when it is back, remove its `outOfService` key", inventory.installer),
+                next: remediesFor(inventory).editKey("when it is back, remove its `outOfService` key"),
             }),
         ),
 };

@@ -22,8 +22,8 @@ interface Cause {
     readonly blocks?: readonly [commands: RegExp, until: string];
 }
 
-const ANY_CHANGE = /`(quorate (?!snapshot list)|pulumi up)/;
-const GATED_CHANGE = /`quorate (certs renew|etcd defrag)/;
+const ANY_CHANGE = /`(quorate (?!snapshot list)|pulumi up|etcdctl)/;
+const GATED_CHANGE = /`(quorate (certs renew|etcd defrag)|etcdctl defrag)/;
 const ETCD = ["etcd-members", "etcd-health", "etcd-database"];
 const SERVERS = [...ETCD, "etcd-watchdog", "api-servers", "balancer-servers", "leases"];
 
@@ -68,7 +68,10 @@ const CAUSES: readonly Cause[] = [
     {
         matches: ({ found }) => found === "etcd alarm CORRUPT",
         explains: (other, _, view) => other.check === "leases" || isApiOutage(other, view),
-        blocks: [/`(quorate (certs|etcd (defrag|repair))|pulumi up)/, "the alarm CORRUPT is cleared"],
+        blocks: [
+            /`(quorate (certs|etcd (defrag|repair))|pulumi up|etcdctl (defrag|alarm))/,
+            "the alarm CORRUPT is cleared",
+        ],
     },
     {
         matches: ({ found }) => found === "etcd alarm NOSPACE",

@@ -1,4 +1,5 @@
 import { inventoryNodes } from "../../model/inventory";
+import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { drifted } from "./balancerServers";
@@ -15,7 +16,7 @@ export const undeclared: Check<Observation> = {
 
 function nodes({ inventory, facts }: Observation): Finding[] {
     // The check cluster-file reports them.
-    if (inventory.installer !== undefined) return [];
+    if (!distributionOf(inventory).pinsHosts) return [];
     const declared = inventoryNodes(inventory).map(({ name }) => name);
     return (valueOf(facts.kubernetes)?.nodes ?? [])
         .filter(({ name }) => !declared.includes(name))

@@ -1,3 +1,4 @@
+import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { against, problem, stays, type Check, type Finding, type Going } from "./check";
 
@@ -31,8 +32,6 @@ function successor(view: SharedFacts & Going): Finding[] {
     const out = view.inventory.loadBalancers.filter(({ host }) => !stays(view, host)).map(({ host }) => host);
     const isServing = view.balancers.some(({ balancer, unreachable }) => stays(view, balancer) && unreachable === "");
     if (out.length === 0 || isServing) return [];
-    const next = view.inventory.installer
-        ? "add a second one, and pass it to `quorate discover` with --balancer"
-        : "add a second one";
+    const next = remediesFor(view.inventory).addBalancer;
     return [against(`${out.join(", ")} is the only load balancer that serves`, next)];
 }

@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { keyHashes } from "../adapters/host/keyHashes";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
+import { distributionOf } from "../distributions/distribution";
 import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 
@@ -14,10 +15,9 @@ export function accessTo(
     options: ClusterOptions,
     environment: NodeJS.ProcessEnv,
 ): ClusterAccess {
-    const source =
-        outputs.inventory.installer === undefined
-            ? kubeconfigSource(options, outputs, environment)
-            : userKubeconfig(options, environment, outputs.context);
+    const source = distributionOf(outputs.inventory).hasStack
+        ? kubeconfigSource(options, outputs, environment)
+        : userKubeconfig(options, environment, outputs.context);
     const access = readKubeconfig(source);
     const { caHash, clusterName } = outputs.inventory;
     if (caHash === "") return access;

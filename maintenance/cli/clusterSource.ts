@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { delimiter, dirname } from "node:path";
 import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
+import { KUBEADM_REMEDIES } from "../../model/remedies";
 import { combinedKubeconfig } from "../adapters/kubernetes/combinedKubeconfig";
 import type { KubeconfigSource } from "../adapters/kubernetes/kubeconfig";
 import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../adapters/kubernetes/kubeconfigFile";
@@ -85,7 +86,8 @@ export function userKubeconfig(
         const message = `no kubeconfig at ${paths.join(", ")}; write --kubeconfig FILE, or set $KUBECONFIG`;
         throw new ConfigError("command line", [{ path: "--kubeconfig", message }]);
     }
-    const source = combinedKubeconfig(sources);
+    const remedies = KUBEADM_REMEDIES;
+    const source = { ...combinedKubeconfig(sources.map((each) => ({ ...each, remedies }))), remedies };
     const data = parseKubeconfig(source);
     const names = entriesOf(data, "contexts").map(({ name }) => name);
     const chosen = [preferred, data["current-context"]].map((wanted) => names.find((name) => name === wanted));

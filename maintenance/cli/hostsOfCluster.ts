@@ -4,7 +4,8 @@ import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
-import { requireSnapshotPolicy, type SnapshotCluster } from "../cluster/findSnapshot";
+import { type SnapshotCluster } from "../cluster/findSnapshot";
+import { distributionOf } from "../distributions/distribution";
 import { outputsSource } from "./clusterSource";
 import { openRemote } from "./openRemote";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
@@ -41,7 +42,7 @@ export async function withSnapshots<T>(
     work: (cluster: SnapshotCluster, remote: Remote & Tunnels) => Promise<T>,
 ): Promise<T> {
     return withHosts(options, io, ({ inventory, remote }) => {
-        requireSnapshotPolicy(inventory);
+        distributionOf(inventory).snapshots.require(inventory);
         const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: options.timeout });
         return work({ inventory, snapshots }, remote);
     });

@@ -8,6 +8,7 @@ import { RefusedError } from "../base/refusedError";
 import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
 import { compareWithCluster, type Comparison } from "../discover/differences";
 import { identifyingRemote } from "../discover/identifyingRemote";
+import { distributionOf } from "../distributions/distribution";
 import { accessTo } from "./clusterAccess";
 import type { ClusterOptions } from "./options/commonOptions";
 
@@ -31,7 +32,7 @@ export async function compareClusterFile(
     io: Io,
 ): Promise<Comparison> {
     const { inventory } = outputs;
-    if (inventory.installer === undefined) return { differences: [], verified: [] };
+    if (distributionOf(inventory).pinsHosts) return { differences: [], verified: [] };
     const api = () => {
         const access = accessTo(outputs, options, io.environment);
         return openApiCaller(access, apiServers(access, inventory), options.explicitTimeout ?? API_TIMEOUT);
@@ -48,7 +49,7 @@ export async function matchedRemote(
     refuses: (difference: FileDifference) => boolean,
 ): Promise<Remote & Tunnels> {
     const { inventory } = outputs;
-    if (inventory.installer === undefined) return remote;
+    if (distributionOf(inventory).pinsHosts) return remote;
     const comparison = await compareClusterFile(outputs, remote, options, io);
     requireMatch(comparison, refuses, io);
     return identifyingRemote(remote, { inventory, comparison, timeout: options.timeout, refuses });

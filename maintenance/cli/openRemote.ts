@@ -10,6 +10,7 @@ import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import { readTextFile } from "../base/textFile";
+import { distributionOf } from "../distributions/distribution";
 import { sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 
@@ -35,8 +36,8 @@ export async function openRemote(
     io: Io,
     inventory?: ClusterInventory,
 ): Promise<Remote & Tunnels> {
-    const isOwn = inventory !== undefined && inventory.installer === undefined;
-    const client = options.ssh ?? (isOwn && options.sshConfig === undefined ? "builtin" : "openssh");
+    const isPinned = inventory !== undefined && distributionOf(inventory).pinsHosts;
+    const client = options.ssh ?? (isPinned && options.sshConfig === undefined ? "builtin" : "openssh");
     const hosts = inventory === undefined ? [] : inService(inventory).hosts;
     const open = client === "builtin" ? builtin(options, io, hosts) : system(options, io);
     const password = await sudoPassword(options, io);

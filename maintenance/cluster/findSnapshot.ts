@@ -83,10 +83,3 @@ export function whatIsWrong(
         ...(caHash === snapshot.caHash ? [] : ["its CA key does not match its manifest"]),
     ];
 }
-
-/** @throws ConfigError for a cluster that takes no snapshots. Another installer's takes them on demand, without a policy. */
-export function requireSnapshotPolicy({ snapshotPolicy, clusterName, installer }: ClusterInventory): void {
-    if (snapshotPolicy !== null || installer !== undefined) return;
-    const message = `${clusterName} takes no snapshots; add an age public key to it, then pulumi up`;
-    throw new ConfigError("quorate:cluster", [{ path: "snapshots.recipients", message }]);
-}

@@ -4,6 +4,7 @@ import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
+import { remediesFor } from "../distributions/distribution";
 import type { ReportedFinding } from "../report/statusShape";
 import { type Diagnosis, isIgnored, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
@@ -130,7 +131,7 @@ async function podDiagnoses(
     hostOf: (name: string | undefined) => Growing | undefined,
 ): Promise<Diagnosis[]> {
     const { pods, events, now } = cluster;
-    const { installer } = cluster.inventory;
+    const remedies = remediesFor(cluster.inventory);
     const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const ofClaims = events.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const claimEventsByNamespace = groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
@@ -141,7 +142,7 @@ async function podDiagnoses(
         const claimEvents = claimEventsByNamespace.get(pod.metadata?.namespace ?? "") ?? [];
         const cause: PodCause | undefined =
             shutdown ??
-            podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], claimEvents, now, installer });
+            podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], claimEvents, now, remedies });
         if (!cause || (!scope && isIgnored(pod, cause))) return [];
         // One taint releases all pods of a node.
         if (shutdown) return [{ pod, subject, cause, group: pod.spec?.nodeName }];
@@ -173,7 +174,7 @@ function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis
         if (event === undefined) return [];
         return {
             subject: `${kind} ${metadata.namespace}/${metadata.name}`,
-            ...refusalCause(workload, event.message ?? "", inventory.installer),
+            ...refusalCause(workload, event.message ?? "", remediesFor(inventory)),
             affects: [],
         };
     });

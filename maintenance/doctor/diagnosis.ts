@@ -1,5 +1,4 @@
 import type { KubernetesObject } from "@kubernetes/client-node";
-import type { Installer } from "../../model/installers";
 
 /** A cause that a rule has found. */
 export interface Cause {
@@ -24,13 +23,6 @@ export interface Diagnosis extends Cause {
 
 /** In the API's error for a pod that Pod Security refuses. */
 export const POD_SECURITY_REFUSAL = /is forbidden: violates PodSecurity/;
-
-/** Advice to let a namespace run privileged pods. */
-export function allowPrivileged(namespace: string, installer: Installer | undefined): string {
-    return installer === undefined
-        ? `add ${namespace} to \`security.privilegedNamespaces\`, and run \`pulumi up\``
-        : `label ${namespace} with \`pod-security.kubernetes.io/enforce=privileged\``;
-}
 
 /** On a pod or Service: the rules whose findings are intended there, separated by commas. */
 export const IGNORE_ANNOTATION = "quorate.dev/doctor-ignore";

@@ -4,13 +4,13 @@ import { hasOwnCni } from "../../model/cluster/network";
 import { UNINITIALIZED_TAINT } from "../../model/cluster/nodeSettings";
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
-import { editAdvice } from "../../model/installers";
 import type { InventoryHost } from "../../model/inventory";
 import { runtimeQuery } from "../../steps/doctor/doctorScripts";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { lacksFlannel } from "../adapters/kubernetes/node";
 import { isReady } from "../adapters/kubernetes/podView";
 import { dialAddress } from "../adapters/ssh/remote";
+import { remediesFor } from "../distributions/distribution";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
 import { podNetworkCause } from "./podNetwork";
@@ -90,7 +90,7 @@ const kernelError: Rule = ({ host, lines }) => {
 };
 
 /** The units are listed in the order in which they depend on each other. */
-const unitDown: Rule = ({ host, lines }) => {
+const unitDown: Rule = ({ host, lines, cluster }) => {
     const [unit, state] =
         lines("unit")
             .map((line) => line.split(" "))
@@ -112,7 +112,7 @@ const unitDown: Rule = ({ host, lines }) => {
         rule: `${unit}-failing`,
         cause: `${unit} does not start`,
         evidence: [...evidence, ...lastErrors(lines(`journal ${unit}`))],
-        next: `check for edited files with \`quorate diff\`; ${onHost(host, `journalctl -u ${unit} -n 50`)}`,
+        next: `${remediesFor(cluster.inventory).findEdits}; ${onHost(host, `journalctl -u ${unit} -n 50`)}`,
     };
 };
 
@@ -163,8 +163,7 @@ const clockSkew: Rule = ({ host, state: { clock }, cluster }) => {
 
 const cniMissing: Rule = ({ host, lines, cluster }) => {
     if (!isNode(host) || lines("cni").length > 0) return undefined;
-    const why = cluster.inventory.installer === undefined ? " (network.mode is none)" : "";
-    const install = `install your CNI plugin${why}, or check its pod: ${podsOn(host)}`;
+    const install = `${remediesFor(cluster.inventory).installCni}, or check its pod: ${podsOn(host)}`;
     return {
         rule: "cni-missing",
         cause: "the node has no CNI configuration, so no pod can start",
@@ -179,13 +178,13 @@ const sysctlOff: Rule = ({ lines, cluster }) => {
     const wrong = lines("sysctl").filter((line) => line.endsWith(" = 0") && isNeeded(line));
     if (wrong.length === 0) return undefined;
     const cause = "a kernel setting keeps the node's pods from reaching other pods or Services";
-    return { rule: "sysctl-off", cause, evidence: wrong, next: "run `quorate reconcile`" };
+    return { rule: "sysctl-off", cause, evidence: wrong, next: remediesFor(cluster.inventory).restoreSysctls };
 };
 
 const registeredAgain: Rule = ({ node, lines, cluster }) => {
     const podCidr = node?.spec?.podCIDR;
     if (node === undefined || podCidr === undefined || hasOwnCni(cluster.inventory)) return undefined;
-    const next = "run `quorate reconcile`";
+    const next = remediesFor(cluster.inventory).resyncNode;
     const stale = lines("bridge").find((address) => !Cidr.parse(podCidr).contains(address));
     if (stale !== undefined) {
         const cause = "the node's pods still use the subnet of a deleted Node";
@@ -282,7 +281,7 @@ const outOfService = ({ inventory }: Examination): Cause => ({
     rule: OUT_OF_SERVICE,
     cause: "the worker is out of service",
     evidence: ["it is declared out of service, so it was not examined"],
-    next: editAdvice("repair the host, then remove its `outOfService` key", inventory.installer),
+    next: remediesFor(inventory).editKey("repair the host, then remove its `outOfService` key"),
 });
 
 /** The first cause that a rule finds on a host. Pure. */

@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
-import type { Installer } from "../../model/installers";
-import { allowPrivileged, type Cause, kubectl, POD_SECURITY_REFUSAL } from "./diagnosis";
+import type { Remedies } from "../../model/remedies";
+import { type Cause, kubectl, POD_SECURITY_REFUSAL } from "./diagnosis";
 
 /** One pod, with its warning events, the newest first. */
 export interface PodCase {
@@ -10,7 +10,7 @@ export interface PodCase {
     readonly claimEvents: readonly CoreV1Event[];
     /** Milliseconds since 1970. */
     readonly now: number;
-    readonly installer: Installer | undefined;
+    readonly remedies: Remedies;
 }
 
 /** A cause, and the container whose log is evidence. */
@@ -94,7 +94,7 @@ const UNSCHEDULABLE: readonly (readonly [RegExp, rule: string, cause: string, ne
 ];
 
 /** While the scheduler waits for a volume, the pod has no PodScheduled condition. */
-const provisionerRefused: Rule = ({ pod, claimEvents, installer }) => {
+const provisionerRefused: Rule = ({ pod, claimEvents, remedies }) => {
     const { message: reason } = pod.status?.conditions?.find(({ type }) => type === "PodScheduled") ?? {};
     if (pod.spec?.nodeName || (reason && !/VolumeBinding|PersistentVolumeClaim/i.test(reason))) return undefined;
     const claims = (pod.spec?.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim }) =>
@@ -109,7 +109,7 @@ const provisionerRefused: Rule = ({ pod, claimEvents, installer }) => {
         rule: "provisioner-refused",
         cause: "Pod Security refuses the helper pod that creates its volume",
         evidence: [`${event.reason}: ${event.message}`],
-        next: allowPrivileged("the provisioner's namespace (local-path-storage in local-path's manifest)", installer),
+        next: remedies.allowPrivileged("the provisioner's namespace (local-path-storage in local-path's manifest)"),
     };
 };
 
@@ -131,9 +131,7 @@ const unscheduled: Rule = ({ pod, now }) => {
 };
 
 const waiting: Rule = (podCase) => {
-    const { pod, installer } = podCase;
-    const registries =
-        installer === undefined ? "`registries` in the stack" : "the container runtime's registry settings";
+    const { pod, remedies } = podCase;
     for (const { name, image, state } of statuses(pod)) {
         const { reason = "", message = "" } = state?.waiting ?? {};
         const evidence = [`${name}: ${reason}: ${message}`];
@@ -142,7 +140,7 @@ const waiting: Rule = (podCase) => {
                 rule: "image-pull",
                 cause: `its image ${image} cannot be pulled`,
                 evidence: [...evidence, ...eventsLike(podCase, /^Failed$/, /^Failed to pull/)],
-                next: `check the image's name, and ${registries}; run ${describe(pod)}`,
+                next: `check the image's name, and ${remedies.registrySettings}; run ${describe(pod)}`,
             };
         }
         if (/^CreateContainer/.test(reason)) {
@@ -160,16 +158,12 @@ const notStarted: Rule = (podCase) => {
     const [first] = eventsLike(podCase, /^Failed(Mount|AttachVolume|CreatePodSandBox)$/);
     if (first === undefined) return undefined;
     const [sandbox = ""] = eventsLike(podCase, /^FailedCreatePodSandBox$/);
-    const extendTokens =
-        podCase.installer === undefined
-            ? "set `security.extendTokenExpiration: true`, run `pulumi up`"
-            : "set `--service-account-extend-token-expiration=true` on the API servers";
     if (/Multus: .*: Unauthorized/.test(sandbox))
         return {
             rule: "multus-token",
             cause: "the API rejects Multus's service account token, which Multus does not reload",
             evidence: [sandbox],
-            next: `${extendTokens}, and then restart Multus's pods`,
+            next: `${podCase.remedies.extendTokens}, and then restart Multus's pods`,
         };
     if (!first.startsWith("FailedCreatePodSandBox"))
         return {
@@ -262,7 +256,7 @@ export function podCause(podCase: PodCase): PodCause | undefined {
 export function refusalCause(
     workload: { readonly kind: string; readonly metadata: { readonly namespace: string; readonly name: string } },
     message: string,
-    installer: Installer | undefined,
+    remedies: Remedies,
 ): Cause {
     const { kind, metadata } = workload;
     return {
@@ -270,7 +264,7 @@ export function refusalCause(
         cause: "the API refuses its pods",
         evidence: [message],
         next: POD_SECURITY_REFUSAL.test(message)
-            ? `correct the pods; if they need these privileges, ${allowPrivileged(metadata.namespace, installer)}`
+            ? `correct the pods; if they need these privileges, ${remedies.allowPrivileged(metadata.namespace)}`
             : `run ${kubectl(workload, `describe ${kind} ${metadata.name}`)}`,
     };
 }

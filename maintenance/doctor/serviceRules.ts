@@ -3,6 +3,7 @@ import { hasOwnCni } from "../../model/cluster/network";
 import { dnsServiceName } from "../../model/inventory";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
+import { remediesFor } from "../distributions/distribution";
 import { type Cause, IGNORE_ANNOTATION, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { dnsFailsEverywhere } from "./hostRules";
@@ -114,7 +115,7 @@ function policyCause(service: V1Service, pods: readonly V1Pod[], { networkPolici
 export function dnsCause(cluster: Examination): Cause | undefined {
     const service = cluster.services.find((each) => subjectOf("service", each) === dnsSubject(cluster));
     const name = `kube-system/${dnsServiceName(cluster.inventory)}`;
-    const next = "run `quorate diff`, then `quorate reconcile`";
+    const { restoreDns: next, checkCorefile } = remediesFor(cluster.inventory);
     if (cluster.apiError !== "") return undefined;
     if (service === undefined) {
         const evidence = [`the Service ${name} does not exist`];
@@ -135,7 +136,7 @@ export function dnsCause(cluster: Examination): Cause | undefined {
         rule: "dns-failing",
         cause: "CoreDNS resolves no Service's name",
         evidence: replies.slice(0, 3),
-        next: "check its Corefile with `quorate diff`, and run `kubectl -n kube-system logs -l k8s-app=kube-dns`" + cni,
+        next: `${checkCorefile}, and run \`kubectl -n kube-system logs -l k8s-app=kube-dns\`${cni}`,
     };
 }
 

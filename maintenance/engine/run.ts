@@ -11,7 +11,8 @@ import { type Io, saysYes } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import { restoreId } from "../cluster/restoreRevision";
-import { NO_QUORUM_ADVICE } from "../phases/etcd/preflight";
+import { remediesFor } from "../distributions/distribution";
+import { noQuorumAdvice } from "../phases/etcd/preflight";
 import { undrainApiServers } from "../phases/etcd/undrainApi";
 import type { Context, RecoveryContext } from "../phases/hostScope";
 import { dataText } from "../report/dataText";
@@ -252,6 +253,6 @@ function reachableMajority(subject: string, inventory: ClusterInventory, { trace
     const members = inventory.etcd.members.map(({ host }) => host);
     const reachable = members.filter((host) => traces.has(host));
     if (reachable.length * 2 > members.length) return reachable;
-    const next = "nothing was changed; most etcd hosts must be reachable over SSH";
-    throw new RefusedError(subject, [...failures.values()].map(errorLine), `${next}: ${NO_QUORUM_ADVICE}`);
+    const next = `nothing was changed; most etcd hosts must be reachable over SSH: ${noQuorumAdvice(remediesFor(inventory))}`;
+    throw new RefusedError(subject, [...failures.values()].map(errorLine), next);
 }

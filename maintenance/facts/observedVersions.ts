@@ -1,4 +1,5 @@
 import { Version } from "../../model/version";
+import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
 
@@ -14,8 +15,7 @@ export interface ObservedVersion {
 /** Versions of all components that could be asked; notation is no difference: `v1.36.3` matches `1.36.3`. */
 export function observedVersions({ inventory, facts }: Observation): ObservedVersion[] {
     const expected = inventory.versions;
-    // Another installer may change any version at any time.
-    const isDeclared = inventory.installer === undefined;
+    const isDeclared = distributionOf(inventory).declaresVersions;
     return inventory.hosts.flatMap(({ name: host }) => {
         const node = valueOf(facts.kubernetes)?.nodes.find(({ name }) => name === host);
         const [, containerd] = /^containerd:\/\/(.*)/.exec(node?.containerRuntimeVersion ?? "") ?? [];

@@ -4,6 +4,7 @@ import { holderHost, leaseAge } from "../checks/leases";
 import { observedInService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
 import { healthSummaries } from "../cluster/health";
+import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
 import { ownersOf, type Observation } from "../facts/clusterFacts";
@@ -28,7 +29,7 @@ export function statusReport(observation: Observation): StatusReport {
     return {
         schemaVersion: STATUS_SCHEMA_VERSION,
         cluster: inventory.clusterName,
-        appliedBy: inventory.installer === undefined ? (inventory.appliedBy ?? UNRECORDED_VERSION) : null,
+        appliedBy: distributionOf(inventory).hasStack ? (inventory.appliedBy ?? UNRECORDED_VERSION) : null,
         observedAt: facts.observedAt.toISOString(),
         healthy: findings.every(({ severity }) => severity !== "problem"),
         findings,

@@ -1,5 +1,6 @@
 import { Duration } from "../../model/duration";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
@@ -36,18 +37,17 @@ const OWN_HOST: ApiServerHost = { address: "127.0.0.1" };
 export const API_FLAG = loadScript(__dirname, "apiFlag.sh");
 const READYZ = loadScript(__dirname, "readyz.sh");
 
-/** Another installer's API server may be bound to its address, and refuse anonymous requests. Any authenticated client may read /readyz. */
 function readyzSettings(host: ApiServerHost) {
-    const { address, layout } = host;
+    const { hasLoopbackApi, readyzClient } = profileOf(host);
     return {
-        readyz_url: `https://${layout === undefined ? OWN_HOST.address : address}:${layoutOf(host).apiPort}/readyz`,
-        client: layout === undefined ? "" : `${layout.pkiDirectory}/apiserver-kubelet-client`,
+        readyz_url: `https://${hasLoopbackApi ? OWN_HOST.address : host.address}:${layoutOf(host).apiPort}/readyz`,
+        client: readyzClient,
     };
 }
 
 /** The HTTP statuses of /readyz that mean ready. On quorate's own hosts, a refusal of the anonymous request counts too. */
-export function readyStatuses({ layout }: ApiServerHost): readonly string[] {
-    return layout === undefined ? ["200", "401", "403"] : ["200"];
+export function readyStatuses(host: ApiServerHost): readonly string[] {
+    return profileOf(host).readyStatuses;
 }
 
 /** Prints the response of the host's API server to /readyz, and its HTTP status as the last line. Fails without a response. */

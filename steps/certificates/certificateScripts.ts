@@ -9,6 +9,7 @@ import {
     stopApiServerScript,
 } from "../apiServer/apiServerScripts";
 import { ETCD_CONFIG } from "../controlPlane/etcdCertificates";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 import { AS_OTHER_POD, AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";
@@ -41,8 +42,10 @@ const pkiOf = ({ pkiDirectory, etcdCaFile, etcdUnit = "" }: HostLayout) => ({
 });
 
 /** The same for any host. On another installer's, the line `unmanaged` follows each certificate that a renewal leaves alone. */
-export function showCertificatesScript(layout: HostLayout | undefined): string {
-    if (layout === undefined) return SHOW_CERTIFICATES;
+export function showCertificatesScript(declared: HostLayout | undefined): string {
+    const host = { layout: declared };
+    if (profileOf(host).hasManagedPki) return SHOW_CERTIFICATES;
+    const layout = layoutOf(host);
     const settings = { ...pkiOf(layout), etcd_client: layout.etcdCertFile };
     return maintenanceScript("show-certificates", settings, API_FLAG, load("kubeadmOwns.sh"), load("showKubeadm.sh"));
 }
@@ -109,7 +112,12 @@ export const INSTALL_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
  * @param layout of another installer's host. Its kubelet keeps its serving certificate, because nothing may approve a new one.
  */
 export function installKubeletScript(host: string, layout?: HostLayout): string {
-    const settings = { ...KUBELET, host, seconds: PROOF_SECONDS, keeps_serving_certificate: layout !== undefined };
+    const settings = {
+        ...KUBELET,
+        host,
+        seconds: PROOF_SECONDS,
+        keeps_serving_certificate: profileOf({ layout }).keepsServingCertificate,
+    };
     return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));
 }
 

@@ -1,4 +1,5 @@
 import { layoutOf, type HostLayout } from "../../model/hostLayout";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
@@ -16,8 +17,8 @@ export interface EtcdHost {
 }
 
 /** The lines that must precede {@link etcdctl} in a script. Empty for quorate's own hosts, which have the binary. */
-export function findEtcdctl({ layout }: EtcdHost): string {
-    return layout === undefined ? "" : `${OWN_SERVERS}${FIND_ETCD_TOOL}find_etcd_tool etcdctl || exit\n`;
+export function findEtcdctl(host: EtcdHost): string {
+    return profileOf(host).hasEtcdctl ? "" : `${OWN_SERVERS}${FIND_ETCD_TOOL}find_etcd_tool etcdctl || exit\n`;
 }
 
 /** The command line on a host that queries members, the host's own when left out, and gives up after so many seconds. */

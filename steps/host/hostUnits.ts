@@ -3,13 +3,14 @@ import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
 import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
+import { profileOf } from "./hostProfile";
 
 /** The unit of an etcd member on this host; undefined where members are static pods. */
 export function memberUnit(
     { etcd }: Pick<ClusterInventory, "etcd">,
-    { layout }: Pick<InventoryHost, "layout">,
+    host: Pick<InventoryHost, "layout">,
 ): string | undefined {
-    if (layout !== undefined) return layout.etcdUnit;
+    if (!profileOf(host).hasManagedMember) return layoutOf(host).etcdUnit;
     return etcd.topology === "external" ? ETCD_UNIT : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { Duration } from "../../model/duration";
-import type { HostLayout } from "../../model/hostLayout";
+import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import { etcdctl, findEtcdctl } from "../etcd/etcdctlCommand";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
@@ -14,7 +14,7 @@ export function defragmentScript(node: string, layout?: HostLayout): string {
     const settings = {
         ...MEMBER,
         ...AS_POD.settings,
-        ...(layout && { data: layout.etcdDataDirectory }),
+        data: layoutOf(host).etcdDataDirectory,
         node,
         poll_seconds: 3,
         // kubeadm's liveness probes kill at the eighth failure in a row, which is 70 s after the first at the earliest.

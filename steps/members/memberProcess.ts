@@ -1,7 +1,8 @@
-import type { HostLayout } from "../../model/hostLayout";
+import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
+import { profileOf } from "../host/hostProfile";
 import { loadScript, type ShellSettings } from "../hostScript";
 import { END_SERVERS, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
@@ -51,9 +52,9 @@ export interface MemberHost {
 }
 
 /** How a host's member runs. A layout also sets `data`, and always means a static pod: quorate never stops another installer's unit. */
-export function memberProcess({ etcd }: EtcdTopology, { layout }: MemberHost = {}): MemberProcess {
-    if (layout === undefined) return etcd.topology === "external" ? AS_UNIT : AS_POD;
-    return { ...AS_OTHER_POD, settings: { ...AS_OTHER_POD.settings, data: layout.etcdDataDirectory } };
+export function memberProcess({ etcd }: EtcdTopology, host: MemberHost = {}): MemberProcess {
+    if (profileOf(host).hasManagedMember) return etcd.topology === "external" ? AS_UNIT : AS_POD;
+    return { ...AS_OTHER_POD, settings: { ...AS_OTHER_POD.settings, data: layoutOf(host).etcdDataDirectory } };
 }
 
 /** The functions `own_etcd` and `copy_etcd_from_image`; need `OWN_SERVERS` and the settings of `AS_POD`. */

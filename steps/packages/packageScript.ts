@@ -1,6 +1,7 @@
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
 import { maintenanceScript } from "../maintenanceScript";
@@ -27,13 +28,12 @@ export function packageScript(
     // Each of these units has the name of its package.
     const balancing = balancerUnits(inventory.loadBalancers.find((balancer) => balancer.host === host.name));
     const hasLocalBalancer = isNode(host) && inventory.endpoint.localBalancerPort !== undefined;
-    const isOwn = inventory.installer === undefined;
+    const { hasClusterPackages } = profileOf(host);
     const settings = {
         verb,
         scope,
-        // On another installer's host, every hold is the operator's.
-        held: isOwn ? [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])] : [],
-        ...(isOwn ? { protected_programs: [], protected_units: [] } : protectedOn(host, balancing)),
+        held: hasClusterPackages ? [] : [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
+        ...(hasClusterPackages ? protectedOn(host, balancing) : { protected_programs: [], protected_units: [] }),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
     const texts = ["protect.sh", "packages.sh"].map((name) => loadScript(__dirname, name));

@@ -1,7 +1,9 @@
+import { layoutOf } from "../../model/hostLayout";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { ClusterInventory } from "../../model/inventory";
 import type { ApiServerHost } from "../apiServer/apiServerScripts";
 import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
+import { profileOf } from "../host/hostProfile";
 import { loadScript, renderSettings, type ShellSettings } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 
@@ -12,8 +14,8 @@ export const CLIENTS = loadScript(__dirname, "clients.sh");
 
 /** The same for any control plane; one of quorate's own when left out. */
 export function clientsOf(host: ApiServerHost | undefined): string {
-    if (host?.layout === undefined) return CLIENTS;
-    const { apiPort, etcdEndpoint, etcdCaFile, etcdCertFile, etcdKeyFile } = host.layout;
+    if (host === undefined || profileOf(host).hasEtcdctl) return CLIENTS;
+    const { apiPort, etcdEndpoint, etcdCaFile, etcdCertFile, etcdKeyFile } = layoutOf(host);
     const settings = renderSettings({
         api_server: `https://${host.address}:${apiPort}`,
         etcd_flags: [

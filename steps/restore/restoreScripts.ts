@@ -2,6 +2,7 @@ import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { inventoryHosts, inventoryNodes, type ClusterInventory } from "../../model/inventory";
 import { API_SERVER_STOP_DEADLINE, type ApiServerHost, stopApiServerScript } from "../apiServer/apiServerScripts";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
@@ -135,7 +136,11 @@ export function settleScript(inventory: ClusterInventory, run: string, revision:
         revision,
         seconds: SETTLE_SECONDS,
     };
-    const texts = ["masterLeases.sh", "settle.sh", ...(host?.layout === undefined ? [] : ["readSecrets.sh"])].map(load);
+    const texts = [
+        "masterLeases.sh",
+        "settle.sh",
+        ...(profileOf(host).hasManagedEncryption ? [] : ["readSecrets.sh"]),
+    ].map(load);
     return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), ...texts);
 }
 

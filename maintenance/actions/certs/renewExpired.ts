@@ -12,13 +12,14 @@ import { parseWindow } from "../../base/window";
 import { type HostCertificates, NEEDED_TO_SERVE, SHOWN_BY_API } from "../../cluster/certificates";
 import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
+import { remediesFor } from "../../distributions/distribution";
 import type { Action } from "../../engine/action";
 import type { RunPlan } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../engine/session";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
-import { expiredHosts, NO_QUORUM_ADVICE } from "../../phases/etcd/preflight";
+import { expiredHosts, noQuorumAdvice } from "../../phases/etcd/preflight";
 import { reportFor } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
@@ -144,8 +145,8 @@ export function expiredCertificatesJob(
             data,
             result: () => ({
                 text: lacksQuorum
-                    ? `the certificates are renewed, but most etcd members are unreachable or have no data; ${NO_QUORUM_ADVICE}`
-                    : "the API responds again; if the certificate in your kubeconfig has expired too, run `pulumi up` for a new one; then run `quorate certs renew --within 30d` for the other hosts",
+                    ? `the certificates are renewed, but most etcd members are unreachable or have no data; ${noQuorumAdvice(remediesFor(cluster.inventory))}`
+                    : `the API responds again; if the certificate in your kubeconfig has expired too, ${remediesFor(cluster.inventory).renewKubeconfig}; then run \`quorate certs renew --within 30d\` for the other hosts`,
             }),
         };
     });

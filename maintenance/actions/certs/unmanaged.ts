@@ -1,4 +1,5 @@
 import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
+import { profileOf } from "../../../steps/host/hostProfile";
 import {
     type CertificateFacts,
     type HostCertificates,
@@ -7,14 +8,9 @@ import {
     renewerOf,
     SHOWN_BY_API,
 } from "../../cluster/certificates";
+import { remediesFor } from "../../distributions/distribution";
 
 /** What a renewal leaves to the operator on another installer's hosts, and how the operator does it. */
-
-const RENEW_ETCD = {
-    kubeadm:
-        "renew them with the CA that signed them (`kubeadm certs renew` on a host that has its key), then restart one member at a time",
-    kubespray: "renew them with Kubespray's cluster.yml and `-e force_etcd_cert_refresh=true`",
-} as const;
 
 /** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
 function having(hosts: readonly InventoryHost[], found: HostCertificates, isMeant: (path: string) => boolean): string {
@@ -39,21 +35,19 @@ export function externalCaObjections(hosts: readonly InventoryHost[], found: Hos
 }
 
 /** Whether a renewal has nothing to do on this host, as on one of another installer's external etcd. */
-export function isAllUnmanaged({ name, role, layout }: InventoryHost, found: HostCertificates): boolean {
-    const certificates = found[name];
-    return (
-        layout !== undefined &&
-        (role === "etcd" || (typeof certificates === "object" && !certificates.some(isRenewable)))
-    );
+export function isAllUnmanaged(host: InventoryHost, found: HostCertificates): boolean {
+    const certificates = found[host.name];
+    if (profileOf(host).hasManagedPki) return false;
+    return host.role === "etcd" || (typeof certificates === "object" && !certificates.some(isRenewable));
 }
 
 /** Says which hosts keep the certificates of etcd. */
 export function etcdWarnings(
-    { installer }: ClusterInventory,
+    inventory: ClusterInventory,
     hosts: readonly InventoryHost[],
     found: HostCertificates,
 ): string[] {
     const names = having(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
-    if (installer === undefined || names === "") return [];
-    return [`etcd's certificates on ${names} are not renewed; ${RENEW_ETCD[installer]}`];
+    if (names === "") return [];
+    return [`etcd's certificates on ${names} are not renewed; ${remediesFor(inventory).renewEtcdCertificates}`];
 }

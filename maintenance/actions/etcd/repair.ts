@@ -11,7 +11,7 @@ import { withLast } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
-import { alarmAdvice, corruptHosts, NO_QUORUM_ADVICE, requireQuorum } from "../../phases/etcd/preflight";
+import { alarmAdvice, corruptHosts, noQuorumAdvice, requireQuorum } from "../../phases/etcd/preflight";
 import type { HostScope, RecoveryContext, Scope } from "../../phases/hostScope";
 import { defragment, type Defragmented, freedText } from "./defrag";
 
@@ -156,5 +156,5 @@ function respondingHosts({ members }: EtcdView): string[] {
     if (voters.filter(responds).length * 2 > voters.length)
         return members.filter((member) => responds(member) && member.host !== "").map(({ host }) => host);
     const why = voters.filter((member) => !responds(member)).map(({ host, unhealthy }) => `${host}: ${unhealthy}`);
-    throw new RefusedError(SUBJECT, why, `nothing was changed; ${NO_QUORUM_ADVICE}`);
+    throw new RefusedError(SUBJECT, why, `nothing was changed; ${noQuorumAdvice()}`);
 }

@@ -7,8 +7,8 @@ import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../cluster/f
 import type { Report } from "../../cluster/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
 import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
+import { distributionOf } from "../../distributions/distribution";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
-import { ONLY_SAME_CLUSTER } from "./installerLimits";
 import { objectionsTo, otherCluster, versionObjections } from "./otherCluster";
 
 /** A snapshot that can be restored, and what that would change. */
@@ -54,7 +54,8 @@ export async function inspectSnapshot(
     // Its errors say what is wrong with the file or the key.
     const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
     const isOther = snapshot.founding !== (inventory.foundingId ?? "");
-    if (isOther && inventory.installer !== undefined) throw refuse(ONLY_SAME_CLUSTER);
+    const { otherClusterObjections } = distributionOf(inventory).restore;
+    if (isOther && otherClusterObjections.length > 0) throw refuse(...otherClusterObjections);
     if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(whoseItIs(snapshot, isOther));
     const running = await runningVersion(inventory, ports);
     const taken = parses(() => Version.parse(snapshot.kubernetes)) ? Version.parse(snapshot.kubernetes).bare : running;
@@ -74,7 +75,7 @@ export async function inspectSnapshot(
             const wrong = [
                 ...whatIsWrong(opened, snapshot),
                 ...(theirs ? objectionsTo(theirs, inventory) : []),
-                ...(theirs?.installer === undefined ? [] : [ONLY_SAME_CLUSTER]),
+                ...(theirs ? distributionOf(theirs).restore.otherClusterObjections : []),
                 ...versionObjections(taken, running),
             ];
             if (wrong.length > 0) throw refuse(...wrong);

@@ -1,6 +1,7 @@
 import { ConfigError } from "../../../model/configError";
 import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
+import type { Remedies } from "../../../model/remedies";
 import { withSnapshotFile } from "../../adapters/host/snapshotFile";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
@@ -8,6 +9,7 @@ import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
 import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim, type RestoreTraces } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
+import { distributionOf, remediesFor } from "../../distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type HostProposal, type Job } from "../../engine/run";
@@ -17,7 +19,6 @@ import { hasNewData, type SwapSettings } from "../../phases/etcd/swapData";
 import type { RecoveryContext } from "../../phases/hostScope";
 import { restorePlanText } from "../../report/restoreText";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
-import { requireRestorable } from "./installerLimits";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
 
 /** `quorate restore -o json` */
@@ -39,7 +40,7 @@ const UNDO = "quorate restore --undo";
 
 /** Restores a snapshot, or finishes its interrupted restore. */
 export function restoreJob(cluster: SshCluster, name: string, request: RestoreRequest): RestoreJob {
-    requireRestorable(cluster.inventory);
+    distributionOf(cluster.inventory).restore.require(cluster.inventory);
     return hostJob(cluster, { command: `${RESTORE.command} ${name}` }, restorePlanner(cluster, name, request));
 }
 
@@ -51,10 +52,10 @@ export async function restoreFileJob(cluster: SshCluster, file: string, request:
 
 /** Rolls back an interrupted restore. After one that has finished, restores the data that it has set aside. */
 export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreRequest): RestoreJob {
-    requireRestorable(cluster.inventory);
+    distributionOf(cluster.inventory).restore.require(cluster.inventory);
     let planFormer: ReturnType<typeof restorePlanner> | undefined;
     return hostJob(cluster, { command: UNDO, takesOver: /^quorate restore / }, async (found) => {
-        requireAllHosts("rollback of the last restore", found);
+        requireAllHosts("rollback of the last restore", found, remediesFor(cluster.inventory));
         if (found.interrupted !== undefined) return planRollback(cluster, found, found.interrupted);
         planFormer ??= restorePlanner(cluster, await snapshotOfFormer(cluster, found, identities), { identities });
         return planFormer(found);
@@ -69,11 +70,11 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
     const { members, servers } = hostsOf(inventory);
     let inspected: SnapshotInspection | undefined;
     return async (found: LockState): Promise<HostProposal<RestoreSettings>> => {
-        requireAllHosts(subject, found);
+        requireAllHosts(subject, found, remediesFor(inventory));
         await refuseExpired(subject, { inventory, ports });
         const resumed =
             found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
-        if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd);
+        if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
         const ids = (host: string) => restoreIdsOf(tracesOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
         if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
@@ -133,8 +134,7 @@ function resultOf(
         inventoryMembers(inventory).map((host) => `${layoutOf(host).etcdDataDirectory}/before-${id}`),
     );
     const kept = `etcd's previous data is kept as ${[...directories].join(" or ")} on each member's host; delete it when you no longer need it`;
-    const upgrade =
-        "\nthe snapshot is of another Kubernetes version; run `quorate upgrade` to update kubeadm's configuration and the add-ons";
+    const upgrade = `\nthe snapshot is of another Kubernetes version; ${remediesFor(inventory).updateAddons} to update kubeadm's configuration and the add-ons`;
     return {
         text: `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}`,
         data,
@@ -225,24 +225,20 @@ function tracesOf({ traces }: LockState, host: string): RestoreTraces {
 }
 
 /** A member that is left out would keep the old data, and be in the way of the new. */
-function requireAllHosts(subject: string, { failures }: LockState): void {
-    if (failures.size === 0) return;
-    throw new RefusedError(
-        subject,
-        [...failures.values()].map(errorLine),
-        "nothing was changed; a restore needs every control plane and etcd host: bring them back, or replace lost hosts first with `quorate recover` (if quorum is lost) and `pulumi up`",
-    );
+function requireAllHosts(subject: string, { failures }: LockState, remedies: Remedies): void {
+    const next = `nothing was changed; a restore needs every control plane and etcd host: bring them back, or ${remedies.replaceLostHosts}`;
+    if (failures.size > 0) throw new RefusedError(subject, [...failures.values()].map(errorLine), next);
 }
 
 /** Members on no host of the inventory keep their data. If they are the majority, they would serve the old cluster next to the restored one. */
-export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings): Promise<void> {
+export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings, remedies: Remedies): Promise<void> {
     const view = await etcd.view().catch((): Pick<EtcdView, "members"> => ({ members: [] }));
     const unknown = view.members.filter(({ host }) => host === "").map(({ id }) => id);
-    if (unknown.length === 0) return;
+    if (unknown[0] === undefined) return;
     throw new RefusedError(
         subject,
         unknown.map((id) => `etcd member ${id} is on no host of the inventory, and would keep the old data`),
-        `nothing was changed; finish \`pulumi up\` if it was interrupted, or remove a dead member: \`quorate etcd remove ${unknown[0]}\``,
+        `nothing was changed; ${remedies.finishJoin} if it was interrupted, or remove a dead member: ${remedies.removeMember(unknown[0])}`,
     );
 }
 

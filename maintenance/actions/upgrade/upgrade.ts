@@ -4,6 +4,7 @@ import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
 import type { Report } from "../../cluster/report";
+import { distributionOf } from "../../distributions/distribution";
 import type { Sequences } from "../../engine/action";
 import {
     DRAIN,
@@ -162,7 +163,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const { inventory, ports } = context;
         const named = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
         const selected = await withoutOwnNode(named, context, io);
-        const prepare = inventory.installer === undefined ? prepareWithRelease : prepareWithoutRelease;
+        const prepare = distributionOf(inventory).declaresVersions ? prepareWithRelease : prepareWithoutRelease;
         const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };

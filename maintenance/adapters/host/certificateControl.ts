@@ -1,5 +1,7 @@
 import { Duration } from "../../../model/duration";
+import { layoutOf } from "../../../model/hostLayout";
 import type { ClusterInventory } from "../../../model/inventory";
+import { profileOf } from "../../../steps/host/hostProfile";
 import type { CertificateControl } from "../../cluster/certificates";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
@@ -53,10 +55,9 @@ export function openCertificateControl(
     let kubeadm: KubeadmSettings | undefined;
     /** The settings are read once, before an API server stops. Without an API, kubeadm's defaults apply. */
     const kubeadmHost = async (name: string): Promise<KubeadmHost | undefined> => {
-        const { address, layout } = host(name);
-        if (layout === undefined) return undefined;
+        if (profileOf(host(name)).hasManagedPki) return undefined;
         kubeadm ??= api === undefined ? {} : await readKubeadmSettings(api);
-        return { address, layout, kubeadm };
+        return { address: host(name).address, layout: layoutOf(host(name)), kubeadm };
     };
     const renewServers = async (name: string, report?: Report) => {
         const script = isMemberAlone(name)

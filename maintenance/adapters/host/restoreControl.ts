@@ -19,11 +19,11 @@ import {
     settleScript,
     showRestoresScript,
 } from "../../../steps/restore/restoreScripts";
-import { SHOW_API_VERSION } from "../../../steps/snapshot/uninstalledProgram";
 import { revisionBump } from "../../cluster/restoreRevision";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../cluster/restore";
 import type { Report } from "../../cluster/report";
 import { errorLine } from "../../base/errorLine";
+import { distributionOf, remediesFor } from "../../distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
@@ -46,7 +46,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const caller = new SnapshotCaller(remote, options);
     const { run, change } = openHostScripts(remote, inventory, SHORT);
     const isExternal = inventory.etcd.topology === "external";
-    const isOwn = inventory.installer === undefined;
+    const { restore, snapshots, hasStack } = distributionOf(inventory);
     const on = (host: string) => inventoryHost(inventory, host);
     const hosts = { remote, caller, scripts: { run, change }, inventory };
     const deleteDatabase = async (host: string) => {
@@ -57,11 +57,11 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             parseTraces(await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"), host),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
         async kubernetesVersion(host) {
-            const script = isOwn ? "kubeadm version -o short" : SHOW_API_VERSION;
-            return Version.parse((await run(host, script, "reading its Kubernetes version")).trim()).bare;
+            return Version.parse((await run(host, restore.versionScript, "reading its Kubernetes version")).trim())
+                .bare;
         },
         async formerRevision(host, id) {
-            if (isOwn) return (await previousData(hosts.scripts, host, id)).revision;
+            if (snapshots.areInstalled) return (await previousData(hosts.scripts, host, id)).revision;
             return Number(/"revision":(\d+)/.exec(await caller.ask(host, ["former_revision", id], PATIENT))?.[1] ?? 0);
         },
         snapshotOfFormer: (host, id, report) =>
@@ -110,7 +110,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 "reconciling the restored cluster",
                 PATIENT,
             );
-            if (isOwn)
+            if (hasStack)
                 await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
             return parseRestored(said);
         },
@@ -133,7 +133,7 @@ async function restoreNodes(
     unknown: readonly string[],
 ): Promise<void> {
     for (const name of inventory.outOfService ?? [])
-        report(`${name} is out of service; skipped. When it is back, run \`quorate reconcile\``);
+        report(`${name} is out of service; skipped. When it is back, ${remediesFor(inventory).resyncNode}`);
     const nodes = inventoryNodes(inService(inventory)).map(({ name }) => name);
     const tryOn = (node: string, script: string, what: string) =>
         run(node, script, what, PATIENT).catch((error: unknown) => {

@@ -1,11 +1,9 @@
-import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import { snapshotCall } from "../../../steps/snapshot/snapshotScripts";
-import { uninstalledCall } from "../../../steps/snapshot/uninstalledProgram";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
+import { distributionOf, remediesFor } from "../../distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, UnreachableError, type ExecResult, type Remote } from "../ssh/remote";
 
@@ -86,7 +84,8 @@ export class SnapshotCaller {
             timeout,
         });
         if (result.code !== NOT_FOUND) return result;
-        throw new RemoteError(host, "snapshots are not set up on this host; run pulumi up", result.code);
+        const next = remediesFor(this.options.inventory).installSnapshots;
+        throw new RemoteError(host, `snapshots are not set up on this host; ${next}`, result.code);
     }
 
     /** Asks the first control plane that can be reached. */
@@ -106,12 +105,7 @@ export class SnapshotCaller {
     /** @throws ConfigError for a new snapshot that nobody could decrypt */
     private call(host: string, words: readonly string[]): string {
         const { inventory } = this.options;
-        if (inventory.installer === undefined) return snapshotCall(words, inventory);
-        if (words[0]?.startsWith("create") && (inventory.snapshotRecipients ?? []).length === 0) {
-            const message = "is missing; create a key with `age-keygen -o snapshots.key`, and list its public key here";
-            throw new ConfigError("cluster file", [{ path: "snapshots.recipients", message }]);
-        }
-        return uninstalledCall(words, inventory, this.host(host));
+        return distributionOf(inventory).snapshots.call(words, inventory, this.host(host));
     }
 
     private host(name: string): InventoryHost {

@@ -8,6 +8,7 @@ import {
     type Snapshots,
 } from "../../cluster/snapshots";
 import { errorLine } from "../../base/errorLine";
+import { distributionOf } from "../../distributions/distribution";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { encryptionProblems } from "./encryptionFiles";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
@@ -73,7 +74,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
                 const words = ["inspected", store, snapshot.name, String(snapshot.database.totalSize), ...key];
                 return caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
             });
-            if (options.inventory.installer !== undefined) {
+            if (!distributionOf(options.inventory).snapshots.areInstalled) {
                 const taken = Buffer.from(/^encryption (\S*)$/m.exec(output)?.[1] ?? "", "base64").toString();
                 return {
                     ...parseOpened(output),

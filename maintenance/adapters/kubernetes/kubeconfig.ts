@@ -4,6 +4,7 @@ import { isAbsolute, join } from "node:path";
 import type { Cluster, Context, KubeConfig, SecurityAuthentication, User } from "@kubernetes/client-node";
 import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import { ConfigError } from "../../../model/configError";
+import { type Remedies, QUORATE_REMEDIES } from "../../../model/remedies";
 import { readTextFile } from "../../base/textFile";
 import { k8s } from "./client";
 import { KUBECONFIG_MAX_MIB, parseKubeconfig } from "./kubeconfigFile";
@@ -16,10 +17,12 @@ export interface KubeconfigSource {
     readonly directory?: string | undefined;
     /** The context to use instead of its current one. */
     readonly context?: string | undefined;
+    /** How to get another; by default, from the stack. */
+    readonly remedies?: Remedies | undefined;
 }
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
-export interface ClusterAccess {
+export interface ClusterAccess extends Pick<KubeconfigSource, "remedies"> {
     /** Address clients are meant to dial, for example `https://10.89.0.10:6443`. */
     readonly server: string;
     /** The cluster's CA in PEM. */
@@ -80,6 +83,7 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     };
     return {
         server: cluster.server,
+        remedies: source.remedies,
         certificateAuthority,
         clientCertificate,
         configFor,
@@ -101,15 +105,10 @@ function embeddedAuthentication(ca: string, servername: string | undefined, user
     };
 }
 
-function load({ subject, text, directory, context }: KubeconfigSource): Selection {
-    const data = parseKubeconfig({ subject, text });
-    if (Object.keys(data).length === 0) {
-        throw invalid(
-            subject,
-            "(whole)",
-            "is empty, so it is no kubeconfig; `quorate kubeconfig` prints the cluster's",
-        );
-    }
+function load({ subject, text, directory, context, remedies = QUORATE_REMEDIES }: KubeconfigSource): Selection {
+    const data = parseKubeconfig({ subject, text, remedies });
+    if (Object.keys(data).length === 0)
+        throw invalid(subject, "(whole)", `is empty, so it is no kubeconfig; ${remedies.getKubeconfig}`);
     const inDirectory = <T extends object>(entry: T): T => {
         const files = Object.entries(entry).filter(([key, path]) => key.endsWith("File") && path && !isAbsolute(path));
         return { ...entry, ...Object.fromEntries(files.map(([key, path]) => [key, join(directory ?? "", path)])) };

@@ -2,6 +2,8 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../model/configError";
+import { QUORATE_REMEDIES } from "../../../model/remedies";
+import type { KubeconfigSource } from "./kubeconfig";
 
 /** Size limit of a kubeconfig file. */
 export const KUBECONFIG_MAX_MIB = 16;
@@ -28,13 +30,7 @@ export function kubeconfigPaths(environment: NodeJS.ProcessEnv): readonly [strin
  * Parses a kubeconfig; an empty one has no keys.
  * @throws ConfigError that says what the text is instead, without quoting it: parsers quote the line, which may hold a private key
  */
-export function parseKubeconfig({
-    subject,
-    text,
-}: {
-    readonly subject: string;
-    readonly text: string;
-}): KubeconfigData {
+export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: KubeconfigSource): KubeconfigData {
     const refuse = (message: string) => new ConfigError(subject, [{ path: "(whole)", message }]);
     if (text.trim() === "[secret]") {
         throw refuse("is Pulumi's placeholder for a secret; save it with `quorate kubeconfig`, or add --show-secrets");
@@ -60,7 +56,7 @@ export function parseKubeconfig({
     const keys = isMap(data) ? Object.keys(data) : ["(no map)"];
     if (keys.includes("inventory")) throw refuse("contains a stack's outputs; pass it with --outputs");
     if (!isMap(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
-        throw refuse("is not a kubeconfig; `quorate kubeconfig` prints the cluster's");
+        throw refuse(`is not a kubeconfig; ${remedies.getKubeconfig}`);
     }
     for (const list of Object.keys(LISTS)) {
         const entries = data[list] ?? [];

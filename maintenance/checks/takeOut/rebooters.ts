@@ -1,4 +1,5 @@
 import type { Rebooter } from "../../cluster/nodes";
+import { distributionOf } from "../../distributions/distribution";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { against, type Check, type Finding } from "../check";
 
@@ -6,14 +7,16 @@ import { against, type Check, type Finding } from "../check";
 export const otherRebooters: Check<SharedFacts> = {
     name: "other-rebooters",
     title: "on another installer's cluster, neither kured nor system-upgrade-controller may reboot a node",
-    findings: ({ inventory, rebooters = [] }) => (inventory.installer === undefined ? [] : rebooters.map(finding)),
+    findings: ({ inventory, rebooters = [] }) =>
+        distributionOf(inventory).toleratesRebooters ? [] : rebooters.map(finding),
 };
 
 /** The same for quorate's own clusters, where earlier versions ran next to these tools. */
 export const toleratedRebooters: Check<SharedFacts> = {
     name: "tolerated-rebooters",
     title: "neither kured nor system-upgrade-controller may reboot a node",
-    findings: ({ inventory, rebooters = [] }) => (inventory.installer === undefined ? rebooters.map(finding) : []),
+    findings: ({ inventory, rebooters = [] }) =>
+        distributionOf(inventory).toleratesRebooters ? rebooters.map(finding) : [],
 };
 
 function finding({ kind, namespace, name }: Rebooter): Finding {

@@ -38,15 +38,15 @@ export function restoreCommand(io: Io): Command {
     );
     return command.action((name: string | undefined, options: RestoreOptions) => {
         const { missingKeyError, readAgeKeyFile } = require("../ageKeyFile") as typeof import("../ageKeyFile");
-        const { requireSnapshotPolicy } =
-            require("../../cluster/findSnapshot") as typeof import("../../cluster/findSnapshot");
+        const { distributionOf } =
+            require("../../distributions/distribution") as typeof import("../../distributions/distribution");
         const { runOnHosts } = require("../session") as typeof import("../session");
         const { key, file, undo, fromCluster } = options;
         requireOneSource(name, options);
         if (key === undefined && !undo) throw missingKeyError();
         const request = { identities: key === undefined ? undefined : readAgeKeyFile(key), fromCluster };
         return runOnHosts(options, io, (cluster, jobs) => {
-            requireSnapshotPolicy(cluster.inventory);
+            distributionOf(cluster.inventory).snapshots.require(cluster.inventory);
             if (file !== undefined) return jobs.restoreFileJob(cluster, file, request);
             return name === undefined ? jobs.undoRestoreJob(cluster, request) : jobs.restoreJob(cluster, name, request);
         });

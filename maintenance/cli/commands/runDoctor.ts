@@ -1,5 +1,5 @@
 import { ConfigError } from "../../../model/configError";
-import { reworded } from "../../../model/installers";
+import { distributionOf } from "../../distributions/distribution";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/kubernetes/apiUrls";
@@ -33,8 +33,7 @@ export async function runDoctor(
     return withStatus(outputs, options, io, async (status, remote, access) => {
         const api = openApiCaller(access, apiServers(access, inventory), options.timeout);
         const cluster = await examine(inventory, remote, api);
-        const diagnoses = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
-        const findings = diagnoses.map((each) => ({ ...each, next: reworded(each.next, inventory.installer) }));
+        const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
         const format = dataFormat(options);
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.
@@ -46,7 +45,7 @@ export async function runDoctor(
             cluster: inventory.clusterName,
             outOfService,
             findings,
-            ...(inventory.installer && { gaps }),
+            ...(distributionOf(inventory).hasAvailabilityGaps && { gaps }),
             ...impact,
         };
         io.stdout.write(

@@ -3,6 +3,7 @@ import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { untilOrLast } from "../../base/until";
+import { distributionOf } from "../../distributions/distribution";
 import type { TakeOutFacts } from "./takeOutFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { ownerKey } from "../../cluster/ownerTurns";
@@ -99,13 +100,14 @@ export async function gatherTakeOutFacts(
         health,
         baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
         ingressDoubt,
-        ...(beforePlan && inventory.installer !== undefined && { gaps: await ports.hosts.availabilityGaps() }),
+        ...(beforePlan &&
+            distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.hosts.availabilityGaps() }),
     };
 }
 
 /** On quorate's own clusters they are only a warning in the plan, so a failed query must not stop a run. */
-async function readRebooters({ installer }: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
-    if (installer !== undefined) return nodes.rebooters();
+async function readRebooters(inventory: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
+    if (!distributionOf(inventory).toleratesRebooters) return nodes.rebooters();
     return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
 }
 

@@ -1,5 +1,6 @@
 import { ConfigError } from "../../../model/configError";
 import type { ClusterInventory } from "../../../model/inventory";
+import { QUORATE_REMEDIES } from "../../../model/remedies";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { corruptMemberAdvice } from "../../checks/memberWords";
@@ -12,8 +13,8 @@ import type { RecoveryContext } from "../hostScope";
 /** What commands that change etcd check before they plan. Each refusal names the command that works instead. */
 
 /** For a cluster without quorum. */
-export const NO_QUORUM_ADVICE =
-    "bring the other etcd members back, or run `quorate recover` if they are permanently lost";
+export const noQuorumAdvice = ({ recoverQuorum } = QUORATE_REMEDIES): string =>
+    `bring the other etcd members back, or ${recoverQuorum} if they are permanently lost`;
 
 type Cluster = Omit<RecoveryContext<unknown>, "settings">;
 
@@ -31,7 +32,7 @@ export async function requireQuorum(subject: string, cluster: Cluster): Promise<
         return await cluster.ports.etcd.view();
     } catch (error) {
         await refuseExpired(subject, cluster);
-        throw new RefusedError(subject, [errorLine(error)], `nothing was changed; ${NO_QUORUM_ADVICE}`);
+        throw new RefusedError(subject, [errorLine(error)], `nothing was changed; ${noQuorumAdvice()}`);
     }
 }
 
@@ -61,8 +62,9 @@ export function corruptHosts(view: EtcdView): readonly string[] {
 export function alarmAdvice(view: EtcdView): string | undefined {
     const corrupt = corruptHosts(view);
     if (corrupt.includes(UNIDENTIFIED_MEMBER)) return "restore a snapshot with `quorate restore`";
-    if (corrupt.length > 0) return [...new Set(corrupt.map((host) => corruptMemberAdvice(host, view)))].join(", then ");
-    return view.alarms.length > 0 ? "run `quorate etcd repair`" : undefined;
+    const advice = corrupt.map((host) => corruptMemberAdvice(host, view, QUORATE_REMEDIES));
+    if (advice.length > 0) return [...new Set(advice)].join(", then ");
+    return view.alarms.length > 0 ? QUORATE_REMEDIES.freeSpace : undefined;
 }
 
 /** Why the other members would have no quorum without this one; empty when they would. */

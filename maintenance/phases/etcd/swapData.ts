@@ -4,6 +4,7 @@ import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import type { Report } from "../../cluster/report";
 import type { RestoreTraces } from "../../cluster/restore";
+import { remediesFor } from "../../distributions/distribution";
 import type { RecoveryContext, Scope } from "../hostScope";
 
 /**
@@ -109,7 +110,10 @@ export async function restartAsBefore(scope: Scope<RecoveryContext<unknown>>, ho
 export async function restartMember(scope: Scope<RecoveryContext<unknown>>, host: string): Promise<boolean> {
     const hasData = (await scope.ports.recovery.remains(host)).data !== undefined;
     if (hasData) await restartAsBefore(scope, host);
-    else scope.progress.warn(`${host} has no etcd data and is not started; run \`quorate etcd replace ${host}\``);
+    else
+        scope.progress.warn(
+            `${host} has no etcd data and is not started; ${remediesFor(scope.inventory).replaceMember(host)}`,
+        );
     return hasData;
 }
 

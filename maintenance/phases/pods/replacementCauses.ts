@@ -1,6 +1,7 @@
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { Workload } from "../../cluster/pods";
+import { remediesFor } from "../../distributions/distribution";
 import { type Cause, subjectOf } from "../../doctor/diagnosis";
 import { podCause, refusalCause } from "../../doctor/podRules";
 import type { RollingContext } from "../hostScope";
@@ -17,8 +18,9 @@ export async function replacementCauses(context: Context, workloads: readonly Wo
     return (await Promise.all(causes)).flat();
 }
 
-async function causesOf({ inventory: { installer }, ports }: Context, workload: Workload): Promise<string[]> {
+async function causesOf({ inventory, ports }: Context, workload: Workload): Promise<string[]> {
     const { namespace } = workload;
+    const remedies = remediesFor(inventory);
     const { pods, events: all, refusals } = await ports.replacementPods.evidence(workload);
     const claimEvents = all.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const now = ports.clock.now().getTime();
@@ -26,10 +28,10 @@ async function causesOf({ inventory: { installer }, ports }: Context, workload: 
     const add = (subject: string, { rule, cause, evidence, next }: Cause) =>
         byRule.set(rule, `${subject}: ${cause} (${evidence.join("; ").replace(/\s+/g, " ")}): ${next}`);
     for (const { kind, name, message } of refusals)
-        add(`${kind} ${namespace}/${name}`, refusalCause({ kind, metadata: { namespace, name } }, message, installer));
+        add(`${kind} ${namespace}/${name}`, refusalCause({ kind, metadata: { namespace, name } }, message, remedies));
     for (const pod of pods) {
         const events = all.filter(({ involvedObject }) => involvedObject.uid === pod.metadata?.uid);
-        const cause = podCause({ pod, events, claimEvents, now, installer });
+        const cause = podCause({ pod, events, claimEvents, now, remedies });
         if (cause !== undefined) add(subjectOf("pod", pod), cause);
     }
     return [...byRule.values()];

@@ -1,6 +1,7 @@
 import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
 import { SNAPSHOT_DIRECTORY } from "../../../../steps/snapshot/uninstalledProgram";
+import { distributionOf } from "../../../distributions/distribution";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
@@ -34,7 +35,7 @@ export async function createSnapshot(
         io.stderr.write(
             "quorate: warning: the control plane has an older snapshot script, so this snapshot has no label and is pruned like a scheduled one; run pulumi up\n",
         );
-    if (inventory.installer !== undefined)
+    if (!distributionOf(inventory).snapshots.areInstalled)
         io.stderr.write(
             `quorate: the only copy is in ${SNAPSHOT_DIRECTORY} on the control plane, until you delete it; download it with \`quorate snapshot pull\`\n`,
         );

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { requireRestorable } from "../../../../maintenance/actions/restore/installerLimits";
 import { openRestoreControl } from "../../../../maintenance/adapters/host/restoreControl";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
+import { distributionOf } from "../../../../maintenance/distributions/distribution";
 import { Duration } from "../../../../model/duration";
 import { exchangeDataScript, giveDataBackScript } from "../../../../steps/restore/restoreScripts";
 import { fakeClock } from "../../../fakes/fakeClock";
@@ -70,9 +70,9 @@ describe("a restore on another installer's control plane", function () {
     });
 
     it("is refused, with the manual procedure, where etcd is a unit", () => {
-        requireRestorable(inventory);
+        distributionOf(inventory).restore.require(inventory);
         assert.throws(
-            () => requireRestorable(kubeadmInventory({ etcdUnit: "etcd" })),
+            () => distributionOf(inventory).restore.require(kubeadmInventory({ etcdUnit: "etcd" })),
             /the unit etcd.*etcdutl snapshot restore/,
         );
     });

@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
 import { refuseUnknownMembers } from "../../../../../maintenance/actions/restore/restore";
+import { QUORATE_REMEDIES } from "../../../../../model/remedies";
 
 const member = (host: string, id: string) => ({ host, id, started: true, learner: false, unhealthy: "" });
 const refuse = (...members: readonly ReturnType<typeof member>[]) =>
-    refuseUnknownMembers("restore of x", { view: () => Promise.resolve({ members, leader: "cp1", alarms: [] }) });
+    refuseUnknownMembers(
+        "restore of x",
+        { view: () => Promise.resolve({ members, leader: "cp1", alarms: [] }) },
+        QUORATE_REMEDIES,
+    );
 
 describe("a restore of a cluster whose etcd has grown", () => {
     it("is refused while a member is on no host of the inventory, for that would go on with the old data", async () => {
@@ -12,5 +17,5 @@ describe("a restore of a cluster whose etcd has grown", () => {
     });
 
     it("begins where etcd does not answer", () =>
-        refuseUnknownMembers("restore of x", { view: () => Promise.reject(new Error("no quorum")) }));
+        refuseUnknownMembers("restore of x", { view: () => Promise.reject(new Error("no quorum")) }, QUORATE_REMEDIES));
 });
