@@ -176,6 +176,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         policy: request.policy,
         takeAddressBack: request.takeAddressBack,
         surge: request.surge,
+        ...(request.strict && { strict: true }),
         acceptDowntime: request.acceptDowntime,
         sigtermDelay: request.sigtermDelay,
         window,

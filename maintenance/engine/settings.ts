@@ -10,6 +10,7 @@ const written = z.object({
     // Missing in the journals of versions before it.
     surge: z.boolean().default(false),
     sigtermDelay: storedDuration.optional(),
+    strict: z.boolean().optional(),
     acceptDowntime: z.boolean().optional(),
     deadlines: z.object({
         sessions: storedDuration,

@@ -39,6 +39,8 @@ export interface TakeOutSettings {
     readonly sigtermDelay?: Duration | undefined;
     /** Whether the API endpoint, or a workload whose pods fit on no other node, may be down with its host. */
     readonly acceptDowntime?: boolean | undefined;
+    /** Whether a host is refused if one of its checks would be inconclusive. */
+    readonly strict?: boolean | undefined;
     readonly deadlines: TakeOutDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */

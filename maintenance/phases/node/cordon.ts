@@ -2,10 +2,11 @@ import { BlockedError } from "../../base/blockedError";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { recordWorkloads } from "../workloadRecord";
+import { recordWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { untilTaken } from "../untilTaken";
+import { requireVerifiableNetwork } from "./proveNetwork";
 import { uncordon } from "./uncordon";
 
 const NEXT = "check that these credentials can patch nodes and that admission control allows it, then run again";
@@ -30,6 +31,9 @@ export const cordon: Phase<HostScope> = {
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
     async run(scope) {
+        // A resumed run has checked it, and may have stopped kubelet since.
+        if (scope.settings.strict && scope.notes.read(WORKLOADS_NOTE) === undefined)
+            await blockAtTimeout(scope, "fix that, or run without --strict", () => requireVerifiableNetwork(scope));
         await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>
             recordWorkloads(scope, scope.settings.baseline),
         );

@@ -1,5 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
 import type { Proof, Reachable } from "../../cluster/hosts";
 import { awaitProof } from "../awaitProof";
 
@@ -14,6 +15,23 @@ export const proveNetwork: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) => awaitProof(scope, `the pod network of ${scope.host.name}`, () => networkProof(scope)),
 };
+
+/**
+ * For a strict run, before the drain: afterwards, an inconclusive check could only leave the node cordoned.
+ * @throws RefusedError, DeadlineError
+ */
+export async function requireVerifiableNetwork(scope: HostScope): Promise<void> {
+    const { host, action } = scope;
+    let doubt: string | undefined;
+    await awaitProof(scope, `the pod network of ${host.name}`, async () => {
+        const proof = await networkProof(scope);
+        doubt = proof.doubt;
+        return { passed: proof.passed, seen: proof.seen };
+    });
+    if (doubt === undefined) return;
+    const found = `the pod network of ${host.name} cannot be verified: ${doubt}`;
+    throw new RefusedError(`${action.noun} of ${host.name}`, [found], "fix that, or run without --strict");
+}
 
 /** One attempt of {@link proveNetwork}. */
 export function networkProof({ host, notes, ports, settings }: HostScope): Promise<Proof> {

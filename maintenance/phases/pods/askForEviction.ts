@@ -5,16 +5,10 @@ import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { RefusedError } from "../../base/refusedError";
 import { AFTER_SLEEP } from "../../base/until";
-import { workloadOf } from "../workloadRecord";
 
 /** A budget frees itself when a replacement is ready; asking often costs little, waiting costs the host's time. */
 const FIRST_PAUSE_MILLISECONDS = 250;
 const LONGEST_PAUSE_MILLISECONDS = 2000;
-/**
- * CloudNativePG lifts a primary's PDB when the switchover starts. If SIGTERM overtakes the demotion, PostgreSQL waits minutes
- * for its clients, and so does the switchover. `kubectl drain`, which operators are built for, retries only after this time.
- */
-const STEP_DOWN_MILLISECONDS = 5000;
 
 type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
 
@@ -52,20 +46,7 @@ export async function askForEviction(
     }
 }
 
-/**
- * One attempt. That no server answers is no reason to give up: they come and go during a reboot. One that answers, but
- * does not know who asks, will not let the host be put back either.
- */
-export async function tryEviction(scope: HostScope, pod: EvictablePod): Promise<EvictionResult> {
-    if (workloadOf(scope, pod).guarded?.includes(pod.uid)) {
-        const result = await evictOnce(scope, pod, { dryRun: true });
-        if (result.kind === "blocked" && result.budget !== "") return result;
-        await scope.ports.clock.pause(STEP_DOWN_MILLISECONDS);
-    }
-    return evictOnce(scope, pod, { dryRun: false });
-}
-
-/** One request for an eviction. A failed connection counts as blocked. */
+/** One request for an eviction. A failed connection counts as blocked, because API servers restart during a run. */
 export async function evictOnce(
     { ports }: HostScope,
     pod: EvictablePod,

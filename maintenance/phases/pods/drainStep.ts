@@ -1,15 +1,14 @@
 import { BlockedError } from "../../base/blockedError";
 import type { PodControl } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { awaitSwitchover } from "./awaitSwitchover";
 import { evictedBefore } from "./evictedPods";
 import { namedIn, replacementCauses } from "./replacementCauses";
 import { WaitingPods } from "./waitingPods";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 
 /**
- * Wraps a phase that moves pods. In its scope, a workload does not lack pods that wait for the node, and the eviction of a primary
- * follows its switchover. If it is blocked by a workload, the error gets the cause, while the node is still cordoned.
+ * Wraps a phase that moves pods. In its scope, a workload does not lack pods that wait for the node. If it is blocked by a workload,
+ * the error gets the cause, while the node is still cordoned.
  */
 export function drainStep(run: (scope: HostScope) => Promise<void>): (scope: HostScope) => Promise<void> {
     return async (scope) => {
@@ -41,9 +40,5 @@ function drainingPods(scope: HostScope, waiting: WaitingPods): PodControl {
                 );
             }),
         unsettled: (evicted) => waiting.excusing(evicted, (excused) => pods.unsettled(excused)),
-        async evict(pod, options) {
-            if (!options.dryRun) await awaitSwitchover(scope, pod);
-            return pods.evict(pod, options);
-        },
     };
 }

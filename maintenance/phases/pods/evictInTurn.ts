@@ -7,7 +7,8 @@ import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { DeadlineError } from "../../base/until";
-import { askForEviction, evictOnce, tryEviction } from "./askForEviction";
+import { askForEviction, evictOnce } from "./askForEviction";
+import { awaitSwitchover } from "./awaitSwitchover";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { SigtermDelay } from "./sigtermDelay";
 import { timeToEnd } from "./timeToEnd";
@@ -17,6 +18,11 @@ import { workloadOf } from "../workloadRecord";
 const CONCURRENCY = 10;
 /** How often `kubectl drain` repeats an eviction that is refused. */
 const KUBECTL_RETRY_MILLISECONDS = 5000;
+/**
+ * CloudNativePG lifts a primary's PDB when the switchover starts. If SIGTERM overtakes the demotion, PostgreSQL waits minutes
+ * for its clients, and so does the switchover. `kubectl drain`, which operators are built for, retries only after this time.
+ */
+const STEP_DOWN_MILLISECONDS = 5000;
 
 /** A pod that was not evicted in its time. */
 export interface HeldPod {
@@ -85,7 +91,7 @@ class Evictions {
             }
             // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
             const isGone = isRetry && !(await this.request(() => ports.pods.isPresent(pod).catch(() => true)));
-            const result: EvictionResult = isGone ? { kind: "gone" } : await this.tryDelayed(pod);
+            const result: EvictionResult = isGone ? { kind: "gone" } : await this.tryEviction(pod);
             if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
             return result;
         };
@@ -103,12 +109,20 @@ class Evictions {
         });
     }
 
-    /** One attempt, with a delayed SIGTERM if the pod needs one. kubelet is not paused for an eviction that would be refused. */
-    private async tryDelayed(pod: EvictablePod): Promise<EvictionResult> {
-        const evict = () => this.request(() => tryEviction(this.scope, pod));
-        if (!(await this.delay.isNeeded(pod))) return evict();
+    /** One attempt. A primary's time to step down, and a pause of kubelet, are spent only on an eviction that a dry run allows. */
+    private async tryEviction(pod: EvictablePod): Promise<EvictionResult> {
+        const evict = async (): Promise<EvictionResult> => {
+            await awaitSwitchover(this.scope, pod);
+            return this.request(() => evictOnce(this.scope, pod, { dryRun: false }));
+        };
+        const isGuarded = workloadOf(this.scope, pod).guarded?.includes(pod.uid) ?? false;
+        if (!isGuarded && !(await this.delay.isNeeded(pod))) return evict();
         const dryRun = await this.request(() => evictOnce(this.scope, pod, { dryRun: true }));
-        if (dryRun.kind === "evicted") return this.delay.during(pod, evict);
+        if (dryRun.kind === "evicted") {
+            if (!isGuarded) return this.delay.during(pod, evict);
+            await this.scope.ports.clock.pause(STEP_DOWN_MILLISECONDS);
+            return evict();
+        }
         // The webhooks of Strimzi and KubeVirt refuse both, but move the pod only after a real request.
         const now = this.scope.ports.clock.monotonic();
         const due = this.nextRealRequest.get(pod.uid);

@@ -3,6 +3,7 @@ import type { HostScope } from "../hostScope";
 import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictInTurn } from "./evictInTurn";
 import { timeToEnd } from "./timeToEnd";
@@ -116,6 +117,24 @@ async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promi
                 const left = (await ports.pods.evictable([host.name])).filter(({ uid }) => uids.has(uid));
                 return left.map(({ namespace, name }) => `pod ${namespace}/${name} is terminating`);
             },
+        }),
+    );
+}
+
+/** Waits until the owners of evicted pods have their pods again, apart from those that are bound to the node. */
+export async function awaitReplacements(scope: HostScope, pods: readonly EvictedPod[]): Promise<void> {
+    const { host, ports, settings } = scope;
+    const evicted = pods.map((pod) => {
+        const { readyBefore, bound } = workloadOf(scope, pod);
+        return { ...pod, readyBefore, waiting: bound.length };
+    });
+    if (evicted.length === 0) return;
+    const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), and fix that first";
+    await orBlocked(scope, next, () =>
+        awaitNothingLeft(scope, {
+            what: `the pods evicted from ${host.name} to be replaced`,
+            deadline: settings.deadlines.drain,
+            missing: () => ports.pods.unsettled(evicted),
         }),
     );
 }

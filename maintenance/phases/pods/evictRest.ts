@@ -1,12 +1,10 @@
-import type { EvictablePod, EvictedPod } from "../../cluster/pods";
+import type { EvictablePod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
 import { finishWithdrawals, moveTraffic } from "./moveTraffic";
 import { drainStep } from "./drainStep";
 import { evictedBefore } from "./evictedPods";
-import { evictPods, orBlocked } from "./evictPods";
-import { workloadOf } from "../workloadRecord";
+import { awaitReplacements, evictPods } from "./evictPods";
 
 /**
  * Evicts every pod that still stands, then waits until no endpoint names an evicted pod and their owners have their pods
@@ -18,10 +16,7 @@ export const evictRest: Phase<HostScope> = {
     title: ({ host }) => `evict the remaining pods from ${host.name}`,
 
     run: drainStep(async (scope) => {
-        await moveTraffic(scope, async (pods) => {
-            await evictPods(scope, "evicted-rest", ({ uid }) => pods.some((pod) => pod.uid === uid));
-            await awaitReplacements(scope, pods);
-        });
+        await moveTraffic(scope, "evicted-rest", () => true);
         // What policy `force` has given up once would keep it waiting a second time.
         const givenUp = new Set(evictedBefore(scope, "evicted-storage").map(({ uid }) => uid));
         const back = await evictPods(scope, "evicted-rest", ({ uid }) => !givenUp.has(uid));
@@ -30,23 +25,6 @@ export const evictRest: Phase<HostScope> = {
         await finishWithdrawals(scope);
     }),
 };
-
-async function awaitReplacements(scope: HostScope, pods: readonly EvictedPod[]): Promise<void> {
-    const { host, ports, settings } = scope;
-    const evicted = pods.map((pod) => {
-        const { readyBefore, bound } = workloadOf(scope, pod);
-        return { ...pod, readyBefore, waiting: bound.length };
-    });
-    if (evicted.length === 0) return;
-    const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), and fix that first";
-    await orBlocked(scope, next, () =>
-        awaitNothingLeft(scope, {
-            what: `the pods evicted from ${host.name} to be replaced`,
-            deadline: settings.deadlines.drain,
-            missing: () => ports.pods.unsettled(evicted),
-        }),
-    );
-}
 
 function stays({ namespace, name, node, owner, toleratesCordon }: EvictablePod): string {
     if (!toleratesCordon)

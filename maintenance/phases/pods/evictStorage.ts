@@ -1,7 +1,10 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { drainStep } from "./drainStep";
-import { evictPods } from "./evictPods";
+import { type Choice, evictPods } from "./evictPods";
+import { moveTraffic } from "./moveTraffic";
+
+const hasStorage: Choice = ({ storage }) => storage;
 
 /** Evicts pods with volumes, and those that ask for it, while the rest of the node still runs (TRAPS 37). */
 export const evictStorage: Phase<HostScope> = {
@@ -9,6 +12,7 @@ export const evictStorage: Phase<HostScope> = {
     purpose: "pods",
     title: ({ host }) => `evict pods with storage from ${host.name}`,
     run: drainStep(async (scope) => {
-        await evictPods(scope, "evicted-storage", ({ storage }) => storage);
+        await moveTraffic(scope, "evicted-storage", hasStorage);
+        await evictPods(scope, "evicted-storage", hasStorage);
     }),
 };

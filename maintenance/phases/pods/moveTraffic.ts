@@ -1,8 +1,8 @@
 import { BlockedError } from "../../base/blockedError";
 import { untilOrLast } from "../../base/until";
-import type { EvictablePod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
-import { podsThere } from "./evictPods";
+import type { EvictionNote } from "./evictedPods";
+import { awaitReplacements, type Choice, evictPods, podsThere } from "./evictPods";
 import {
     CONVERGENCE,
     dependentsOf,
@@ -26,13 +26,10 @@ export async function retryWithdrawals(scope: HostScope): Promise<void> {
 
 /**
  * If the node has all pods behind an address, moves one of them, and then the traffic. The other pods serve meanwhile.
- * @param move evicts pods, and waits for their replacements
+ * @param choose the pods that this phase may evict
  * @throws BlockedError if the traffic does not follow a replacement
  */
-export async function moveTraffic(
-    scope: HostScope,
-    move: (pods: readonly EvictablePod[]) => Promise<void>,
-): Promise<void> {
+export async function moveTraffic(scope: HostScope, note: EvictionNote, choose: Choice): Promise<void> {
     await retryWithdrawals(scope);
     if (deferred(scope).length === 0) return;
     const dependents = async () => (await Promise.all(deferred(scope).map((each) => dependentsOf(scope, each)))).flat();
@@ -40,8 +37,9 @@ export async function moveTraffic(
     const isElsewhere = (uid: string): boolean => !local.some((pod) => pod.uid === uid);
     const first = (await dependents())
         .filter(({ pods }) => !pods.some(isElsewhere))
-        .flatMap(({ pods }) => local.find(({ uid }) => pods.includes(uid)) ?? []);
-    await move(first);
+        .flatMap(({ pods }) => local.find((pod) => choose(pod) && pods.includes(pod.uid)) ?? []);
+    await evictPods(scope, note, ({ uid }) => first.some((pod) => pod.uid === uid));
+    await awaitReplacements(scope, first);
     const stuck = await untilOrLast({
         deadline: CONVERGENCE,
         clock: scope.ports.clock,

@@ -46,6 +46,23 @@ describe("external traffic during a drain", function () {
                 assertInRotation();
             });
 
+        it("moves the traffic before it evicts the last pod with a PVC", async () => {
+            const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "certificates" } }];
+            cluster.deploy(["w1", "w1"], { spec: { volumes } });
+            await reboot({ host: ["w1"] }, 0, [1, 0, 0]);
+            assertNoFailure();
+        });
+
+        it("with --strict, drains no node whose pod network could not be verified afterwards", async () => {
+            const pods = cluster.deploy(WORKERS);
+            cluster.ports.hosts.podNetworkProof = async () => ({ passed: true, seen: "", doubt: "no probe pod" });
+            const refusal = await reboot({ host: ["w1"], strict: true }, 4, [0, 0, 0]);
+            assert.match(refusal, /no probe pod[^]*without --strict/);
+            assert.deepEqual(cluster.endpoints(), pods);
+            assertInRotation();
+            assert.match(await reboot({ host: ["w1"] }, 0, [1, 0, 0]), /inconclusive: no probe pod/);
+        });
+
         it("verifies a pod that waited for its node before the node gets requests", async () => {
             cluster.deploy(WORKERS, { pin: "selector", startSeconds: 10 });
             await reboot({}, 0, [1, 1, 1]);

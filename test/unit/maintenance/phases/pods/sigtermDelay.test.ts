@@ -133,11 +133,16 @@ describe("the SIGTERM of an evicted pod without a preStop hook", () => {
         assert.deepEqual(await drain(), [5000]);
     });
 
-    it("lets a webhook see the real request that makes its operator move the pod", async () => {
-        const { drain, rules, host, pauses } = node();
-        rules.refuses = (dryRun) => dryRun || (host.pods = []);
-        assert.deepEqual([await drain(), pauses], [[], []]);
-    });
+    for (const [pod, note] of [
+        ["the pod", "[]"],
+        ["a pod whose PDB allows nothing", guarded],
+    ])
+        it(`lets a webhook see the real request that makes its operator move ${pod}`, async () => {
+            const { drain, rules, host, pauses } = node();
+            host.notes.set("workloads", note);
+            rules.refuses = (dryRun) => dryRun || (host.pods = []);
+            assert.deepEqual([await drain(), pauses], [[], []]);
+        });
 
     it("waits for the pause of a killed run, or for the Lease", async () => {
         const { drain, ports, now } = node();
