@@ -2,7 +2,6 @@ import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
 import { openApiCaller, openServerCaller } from "./kubernetes/apiCaller";
-import { openBalancers } from "../endpoints/openBalancers";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
 import { openHostControl } from "./host/hostControl";
@@ -24,7 +23,7 @@ import { openRolloutControl } from "./kubernetes/rolloutControl";
 import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
 import { openServiceReadings } from "./kubernetes/serviceReadings";
 import { sharedReads } from "./kubernetes/sharedReads";
-import { openVirtualAddress } from "../endpoints/keepalived/addressControl";
+import { endpointPorts } from "../endpoints/endpoint";
 
 /** What the real ports need beside their connections. */
 export interface OpenClusterPortsOptions extends ClusterPortsOptions {
@@ -45,8 +44,7 @@ export function openClusterPorts(
     const hosts = openHostControl(remote, { inventory, route, api, timeout });
     const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
-        balancers: openBalancers(remote, inventory),
-        virtualAddress: openVirtualAddress(remote, inventory, clock, warn),
+        ...endpointPorts({ remote, inventory, clock, api, warn }),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
         replacementPods: openReplacementPods(api),

@@ -8,10 +8,9 @@ import { openApiCaller } from "./kubernetes/apiCaller";
 import { openEtcdLeader } from "./etcd/etcdLeader";
 import type { ClusterAccess } from "./kubernetes/kubeconfig";
 import { nodeStates } from "./kubernetes/nodeStates";
-import { openBalancers } from "../endpoints/openBalancers";
 import { apiServers } from "./kubernetes/apiUrls";
 import type { Remote } from "./ssh/remote";
-import { openVirtualAddress } from "../endpoints/keepalived/addressControl";
+import { endpointPorts } from "../endpoints/endpoint";
 
 /** The real thing, over the connections of the run. @param timeout bound of each request to the Kubernetes API */
 export function openLaneSources(
@@ -20,12 +19,11 @@ export function openLaneSources(
     inventory: ClusterInventory,
     timeout: Duration,
 ): LaneSources {
-    const balancers = openBalancers(remote, inventory);
-    const address = openVirtualAddress(remote, inventory, systemClock, () => undefined);
+    const { balancers, virtualAddress } = endpointPorts({ remote, inventory, clock: systemClock });
     const api = openApiCaller(access, apiServers(access, inventory), timeout);
     return {
         balancers: () => balancers.observe(),
-        addressOwner: async () => onlyOwner(await address.owners()),
+        addressOwner: async () => onlyOwner(await virtualAddress.owners()),
         etcdLeader: openEtcdLeader(openEtcd(remote), inventory),
         nodeStates: () => nodeStates(api),
     };

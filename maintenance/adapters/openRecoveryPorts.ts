@@ -19,9 +19,9 @@ import { openSnapshots } from "./host/snapshotProgram";
 import { openAccessOverSsh } from "./kubernetes/accessOverSsh";
 import { openApiCaller } from "./kubernetes/apiCaller";
 import { openRunLease } from "./kubernetes/runRecords";
-import { openBalancers } from "../endpoints/openBalancers";
 import { inventoryHost } from "./ssh/inventoryHost";
 import { type Remote, type Tunnels, UnreachableError } from "./ssh/remote";
+import { endpointPorts } from "../endpoints/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
 
@@ -51,7 +51,7 @@ export function openRecoveryPorts(
         replacement: openReplacement(remote, inventory),
         recovery: openRecovery(remote, inventory),
         snapshots: openSnapshots(remote, { inventory, clock, timeout }),
-        balancers: openBalancers(remote, inventory),
+        balancers: endpointPorts({ remote, inventory, clock }).balancers,
         drift: openDriftControl(remote, inventory),
         certificates: openCertificateControl(remote, { inventory, clock }),
         async memberStatus(host) {

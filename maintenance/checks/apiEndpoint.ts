@@ -1,6 +1,6 @@
 import { inventoryBalancers } from "../../model/inventory";
 import { whyUnready, type Observation } from "../facts/clusterFacts";
-import { answerOf } from "./balancerWords";
+import { answerOf } from "../endpoints/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
 /** The API answers through each balancer and through the endpoint, with the cluster's certificate. */

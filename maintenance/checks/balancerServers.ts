@@ -3,8 +3,9 @@ import type { InventoryLoadBalancer } from "../../model/inventory";
 import { settableBalancers, type ServerView } from "../cluster/balancers";
 import { hasNoPod } from "../cluster/services";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { answerOf, programWith, putBack, type BalancerProgram } from "./balancerWords";
+import { answerOf, programWith, putBack, type BalancerProgram } from "../endpoints/balancerWords";
 import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
+import { traitsOf } from "../endpoints/design";
 
 /** One backend as one balancer runs it. */
 interface Pool {
@@ -49,12 +50,12 @@ export const goingServers: Check<SharedFacts> = {
 };
 
 function poolsThatStay(view: SharedFacts & Going): Pool[] {
-    const isHandWritten = (balancer: string) =>
-        view.inventory.loadBalancers.some(({ host, kind }) => host === balancer && kind === "hand-written");
+    const mayListNone = (balancer: string) =>
+        view.inventory.loadBalancers.some((each) => each.host === balancer && !traitsOf(each).alwaysListsServers);
     // A missing admin socket is an availability gap, which stops no run.
     return view.balancers
         .filter(({ balancer, unreachable }) => unreachable === "" && stays(view, balancer))
-        .filter(({ balancer, servers }) => servers.length > 0 || !isHandWritten(balancer))
+        .filter(({ balancer, servers }) => servers.length > 0 || !mayListNone(balancer))
         .flatMap(({ balancer, servers }) => {
             const declared = settableBalancers(view.inventory).find(({ host }) => host === balancer)?.backends ?? [];
             return declared.map((backend) => ({

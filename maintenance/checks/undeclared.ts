@@ -3,7 +3,7 @@ import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { drifted } from "./balancerServers";
-import { programWith } from "./balancerWords";
+import { programWith } from "../endpoints/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
 /** Nodes and balancers' servers are the declared ones alone, each where it should be. Others keep no host from going. */

@@ -1,6 +1,7 @@
 import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { against, problem, stays, type Check, type Finding, type Going } from "./check";
+import { vipOf } from "../endpoints/design";
 
 /** The address that clients dial is with one balancer, beside a second owner each gets a part of the packets; and another can take it. */
 export const virtualAddress: Check<SharedFacts> = {
@@ -11,14 +12,14 @@ export const virtualAddress: Check<SharedFacts> = {
 };
 
 function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[] {
-    const { kind, address } = inventory.endpoint;
+    const vip = vipOf(inventory);
     const isNobody = addressOwners.length === 0;
     // One that cannot be asked may have it.
-    const mayBeElsewhere = isNobody && inventory.loadBalancers.some(({ host }) => host in unreachable);
-    if (kind === "external" || addressOwners.length === 1 || mayBeElsewhere) return [];
+    const mayBeElsewhere = isNobody && vip?.candidates.some((host) => host in unreachable);
+    if (vip === undefined || addressOwners.length === 1 || mayBeElsewhere) return [];
     return [
         problem({
-            subject: `address ${address}`,
+            subject: `address ${inventory.endpoint.address}`,
             found: isNobody ? "no load balancer owns it" : `${addressOwners.join(" and ")} own it at once`,
             expected: "one owner",
             next: isNobody

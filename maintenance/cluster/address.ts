@@ -2,6 +2,8 @@ import type { Report } from "./report";
 
 /** Who has the virtual address. */
 export interface AddressReadings {
+    /** Includes the VIP if the host holds it. */
+    addresses(host: string): Promise<readonly string[]>;
     /** Hosts that have it now: one, but for a moment between two, or when they do not hear each other. */
     owners(): Promise<readonly string[]>;
 }

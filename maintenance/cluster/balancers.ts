@@ -1,4 +1,5 @@
 import type { ClusterInventory, InventoryLoadBalancer } from "../../model/inventory";
+import type { AvailabilityGap } from "./gaps";
 
 /** What the user's own balancer is called where others have the name of their host; no host can have it. */
 export const OWN_BALANCER = "own balancer";
@@ -11,28 +12,41 @@ export function settableBalancers({
     loadBalancers,
     balancerHook,
 }: Pick<ClusterInventory, "loadBalancers" | "balancerHook">): readonly DeclaredBalancer[] {
-    return balancerHook === undefined ? loadBalancers : [{ host: OWN_BALANCER, backends: balancerHook.backends }];
+    return [...loadBalancers, ...(balancerHook ? [{ host: OWN_BALANCER, backends: balancerHook.backends }] : [])];
 }
 
 export type ServerAdminState = "ready" | "drain" | "maint";
 
-/** A server of a backend as one balancer runs it. */
-export interface ServerView {
+/** A server of a backend as one HAProxy, or Pound, runs it. */
+export interface BalancerServer {
+    readonly backend: string;
+    readonly name: string;
+    /** What a hand-written HAProxy calls it; `name` is then its node's. */
+    readonly label?: string;
+    readonly address: string;
+    readonly port: number;
+    /** What the health checks say. */
+    readonly operational: "up" | "starting" | "stopping" | "down";
+    /** What people have set. */
+    readonly administrative: ServerAdminState;
+    /** Sessions running now. */
+    readonly sessions: number;
+    /** Result of the last health check in HAProxy's words, for example `L7OK` or `L4CON`; empty without checks. */
+    readonly lastCheck: string;
+    /** How `poundctl` addresses it, where Pound has it. */
+    readonly path?: string;
+}
+
+/** A server of a declared backend. */
+export interface ServerView extends Pick<BalancerServer, "backend" | "label" | "administrative" | "sessions" | "path"> {
     /** Host of the balancer, or `OWN_BALANCER`. */
     readonly balancer: string;
     readonly purpose: "api" | "ingress";
-    readonly backend: string;
     /** Host of the server. */
     readonly host: string;
-    /** What a hand-written HAProxy calls it. */
-    readonly label?: string;
-    readonly administrative: ServerAdminState;
     readonly up: boolean;
     /** Result of the last health check in HAProxy's words; missing or empty when nobody has asked. */
     readonly lastCheck?: string;
-    readonly sessions: number;
-    /** How `poundctl` addresses it, where Pound has it. */
-    readonly path?: string;
 }
 
 /** The servers that one balancer runs, or why it did not answer. */
@@ -46,6 +60,12 @@ export interface BalancerView {
 
 /** What the balancers tell, by their admin sockets or the hook. */
 export interface BalancerReadings {
+    /** All that one load balancer runs, also in backends that are not declared. */
+    servers(balancer: string): Promise<readonly BalancerServer[]>;
+    /** Which units, frontends and backends of a load balancer do not serve. */
+    unserved(host: string): Promise<readonly string[]>;
+    /** What in another installer's setup makes requests fail during maintenance. */
+    gaps(): Promise<readonly AvailabilityGap[]>;
     observe(): Promise<readonly BalancerView[]>;
     /** Ingress servers of a host on every balancer that is up. @throws when a balancer is not reachable */
     ingressServers(host: string): Promise<readonly ServerView[]>;

@@ -1,6 +1,4 @@
 import { Duration } from "../../model/duration";
-import { isNode } from "../../model/hosts";
-import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../model/inventory";
 import { CERTIFICATE_FILES } from "../../steps/loadBalancer/behindPound";
 import type { Report } from "./report";
 
@@ -28,19 +26,6 @@ export function daysLeft({ notAfter }: Pick<CertificateFacts, "notAfter">, now: 
 /** Whether one that `quorate certs renew` makes anew has ended by then. */
 export function endsBy(certificates: readonly CertificateFacts[], moment: Date): boolean {
     return certificates.some((each) => isRenewable(each) && each.notAfter.getTime() <= moment.getTime());
-}
-
-/**
- * Hosts that have certificates of the cluster: its nodes, members of etcd wherever they are, and load balancers that end TLS. In the order
- * of the configuration.
- */
-export function certifiedHosts(
-    inventory: Pick<ClusterInventory, "hosts" | "etcd" | "loadBalancers">,
-): readonly InventoryHost[] {
-    const members = inventoryMembers(inventory);
-    const endsTls = ({ name }: InventoryHost) =>
-        inventory.loadBalancers.some(({ host, kind }) => host === name && kind === "pound");
-    return inventory.hosts.filter((host) => isNode(host) || members.includes(host) || endsTls(host));
 }
 
 /** By host, what is on it, or why it could not be asked. */

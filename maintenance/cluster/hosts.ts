@@ -1,6 +1,5 @@
 import type { Duration } from "../../model/duration";
 import type { MemberDisk } from "./etcd";
-import type { AvailabilityGap } from "./gaps";
 import type { HostReleases } from "./releases";
 import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
@@ -75,16 +74,12 @@ export interface HostReadings {
     hostLock(host: string): Promise<RestoreClaim | undefined>;
     /** Why a control plane's own API server is not ready, asked on the host itself; empty when it is. */
     unreadyApiServer(host: string): Promise<string>;
-    /** What of a load balancer does not serve: units, frontends, its way to the API servers. Empty: it serves. */
-    unservedByBalancer(host: string): Promise<readonly string[]>;
     /** Which of the targets of `podNetworkProof` respond now. */
     reachable(host: string): Promise<Reachable>;
     /** A known route answers through this very host's ingress, several times in a row (TRAPS 63). */
     ingressProof(host: string): Promise<Proof>;
     /** Why a host's `ingressProof` would pass with a doubt; empty when it would not. */
     ingressDoubt(): Promise<string>;
-    /** What in another installer's setup makes requests fail during maintenance. */
-    availabilityGaps(): Promise<readonly AvailabilityGap[]>;
 }
 
 /** How an API server is stopped. */

@@ -39,8 +39,8 @@ type Names<Port> = Readonly<Record<keyof Port, true>>;
 
 /** A new port does not compile until it has its line. */
 const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components" | "clock" | "at" | "survey">> = {
-    balancers: { observe: true, ingressServers: true },
-    virtualAddress: { owners: true },
+    balancers: { servers: true, unserved: true, gaps: true, observe: true, ingressServers: true },
+    virtualAddress: { addresses: true, owners: true },
     nodes: {
         list: true,
         node: true,
@@ -85,11 +85,9 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components
         stepUnderWay: true,
         hostLock: true,
         unreadyApiServer: true,
-        unservedByBalancer: true,
         reachable: true,
         ingressProof: true,
         ingressDoubt: true,
-        availabilityGaps: true,
     },
     kubelets: {},
     certificates: { onHost: true },

@@ -1,5 +1,5 @@
 import { Duration } from "../../model/duration";
-import { type ClusterInventory, inventoryBalancers } from "../../model/inventory";
+import type { ClusterInventory } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import { DeadlineError, until, untilOrLast } from "../base/until";
 import { HEALTH } from "../checks/checks";
@@ -10,6 +10,7 @@ import { gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import { LOOK_INTERVAL, SETTLE } from "../phases/gate/gate";
 import type { TurnContext } from "./hostTurn";
+import { vipOf } from "../endpoints/design";
 
 /** keepalived's own check of HAProxy may succeed so much later than HAProxy serves. */
 const CHECK_MILLISECONDS = 1000;
@@ -51,10 +52,8 @@ export async function settleAfter(context: TurnContext, hosts: readonly string[]
 }
 
 function steadySpan(inventory: ClusterInventory, hosts: readonly string[]): number {
-    const { kind, advertIntervalMs } = inventory.endpoint;
-    const balancers = inventoryBalancers(inventory).filter(({ name }) => hosts.includes(name));
-    if (kind === "external" || balancers.length === 0) return 0;
-    return CHECK_MILLISECONDS + MISSED_ADVERTISEMENTS * advertIntervalMs;
+    if (!vipOf(inventory)?.candidates.some((name) => hosts.includes(name))) return 0;
+    return CHECK_MILLISECONDS + MISSED_ADVERTISEMENTS * inventory.endpoint.advertIntervalMs;
 }
 
 /** Longer than etcd takes to elect a leader, API servers to see it, and a balancer to check them twice. */

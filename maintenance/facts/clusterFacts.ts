@@ -9,11 +9,11 @@ import type { NodeFacts } from "../cluster/nodes";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { SnapshotLook } from "../cluster/snapshots";
-import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
 import type { Answer } from "./answer";
 import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
 import type { MovableIngress } from "../cluster/services";
+import type { BalancerServer } from "../cluster/balancers";
 
 /** By the host's name in the inventory. */
 export type ByHost<T> = Readonly<Record<string, Answer<T>>>;

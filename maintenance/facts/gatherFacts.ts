@@ -1,7 +1,6 @@
 import { hasOwnCni } from "../../model/cluster/network";
 import type { Duration } from "../../model/duration";
 import {
-    inventoryBalancers,
     inventoryHosts,
     inventoryMembers,
     inventoryNodes,
@@ -9,13 +8,9 @@ import {
     type InventoryHost,
 } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
-import { OWN_BALANCER } from "../cluster/balancers";
-import { certifiedHosts } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { EtcdReadings } from "../cluster/etcd";
-import { balancerOn, type LoadBalancers } from "../endpoints/haproxy/loadBalancer";
 import type { Clock } from "../base/clock";
-import type { OwnBalancer } from "../endpoints/hook/ownBalancer";
 import { answered, ask, valueOf, type Answer } from "./answer";
 import {
     whyUnready,
@@ -26,9 +21,9 @@ import {
     type KubernetesFacts,
 } from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
-import { apiFrontendPort, apiServerPort, directBalancers } from "./topology";
-
-type BalancerPorts = Readonly<{ loadBalancers: LoadBalancers; ownBalancer: OwnBalancer }>;
+import { apiFrontendPort, apiServerPort, directBalancers, certifiedHosts } from "./topology";
+import { settableBalancers } from "../cluster/balancers";
+import { possibleOwners } from "../endpoints/owners";
 
 export interface GatherOptions {
     /** The longest wait for one answer. */
@@ -39,10 +34,11 @@ export interface GatherOptions {
 /** Queries everything concurrently, and workers a few at a time: a few unreachable hosts cost one timeout together. */
 export async function gatherFacts(
     inventory: ClusterInventory,
-    ports: ClusterPorts & BalancerPorts,
+    ports: ClusterPorts,
     { timeout, clock }: GatherOptions,
 ): Promise<ClusterFacts> {
-    const balancers = inventoryBalancers(inventory);
+    const balancers = settableBalancers(inventory).map(({ host }) => ({ name: host }));
+    const vipHosts = inventory.hosts.filter(({ name }) => possibleOwners(inventory).includes(name));
     const members = inventoryMembers(inventory);
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     const bridged = hasOwnCni(inventory) ? [] : inventoryNodes(inventory);
@@ -52,8 +48,6 @@ export async function gatherFacts(
     const apiServers = apiServerFacts(inventory, ports, timeout);
     const fromApi = <T>(read: (server: ClusterPorts) => Promise<T>) =>
         askApi(inventory, apiServers, timeout, (url) => read(ports.at(url)));
-    const servers = askHosts(balancers, (host) => balancerServersOn(inventory, ports, host));
-    const ownServers = askOwnBalancer(inventory, ports, timeout);
     const services = askHosts(inventory.hosts, ({ name }) => ports.hosts.services(name));
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
     const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], ({ name }) =>
@@ -78,8 +72,8 @@ export async function gatherFacts(
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
         packages: askHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name)),
         apiServers,
-        balancers: Promise.all([servers, ownServers]).then(([ours, own]) => ({ ...ours, ...own })),
-        balancerAddresses: askHosts(balancers, (host) => ports.loadBalancers.addresses(host)),
+        balancers: byHost(balancers, ({ name }) => ask(() => ports.balancers.servers(name), timeout)),
+        balancerAddresses: askHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
         lease: fromApi((server) => server.lease.read()),
@@ -133,9 +127,9 @@ function askEach<T>(
     return byHost(hosts, (host) => ask(() => question(host), timeout));
 }
 
-async function byHost<T>(
-    hosts: readonly InventoryHost[],
-    answer: (host: InventoryHost) => Promise<Answer<T>>,
+async function byHost<Host extends { readonly name: string }, T>(
+    hosts: readonly Host[],
+    answer: (host: Host) => Promise<Answer<T>>,
 ): Promise<ByHost<T>> {
     return Object.fromEntries(await Promise.all(hosts.map(async (host) => [host.name, await answer(host)] as const)));
 }
@@ -185,21 +179,6 @@ async function apiServerFacts(
         askEach(controlPlanes, timeout, (host) => at(directServer(inventory, host)).components.version()),
     ]);
     return { direct, throughBalancer, endpoint, ...(byName && { byName }), versions };
-}
-
-async function balancerServersOn(inventory: ClusterInventory, { loadBalancers }: BalancerPorts, host: InventoryHost) {
-    const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host.name);
-    if (balancer === undefined) throw new Error("the inventory describes no load balancer on this host");
-    return loadBalancers.servers(balancerOn(host, balancer));
-}
-
-async function askOwnBalancer(
-    { balancerHook }: ClusterInventory,
-    { ownBalancer }: BalancerPorts,
-    timeout: Duration,
-): Promise<ClusterFacts["balancers"]> {
-    if (balancerHook === undefined) return {};
-    return { [OWN_BALANCER]: await ask(() => ownBalancer.servers(balancerHook), timeout) };
 }
 
 /** Reads through the endpoint, as clients do. Falls back only to API servers that are ready: the others would cost a second timeout. */

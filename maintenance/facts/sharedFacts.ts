@@ -3,7 +3,7 @@ import { etcdView } from "../adapters/etcd/etcdViews";
 import { settableBalancers } from "../cluster/balancers";
 import type { EtcdView } from "../cluster/etcd";
 import type { NodeView } from "../cluster/nodes";
-import { serverViews } from "../endpoints/haproxy/serverViews";
+import { serverViews } from "../endpoints/serverViews";
 import { valueOf } from "./answer";
 import {
     knownAlarms,

@@ -1,5 +1,7 @@
 import { layoutOf } from "../../model/hostLayout";
-import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { type ClusterInventory, type InventoryHost, inventoryBalancers, inventoryMembers } from "../../model/inventory";
+import { traitsOf } from "../endpoints/design";
+import { isNode } from "../../model/hosts";
 
 /** Port of a control plane's own API server: what the balancers dial, or that of its layout behind an external one. */
 export function apiServerPort(inventory: ClusterInventory, controlPlane: string): number {
@@ -12,16 +14,27 @@ export function apiServerPort(inventory: ClusterInventory, controlPlane: string)
 
 /** The load balancers that accept API connections on their host's own address. */
 export function directBalancers(inventory: ClusterInventory): readonly InventoryHost[] {
-    const loadBalancers = inventory.loadBalancers.filter(
-        (each) => each.kind !== "hand-written" || !each.bindsVirtualIp,
-    );
-    return inventory.hosts.filter(({ name }) => loadBalancers.some(({ host }) => host === name));
+    const loadBalancers = inventory.loadBalancers.filter((each) => traitsOf(each).isDirect);
+    return inventoryBalancers({ ...inventory, loadBalancers });
 }
 
-/** Port of the API frontend on one load balancer. */
-export function apiFrontendPort(inventory: ClusterInventory, balancer: string): number {
-    const described = inventory.loadBalancers.find(({ host }) => host === balancer);
-    if (described?.kind === "hand-written") return inventory.endpoint.port;
-    const api = described?.backends.find(({ purpose }) => purpose === "api")?.name;
-    return described?.frontends.find(({ backend }) => backend === api)?.port ?? inventory.endpoint.port;
+/**
+ * Hosts that have certificates of the cluster: its nodes, members of etcd wherever they are, and load balancers that end TLS. In the order
+ * of the configuration.
+ */
+export function certifiedHosts(
+    inventory: Pick<ClusterInventory, "hosts" | "etcd" | "loadBalancers">,
+): readonly InventoryHost[] {
+    const members = inventoryMembers(inventory);
+    const endsTls = ({ name }: InventoryHost) =>
+        inventory.loadBalancers.some((each) => each.host === name && traitsOf(each).terminatesTls);
+    return inventory.hosts.filter((host) => isNode(host) || members.includes(host) || endsTls(host));
+}
+
+/** Port of the API frontend on one load balancer; the endpoint's if it has several. */
+export function apiFrontendPort({ loadBalancers, endpoint }: ClusterInventory, balancer: string): number {
+    const { backends = [], frontends = [] } = loadBalancers.find(({ host }) => host === balancer) ?? {};
+    if (frontends.some(({ port }) => port === endpoint.port)) return endpoint.port;
+    const api = backends.find(({ purpose }) => purpose === "api")?.name;
+    return frontends.find(({ backend }) => backend === api)?.port ?? endpoint.port;
 }

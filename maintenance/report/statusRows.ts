@@ -6,7 +6,7 @@ import { valueOf, type Answer } from "../facts/answer";
 import { knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
 import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
-import { serversOf } from "../endpoints/haproxy/serverViews";
+import { serversOf } from "../endpoints/serverViews";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
 
 /** One row a host of the inventory. */

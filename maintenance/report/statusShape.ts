@@ -4,8 +4,8 @@ import type { ReplicaCount } from "../cluster/components";
 import type { HealthSummary } from "../cluster/health";
 import type { NodeFacts } from "../cluster/nodes";
 import type { ObservedVersion } from "../facts/observedVersions";
-import type { BalancerServer } from "../endpoints/haproxy/haproxyOutput";
 import type { ListedCertificate } from "./certificateList";
+import type { BalancerServer } from "../cluster/balancers";
 
 /** Version of the shape of `quorate status --json`; raised when a field changes its meaning or goes away. */
 export const STATUS_SCHEMA_VERSION = 1;

@@ -33,6 +33,8 @@ export interface MovingAddress {
     readonly behindPound?: boolean;
 }
 
+type Address = Pick<MovingAddress, "address">;
+
 /** Fails, in words, when the host could not serve the address. */
 export const CAN_TAKE_ADDRESS = maintenanceScript(
     "can-take-address",
@@ -46,7 +48,7 @@ export function unservedScript({ adminSocket }: Pick<MovingAddress, "adminSocket
 }
 
 /** On the new owner, before the address comes. @param self the balancer's own address */
-export function passOnScript({ address }: MovingAddress, self: string, oldOwner: string): string {
+export function passOnScript({ address }: Address, self: string, oldOwner: string): string {
     const settings = { ...PASSING_ON, address, self, old_owner: oldOwner, seconds: PASS_ON_SECONDS };
     return maintenanceScript("pass-on", settings, INTERFACE, load("passOn.sh"));
 }
@@ -56,7 +58,7 @@ export function passOnScript({ address }: MovingAddress, self: string, oldOwner:
  * the old one are refused, as they come from an address of its own. Programs that only listen, such as kube-proxy, would notice after
  * half a minute.
  */
-export function reconnectScript({ address }: MovingAddress): string {
+export function reconnectScript({ address }: Address): string {
     return maintenanceScript("reconnect", { address }, load("reconnect.sh"));
 }
 
@@ -64,12 +66,12 @@ export function reconnectScript({ address }: MovingAddress): string {
 export const STOP_PASSING_ON = maintenanceScript("stop-passing-on", PASSING_ON, load("stopPassingOn.sh"));
 
 /** On the old owner, before the address goes. @param self the balancer's own address */
-export function keepServingScript({ address }: MovingAddress, self: string): string {
+export function keepServingScript({ address }: Address, self: string): string {
     return maintenanceScript("keep-serving", { ...SERVING, address, self }, INTERFACE, load("keepServing.sh"));
 }
 
 /** On the old owner, when it has no connection of the address any more, or gets it back. @param self the balancer's own address */
-export function stopServingScript({ address }: MovingAddress, self: string): string {
+export function stopServingScript({ address }: Address, self: string): string {
     return maintenanceScript("stop-serving", { ...SERVING, address, self }, INTERFACE, load("stopServing.sh"));
 }
 

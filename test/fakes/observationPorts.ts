@@ -1,4 +1,3 @@
-import { OWN_BALANCER } from "../../maintenance/cluster/balancers";
 import type { Answer } from "../../maintenance/facts/answer";
 import type { ClusterFacts } from "../../maintenance/facts/clusterFacts";
 import type { ClusterInventory } from "../../model/inventory";
@@ -30,11 +29,8 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
                 return given(facts.apiServers.direct[host] ?? facts.apiServers.throughBalancer[host]);
             },
         },
-        loadBalancers: {
-            servers: async ({ host }) => [...given(facts.balancers[host.name])],
-            addresses: async (host) => [...given(facts.balancerAddresses[host.name])],
-        },
-        ownBalancer: { servers: async () => [...given(facts.balancers[OWN_BALANCER])] },
+        balancers: { servers: async (name) => given(facts.balancers[name]) },
+        virtualAddress: { addresses: async (host) => given(facts.balancerAddresses[host]) },
         nodes: {
             async list() {
                 const { nodes, podCidrs, withoutFlannel, excluded } = given(facts.kubernetes);

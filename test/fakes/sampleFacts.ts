@@ -5,11 +5,11 @@ import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterF
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
-import type { BalancerServer } from "../../maintenance/endpoints/haproxy/haproxyOutput";
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
 import { CLEAN_PACKAGES } from "./sampleReleases";
+import type { BalancerServer } from "../../maintenance/cluster/balancers";
 
 /** A host without a watchdog or a copy of a manifest. */
 export const QUIET_SERVICES = { watchdog: undefined, ejected: [], manifestCopies: [] };

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
-import { certifiedHosts, endsBy } from "../../cluster/certificates";
+import { endsBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Sequence } from "../../engine/action";
 import type { DownWorker, Tolerance } from "../../engine/outOfService";
@@ -30,6 +30,7 @@ import { balancerBack } from "../../phases/traffic/balancerBack";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type CertsFacts, onlyControlPlane, planCerts } from "./planCerts";
+import { certifiedHosts } from "../../facts/topology";
 
 const before = gate("gate", { curesNode: true });
 const again = gate("gate-again", { curesNode: true });

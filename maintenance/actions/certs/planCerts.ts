@@ -4,11 +4,12 @@ import { renewalGate } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../checks/takeOut/faults";
-import { certifiedHosts, endsBy, type HostCertificates } from "../../cluster/certificates";
+import { endsBy, type HostCertificates } from "../../cluster/certificates";
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
+import { certifiedHosts } from "../../facts/topology";
 
 /** What is known before certificates are renewed. */
 export interface CertsFacts extends TakeOutFacts {

@@ -4,7 +4,6 @@ import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";
 import { parseTraces } from "../../adapters/host/restoreOutput";
-import { openVirtualAddress } from "../../endpoints/keepalived/addressControl";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
@@ -13,6 +12,7 @@ import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { ChangeLooks, ChangedCluster } from "./admitChange";
 import type { Traces } from "./hostState";
+import { endpointPorts } from "../../endpoints/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
 
@@ -41,7 +41,8 @@ export class ChangingCluster implements ChangeLooks {
         return {
             lease: openRunLease(api),
             recorded: await readInventoryRecord(api),
-            virtualAddress: (inventory) => openVirtualAddress(this.remote, inventory, systemClock, this.warn),
+            virtualAddress: (inventory) =>
+                endpointPorts({ remote: this.remote, inventory, clock: systemClock, warn: this.warn }).virtualAddress,
         };
     }
 

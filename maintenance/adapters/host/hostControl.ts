@@ -21,11 +21,8 @@ import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { shellQuote } from "../../../steps/shellQuote";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
-import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
-import { unservedByBalancer } from "../../endpoints/haproxy/balancerService";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
-import { openAllBalancers } from "../../endpoints/pound/loadBalancers";
 import { ingressPods } from "../proofs/ingressPods";
 import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
 import { podNetworkProof, reachable } from "../proofs/podNetworkProof";
@@ -118,11 +115,9 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         },
         stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),
         reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
-        unservedByBalancer: (host) => unservedByBalancer(remote, openAllBalancers(remote), inventory, host),
         podNetworkProof: (host, before) => podNetworkProof(remote, inventory, api, host, before),
         reachable: (host) => reachable(remote, inventory, api, host),
         ingressProof: (host): Promise<Proof> => ingressProof(remote, { inventory, route, api }, host),
-        availabilityGaps: () => availabilityGaps(remote, inventory),
         ingressDoubt: () => ingressDoubt(remote, { inventory, route, api }),
     };
 }

@@ -1,6 +1,6 @@
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { certifiedHosts, KUBECONFIG } from "../../cluster/certificates";
+import { KUBECONFIG } from "../../cluster/certificates";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { MaintenanceCluster } from "../../engine/session";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
@@ -10,6 +10,7 @@ import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
+import { certifiedHosts } from "../../facts/topology";
 
 /** Prints every certificate and returns the exit status: 4 when a host could not be asked. @throws ConfigError */
 export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {

@@ -9,8 +9,6 @@ import { KUBECONFIG } from "../../cluster/certificates";
 import { answered } from "../../facts/answer";
 import { gatherFacts } from "../../facts/gatherFacts";
 import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
-import { openAllBalancers } from "../../endpoints/pound/loadBalancers";
-import { openOwnBalancer } from "../../endpoints/hook/ownBalancer";
 import type { Remote } from "../../adapters/ssh/remote";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { dataText } from "../../report/dataText";
@@ -56,8 +54,7 @@ export async function withStatus<T>(
     try {
         const inventory = inService(outputs.inventory);
         const settings = { inventory, route: undefined, timeout: options.timeout, clock: systemClock };
-        const balancers = { loadBalancers: openAllBalancers(remote), ownBalancer: openOwnBalancer() };
-        const ports = { ...openClusterPorts(remote, access, settings), ...balancers };
+        const ports = openClusterPorts(remote, access, settings);
         const [gathered, { differences }] = await Promise.all([
             gatherFacts(inventory, ports, settings),
             compareClusterFile(outputs, remote, options, io),

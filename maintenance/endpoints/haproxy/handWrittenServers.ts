@@ -1,8 +1,8 @@
 import type { InventoryHandWritten } from "../../../model/inventory";
 import { runningHaproxy } from "./haproxySetup";
-import type { BalancerServer } from "./haproxyOutput";
 import { haproxyServers } from "./runtimeSocket";
 import { type Remote, RemoteError, type RemoteHost } from "../../adapters/ssh/remote";
+import type { BalancerServer } from "../../cluster/balancers";
 
 /** The servers that a HAProxy runs, and the socket that has listed them. */
 export interface ListedServers {

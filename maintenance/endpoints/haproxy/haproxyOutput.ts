@@ -1,22 +1,4 @@
-/** A server of a backend as one HAProxy, or Pound, runs it. */
-export interface BalancerServer {
-    readonly backend: string;
-    readonly name: string;
-    /** What a hand-written HAProxy calls it; `name` is then its node's. */
-    readonly label?: string;
-    readonly address: string;
-    readonly port: number;
-    /** What the health checks say. */
-    readonly operational: "up" | "starting" | "stopping" | "down";
-    /** What people have set. */
-    readonly administrative: "ready" | "drain" | "maint";
-    /** Sessions running now. */
-    readonly sessions: number;
-    /** Result of the last health check in HAProxy's words, for example `L7OK` or `L4CON`; empty without checks. */
-    readonly lastCheck: string;
-    /** How `poundctl` addresses it, where Pound has it. */
-    readonly path?: string;
-}
+import type { BalancerServer } from "../../cluster/balancers";
 
 /** `srv_op_state` of the server state file, format 1. */
 const OPERATIONAL = ["down", "starting", "up", "stopping"] as const;

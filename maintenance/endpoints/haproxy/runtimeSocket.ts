@@ -1,7 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { adminScript } from "../../../steps/connections/connectionScripts";
 import { execOk, RemoteError, type Remote, type RemoteHost } from "../../adapters/ssh/remote";
-import { parseServers, type BalancerServer } from "./haproxyOutput";
+import { parseServers } from "./haproxyOutput";
+import type { BalancerServer } from "../../cluster/balancers";
 
 /** For one round trip. */
 export const SOCKET_TIMEOUT = Duration.seconds(5);

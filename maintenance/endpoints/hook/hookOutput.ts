@@ -1,5 +1,5 @@
 import type { InventoryBalancerHook } from "../../../model/inventory";
-import type { BalancerServer } from "../haproxy/haproxyOutput";
+import type { BalancerServer } from "../../cluster/balancers";
 
 /** A server as it is told to the hook. */
 export type Server = Pick<BalancerServer, "backend" | "name" | "address" | "port">;

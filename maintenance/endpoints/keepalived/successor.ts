@@ -1,36 +1,35 @@
 import { Duration } from "../../../model/duration";
-import type { MovingAddress } from "../../../steps/virtualAddress/addressScripts";
 import type { Report } from "../../cluster/report";
-import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
+import type { EndpointContext } from "../context";
 
 /** For a server that one balancer misses a little longer than the other. */
 const DEADLINE = Duration.seconds(10);
 
-/** Who has the virtual address, and who could have it. */
-export interface Succession {
-    readonly owner: string;
-    /** Balancers that are about to go, the owner maybe among them. */
-    readonly leaving: readonly string[];
-    readonly others: readonly string[];
-    readonly moving: MovingAddress;
+/** Whether a host could serve the VIP. */
+export interface Fitness {
     /** @throws why that balancer cannot take the address */
-    assertCanTake(host: string): Promise<void>;
+    assertCanTake(host: string): Promise<unknown>;
     /** Its backends without a server that is up, one a line. */
     unserved(host: string): Promise<string>;
-    readonly clock: Clock;
-    readonly report: Report;
 }
 
 /**
  * A balancer that can take the address, and has servers for whatever its owner has servers for.
  * @throws RefusedError when there is none; nothing has been changed then
  */
-export async function findSuccessor(succession: Succession): Promise<string> {
-    const { leaving, others, moving, clock, report } = succession;
-    if (others.length === 0) throw refused(moving, leaving, ["there is no other load balancer"]);
+export async function findSuccessor(
+    { inventory, clock }: EndpointContext,
+    fitness: Fitness,
+    owner: string,
+    leaving: readonly string[],
+    report: Report,
+): Promise<string> {
+    const { address } = inventory.endpoint;
+    const others = inventory.loadBalancers.map(({ host }) => host).filter((host) => !leaving.includes(host));
+    if (others.length === 0) throw refused(address, leaving, ["there is no other load balancer"]);
     let reasons: readonly string[] = [];
     try {
         return await until({
@@ -38,7 +37,7 @@ export async function findSuccessor(succession: Succession): Promise<string> {
             deadline: DEADLINE,
             clock,
             observe: async () => {
-                reasons = await whyUnfit(succession);
+                reasons = await whyUnfit(fitness, owner, others);
                 return others[reasons.indexOf("")] ?? "";
             },
             satisfied: (name) => name !== "",
@@ -47,20 +46,19 @@ export async function findSuccessor(succession: Succession): Promise<string> {
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        throw refused(moving, leaving, reasons);
+        throw refused(address, leaving, reasons);
     }
 }
 
 /** For each of the others why it cannot take the address; empty when it can. */
-async function whyUnfit(succession: Succession): Promise<string[]> {
-    const { owner, others } = succession;
-    const unserved = async (host: string) => (await succession.unserved(host)).split("\n").filter(Boolean);
+async function whyUnfit(fitness: Fitness, owner: string, others: readonly string[]): Promise<string[]> {
+    const unserved = async (host: string) => (await fitness.unserved(host)).split("\n").filter(Boolean);
     // One that does not answer any more may serve nobody at all.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {
             try {
-                await succession.assertCanTake(host);
+                await fitness.assertCanTake(host);
                 const lost = (await unserved(host)).filter((backend) => before?.includes(backend) === false);
                 return lost.length === 0 ? "" : `${host}: its HAProxy has no server that is up for ${lost.join(", ")}`;
             } catch (error) {
@@ -70,7 +68,7 @@ async function whyUnfit(succession: Succession): Promise<string[]> {
     );
 }
 
-function refused({ address }: MovingAddress, leaving: readonly string[], reasons: readonly string[]): RefusedError {
+function refused(address: string, leaving: readonly string[], reasons: readonly string[]): RefusedError {
     return new RefusedError(
         `moving the VIP ${address} from ${leaving.join(", ")}`,
         reasons,

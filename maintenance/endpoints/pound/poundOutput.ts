@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { InventoryPound } from "../../../model/inventory";
-import type { BalancerServer } from "../haproxy/haproxyOutput";
+import type { BalancerServer } from "../../cluster/balancers";
 
 /** A server as one Pound runs it. */
 export interface PoundServer extends BalancerServer {

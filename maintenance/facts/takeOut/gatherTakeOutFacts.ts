@@ -100,8 +100,7 @@ export async function gatherTakeOutFacts(
         health,
         baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
         ingressDoubt,
-        ...(beforePlan &&
-            distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.hosts.availabilityGaps() }),
+        ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
     };
 }
 

@@ -1,12 +1,12 @@
 import { Duration } from "../../../model/duration";
 import { onlyOwner } from "../../cluster/address";
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../endpoints/keepalived/addressMover";
+import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
-import { runsBalancer } from "../traffic/balancerBack";
+import { type MovePoint, vipOf } from "../../endpoints/design";
 
 /** In the notes of a load balancer that had the virtual address when its turn came. */
 export const HAD_ADDRESS = "had-address";
@@ -22,7 +22,7 @@ export const handOverAddress: Phase<HostScope> = {
     name: "hand-over-address",
     purpose: "traffic",
     title: ({ host }) => `move the virtual IP away from ${host.name}`,
-    shouldRun: (scope) => scope.inventory.endpoint.kind !== "external" && runsBalancer(scope),
+    shouldRun: (scope) => movesBefore("drain", scope),
     deadline: () => HAND_OVER_DEADLINE,
 
     async run(scope) {
@@ -36,6 +36,11 @@ export const handOverAddress: Phase<HostScope> = {
         if (scope.notes.read(HAD_ADDRESS) !== undefined) await mayHaveAddress(scope);
     },
 };
+
+function movesBefore(point: MovePoint, { host, inventory }: HostScope): boolean {
+    const vip = vipOf(inventory);
+    return vip !== undefined && vip.movesBefore.includes(point) && vip.candidates.includes(host.name);
+}
 
 /** Lets a balancer that has given the address away have it again: at once where the run is told to, or when another one fails. */
 export function mayHaveAddress({ host, ports, settings, progress }: HostScope): Promise<void> {

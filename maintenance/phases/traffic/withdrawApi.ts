@@ -1,5 +1,5 @@
 import type { HostScope, RollingContext } from "../hostScope";
-import { END_API_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/balancerControl";
+import { END_API_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 

@@ -2,6 +2,7 @@ import { inventoryNodes, type ClusterInventory } from "../../../model/inventory"
 import type { BalancerView, ServerView } from "../../cluster/balancers";
 import type { LaneValue } from "./laneChanges";
 import type { NodeState } from "../../cluster/laneSources";
+import { traitsOf } from "../../endpoints/design";
 
 /** The state of what was asked for and did not answer. */
 export const NO_ANSWER = "no answer";
@@ -10,10 +11,11 @@ export const ABSENT = "absent";
 
 /** Each server of each backend as each balancer runs it: `up`, `down`, `drain` or `maint`. Pure. */
 export function serverValues(inventory: ClusterInventory, views: readonly BalancerView[]): LaneValue[] {
-    return inventory.loadBalancers.flatMap(({ host: balancer, kind, backends }) => {
+    return inventory.loadBalancers.flatMap((declared) => {
+        const { host: balancer, backends } = declared;
         const view = views.find((one) => one.balancer === balancer);
         // It has no admin socket.
-        if (kind === "hand-written" && view?.unreachable === "" && view.servers.length === 0) return [];
+        if (!traitsOf(declared).alwaysListsServers && view?.unreachable === "" && view.servers.length === 0) return [];
         return backends.flatMap(({ name: backend, servers }) =>
             servers.map(({ name: host }) => ({
                 subject: `${balancer}/${backend}/${host}`,

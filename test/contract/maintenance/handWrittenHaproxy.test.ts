@@ -10,9 +10,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
 import { runningHaproxy } from "../../../maintenance/endpoints/haproxy/haproxySetup";
-import { openBalancerControl } from "../../../maintenance/endpoints/haproxy/balancerControl";
-import { unservedByBalancer } from "../../../maintenance/endpoints/haproxy/balancerService";
-import { openLoadBalancers } from "../../../maintenance/endpoints/haproxy/loadBalancer";
 import { execOk, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import { discoverBalancers } from "../../../maintenance/discover/balancers";
 import { availabilityGaps } from "../../../maintenance/endpoints/gaps/availabilityGaps";
@@ -28,6 +25,7 @@ import { edited, printedGaps } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { type BalancerPrograms, balancerPrograms } from "../steps/balancerPrograms";
 import { skipWithoutRoot } from "../steps/startedForEachTest";
+import { openBalancerControl } from "../../fakes/endpoint";
 
 const NETWORK = "127.90.45.";
 const VIP = `${NETWORK}10`;
@@ -249,7 +247,7 @@ describe("a hand-written HAProxy", function () {
         await control.setApi("cp1", "drain");
         assert.equal(await control.endApiConnections("cp1"), 0);
         assert.deepEqual(await control.observe(), [{ balancer: "lb1", unreachable: "", servers: [] }]);
-        assert.deepEqual(await unservedByBalancer(remote, openLoadBalancers(remote), inventory, "lb1"), []);
+        assert.deepEqual(await control.unserved("lb1"), []);
         await stop();
         assert.match((await control.observe())[0]!.unreachable, /no HAProxy listens on port 18451/);
     });

@@ -3,11 +3,11 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../lab/wait";
-import { openHookControl } from "../../../maintenance/endpoints/hook/hookControl";
 import { callHook } from "../../../maintenance/endpoints/hook/hookProgram";
 import { Duration } from "../../../model/duration";
 import { inventoryWithHook } from "../../fakes/sampleCluster";
 import { fenced } from "../../unit/docs/manualText";
+import { openHookControl } from "../../fakes/endpoint";
 
 const PAGE = "docs/guide/own-balancer.md";
 

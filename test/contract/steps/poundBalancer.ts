@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { TLSSocket } from "node:tls";
 import { until } from "../../../lab/wait";
-import { openBalancers } from "../../../maintenance/endpoints/openBalancers";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { CERTIFICATE_FILES, CERTIFICATE_USER, SEAL_HEADER } from "../../../steps/loadBalancer/behindPound";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
@@ -20,6 +19,7 @@ import type { BalancerPrograms } from "./balancerPrograms";
 import { killAndWait } from "./killAndWait";
 import { onLoopback } from "./onLoopback";
 import { type Certificate, UserCertificates } from "./userCertificates";
+import { openBalancerControl } from "../../fakes/endpoint";
 
 /** Where the sample cluster lies on loopback. */
 const NETWORK = "127.89.0.";
@@ -145,7 +145,7 @@ export class PoundBalancer {
         const inventory = clusterInventory(this.config, "");
         const [first] = inventory.loadBalancers;
         if (first === undefined) throw new Error("the sample has no load balancer");
-        return openBalancers(this.remote(), { ...inventory, loadBalancers: [first] });
+        return openBalancerControl(this.remote(), { ...inventory, loadBalancers: [first] });
     }
 
     private remote(): Remote {

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { sentence } from "../../../../maintenance/checks/judge";
-import { OWN_BALANCER } from "../../../../maintenance/cluster/balancers";
+import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/cluster/balancers";
 import { answered, unanswered, type Answer } from "../../../../maintenance/facts/answer";
 import type { Observation } from "../../../../maintenance/facts/clusterFacts";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
-import type { BalancerServer } from "../../../../maintenance/endpoints/haproxy/haproxyOutput";
 import { serversOf } from "../../../../maintenance/endpoints/hook/hookOutput";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusFindings, statusReport } from "../../../../maintenance/report/statusReport";

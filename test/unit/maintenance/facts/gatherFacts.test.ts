@@ -32,8 +32,8 @@ describe("gathering facts", () => {
 
     it("excuses an ingress server that is down only if its node is known to have no pod", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
-        const { servers } = ports.loadBalancers;
-        ports.loadBalancers.servers = async (balancer) =>
+        const { servers } = ports.balancers;
+        ports.balancers.servers = async (balancer) =>
             (await servers(balancer)).map((each) =>
                 each.backend === "ingress-http" && each.name === "cp3" ? { ...each, operational: "down" } : each,
             );

@@ -149,6 +149,7 @@ export class RebootingHost {
         const ports = {
             clock: this.clock,
             balancers: {
+                unserved: () => Promise.resolve(next(this.unserved)),
                 setIngress: (host: string, state: string) => this.act(`${host} ${state}`),
                 setApi: (host: string, state: string) => this.act(`API server ${host} ${state}`),
                 endApiConnections: (host: string) => {
@@ -235,7 +236,6 @@ export class RebootingHost {
                 },
                 stopApiServer: (host: string, { report }: StopOptions) => this.tell(report, `stop API server ${host}`),
                 startApiServer: (host: string, report?: Report) => this.tell(report, `start API server ${host}`),
-                unservedByBalancer: () => Promise.resolve(next(this.unserved)),
                 podNetworkProof: proof,
                 ingressProof: proof,
             },

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { planCerts, type CertsFacts } from "../../../../../maintenance/actions/certs/planCerts";
-import { certifiedHosts, renewerOf } from "../../../../../maintenance/cluster/certificates";
+import { renewerOf } from "../../../../../maintenance/cluster/certificates";
 import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
 import { Duration } from "../../../../../model/duration";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, inventoryWithPound } from "../../../../fakes/sampleCluster";
 import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { certifiedHosts } from "../../../../../maintenance/facts/topology";
 
 const NOW = new Date("2026-11-21T12:00:00Z");
 const inDays = (days: number) => new Date(NOW.getTime() + days * 86_400_000);

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openHookControl } from "../../../../../maintenance/endpoints/hook/hookControl";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { rebootCluster } from "../../../../../maintenance/cli/session";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -13,6 +12,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
+import { openHookControl } from "../../../../fakes/endpoint";
 
 describe("a reboot behind a balancer of the user's own", () => {
     let folder: string;

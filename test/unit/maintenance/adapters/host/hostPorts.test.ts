@@ -3,13 +3,13 @@ import { adminScript } from "../../../../../steps/connections/connectionScripts"
 import { openEtcd } from "../../../../../maintenance/adapters/etcd/etcdctl";
 import { readCertificateFiles } from "../../../../../maintenance/adapters/host/certificateFiles";
 import { openHostTeardown } from "../../../../../maintenance/adapters/host/hostTeardown";
-import { openLoadBalancers } from "../../../../../maintenance/endpoints/haproxy/loadBalancer";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
+import { haproxyServers } from "../../../../../maintenance/endpoints/haproxy/runtimeSocket";
 
 const sample = new LeaveCluster();
 const cp1 = sample.host("cp1");
@@ -91,10 +91,7 @@ describe("HAProxy over SSH", () => {
         const hosts = remote({
             "show servers state": { stdout: "1\n# be_id be_name\n\n# pxname,svname,\n" },
         });
-        assert.deepEqual(
-            await openLoadBalancers(hosts).servers({ host: lb1, adminSocket: "/run/haproxy/admin.sock" }),
-            [],
-        );
+        assert.deepEqual(await haproxyServers(hosts, { host: lb1, adminSocket: "/run/haproxy/admin.sock" }), []);
         assert.deepEqual(
             hosts.asked.map(({ command, stdin }) => [command, stdin]),
             [[adminScript("/run/haproxy/admin.sock"), "show servers state; show stat\n"]],

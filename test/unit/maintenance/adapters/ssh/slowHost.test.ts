@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { START_API_SERVER, stopApiServerScript } from "../../../../../steps/apiServer/apiServerScripts";
 import { endConnectionsScript } from "../../../../../steps/virtualAddress/addressScripts";
-import { openBalancerControl } from "../../../../../maintenance/endpoints/haproxy/balancerControl";
 import { RemoteError, type Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
+import { openBalancerControl } from "../../../../fakes/endpoint";
 
 const CLIENT = "10.89.0.1:1001";
 /** What the programs of the host say. Nothing that is waited for ever comes: no connection is quiet, no process ends. */

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { openBalancerControl } from "../../../../../maintenance/endpoints/haproxy/balancerControl";
-import { unservedBackends, unservedLocally } from "../../../../../maintenance/endpoints/haproxy/balancerService";
+import { unservedBackends, unservedLocally } from "../../../../../maintenance/endpoints/unserved";
 import type { ExecOptions, Remote, RemoteHost } from "../../../../../maintenance/adapters/ssh/remote";
 import { UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleServer } from "../../../../fakes/sampleFacts";
+import { openBalancerControl } from "../../../../fakes/endpoint";
 
 const STATE_HEADER =
     "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight srv_time_since_last_change " +

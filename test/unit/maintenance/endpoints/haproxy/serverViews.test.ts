@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { BalancerServer } from "../../../../../maintenance/endpoints/haproxy/haproxyOutput";
-import { serverViews } from "../../../../../maintenance/endpoints/haproxy/serverViews";
+import { serverViews } from "../../../../../maintenance/endpoints/serverViews";
+import type { BalancerServer } from "../../../../../maintenance/cluster/balancers";
 
 const server = (backend: string, name: string, sessions: number): BalancerServer => ({
     backend,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { openHookControl } from "../../../../../maintenance/endpoints/hook/hookControl";
 import { fenced } from "../../../../../maintenance/base/fence";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { FakeHook } from "./fakeHook";
+import { openHookControl } from "../../../../fakes/endpoint";
 
 describe("control of the user's own balancer", () => {
     const hook = inventoryWithHook("/own-balancer").balancerHook!;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
-import { openVirtualAddress } from "../../../../../maintenance/endpoints/keepalived/addressControl";
 import { fenced, lookFirst } from "../../../../../maintenance/base/fence";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { FakePair, assertTidy, open } from "./fakePair";
+import { openVirtualAddress } from "../../../../fakes/endpoint";
 
 /** Looks at the lock before each command, as SSH does, and notes the first line of what was sent. */
 function looking(remote: Remote, sent: string[]): Remote {
@@ -159,7 +159,7 @@ describe("the virtual address", () => {
         pair.owner = undefined;
         await assert.rejects(
             open(pair).release("lb1", { now: true, report }),
-            /timed out after 20s waiting for one load balancer/,
+            /timed out after 20s waiting for one host/,
         );
         assert.deepEqual(reports, [
             "draining its connections: cannot connect to SSH at 10.89.0.21:22; retrying",

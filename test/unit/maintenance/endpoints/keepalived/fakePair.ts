@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { UnreachableError, type Remote, type RemoteHost } from "../../../../../maintenance/adapters/ssh/remote";
-import { openVirtualAddress } from "../../../../../maintenance/endpoints/keepalived/addressControl";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { openVirtualAddress } from "../../../../fakes/endpoint";
 
 /** The one that clients dial. */
 export const ADDRESS = "10.89.0.10";

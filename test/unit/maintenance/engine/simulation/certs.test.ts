@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
 import { planCerts } from "../../../../../maintenance/actions/certs/planCerts";
-import { certifiedHosts } from "../../../../../maintenance/cluster/certificates";
 import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
@@ -13,6 +12,7 @@ import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";
 import { Killed, openSession, RUN_ID } from "./simSession";
 import { quietWorld, randomWorld, type World } from "./world";
+import { certifiedHosts } from "../../../../../maintenance/facts/topology";
 
 /** `QUORATE_SIMULATIONS=10000` runs the full number. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);

@@ -45,7 +45,11 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             return Promise.resolve(work(...args));
         };
     const ports: Omit<ClusterPorts, "releases"> = {
-        balancers: balancers(world, request),
+        balancers: {
+            ...balancers(world, request),
+            unserved: request((name: string) => (isBalancing(world, host(name)) ? [] : ["haproxy is not active"])),
+            gaps: request(() => []),
+        },
         virtualAddress: {
             owners: request(() => [world.addressOwner]),
             handOver: request((from: string) => {
@@ -291,14 +295,10 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             host(name).isInstalled = false;
             host(name).readyAt = Infinity;
         }),
-        unservedByBalancer: request((name: string) =>
-            isBalancing(world, host(name)) ? [] : ["haproxy is not active"],
-        ),
         podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
         reachable: request(() => ({ pods: [], dns: true })),
         ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         ingressDoubt: request(() => ""),
-        availabilityGaps: request(() => []),
     };
 }
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { openVirtualAddress } from "../../../../../maintenance/endpoints/keepalived/addressControl";
 import type { Remote, RemoteHost } from "../../../../../maintenance/adapters/ssh/remote";
 import { startKeepalivedScript, stopKeepalivedScript } from "../../../../../steps/handWritten/handWrittenScripts";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
+import { openVirtualAddress } from "../../../../fakes/endpoint";
 
 const VIP = "10.89.0.10";
 const SAMPLE = sampleInventory();
@@ -117,7 +117,7 @@ describe("the VIP of a hand-written keepalived", () => {
 
     it("returns to its owner if no backup takes it", async () => {
         const trio = Object.assign(new Trio(), { isFaulty: true });
-        await assert.rejects(trio.open().handOver("cp1"), /another load balancer to hold the VIP/);
+        await assert.rejects(trio.open().handOver("cp1"), /cp2 or cp3 to hold the VIP/);
         assertAsBefore(trio);
     });
 

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { OWN_BALANCER, type ServerView } from "../cluster/balancers";
-import { backendsOfPound } from "../endpoints/pound/poundOutput";
+import { backendsOfPound } from "./pound/poundOutput";
 
 type Balancers = Pick<ClusterInventory, "loadBalancers">;
 

@@ -1,10 +1,10 @@
-import { Duration } from "../../../model/duration";
-import { balancerUnits, type ClusterInventory, type InventoryLoadBalancer } from "../../../model/inventory";
-import { balancerStatesScript } from "../../../steps/loadBalancer/balancerQuestions";
-import type { BalancerServer } from "./haproxyOutput";
-import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { balancerOn, type LoadBalancers } from "./loadBalancer";
-import type { Remote } from "../../adapters/ssh/remote";
+import { Duration } from "../../model/duration";
+import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory";
+import { balancerStatesScript } from "../../steps/loadBalancer/balancerQuestions";
+import { inventoryHost } from "../adapters/ssh/inventoryHost";
+import type { BalancerReadings, BalancerServer } from "../cluster/balancers";
+import type { EndpointContext } from "./context";
+import { traitsOf } from "./design";
 
 const TIMEOUT = Duration.seconds(10);
 /** A check that has succeeded, also while the next one runs, and nothing for servers that have none. */
@@ -12,9 +12,8 @@ const CHECKED = /^(\* )?(L[467]OK)?$/;
 
 /** What of a load balancer does not serve: its units, its ports, backends without a server that was checked since the start. */
 export async function unservedByBalancer(
-    remote: Remote,
-    balancers: LoadBalancers,
-    inventory: ClusterInventory,
+    { remote, inventory }: EndpointContext,
+    balancers: Pick<BalancerReadings, "servers">,
     host: string,
 ): Promise<string[]> {
     const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host);
@@ -23,8 +22,8 @@ export async function unservedByBalancer(
     const { stdout } = await remote.exec(on, balancerStatesScript(balancer), { timeout: TIMEOUT });
     const local = unservedLocally(stdout, balancer);
     if (local.length > 0) return local;
-    const servers = await balancers.servers(balancerOn(on, balancer));
-    return balancer.kind === "hand-written" && servers.length === 0 ? [] : unservedBackends(balancer, servers);
+    const servers = await balancers.servers(host);
+    return traitsOf(balancer).alwaysListsServers || servers.length > 0 ? unservedBackends(balancer, servers) : [];
 }
 
 /** Reads the states of units and the listening addresses. Pure. */

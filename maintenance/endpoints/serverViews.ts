@@ -1,6 +1,5 @@
-import type { DeclaredBalancer, ServerView } from "../../cluster/balancers";
-import { backendNames } from "../../../steps/loadBalancer/haproxyConfig";
-import type { BalancerServer } from "./haproxyOutput";
+import type { DeclaredBalancer, ServerView, BalancerServer } from "../cluster/balancers";
+import { backendNames } from "../../steps/loadBalancer/haproxyConfig";
 
 /** The servers of those backends that the inventory declares on this balancer. */
 export function serverViews(

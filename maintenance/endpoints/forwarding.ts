@@ -1,0 +1,192 @@
+import { Duration } from "../../model/duration";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { onlyOwner, type AddressControl } from "../cluster/address";
+import { errorLine } from "../base/errorLine";
+import { until } from "../base/until";
+import {
+    keepServingScript,
+    passOnScript,
+    reconnectScript,
+    STOP_PASSING_ON,
+    stopServingScript,
+} from "../../steps/virtualAddress/addressScripts";
+import { runDetached } from "../adapters/ssh/detachedStep";
+import { inventoryHost } from "../adapters/ssh/inventoryHost";
+import { unlessUnreachable } from "../adapters/ssh/remote";
+import type { Report } from "../cluster/report";
+import { type EndpointContext, runOn } from "./context";
+import { addressesOf, possibleOwners, vipOwners } from "./owners";
+import type { Vip } from "./vip";
+
+/** keepalived moves it after three missed advertisements, which are a second apart at most by default. */
+const MOVE_DEADLINE = Duration.seconds(20);
+const POLL = Duration.milliseconds(200);
+/** For answers that are under way and downloads that are nearly done. */
+export const LAST_REQUESTS_SECONDS = 30;
+/** For API connections to have a moment without a request under way. */
+export const API_SECONDS = 15;
+/** A restart of HAProxy on a busy host. */
+const RESTART_MARGIN_SECONDS = 30;
+const END_DEADLINE = Duration.seconds(API_SECONDS + LAST_REQUESTS_SECONDS + RESTART_MARGIN_SECONDS);
+const CLOSING = { unit: "quorate-end-connections", what: "draining its connections", deadline: END_DEADLINE };
+
+/** For a move and what comes before and after: who has the address, and the end of the old owner's connections. */
+export const HAND_OVER_DEADLINE = MOVE_DEADLINE.times(2).plus(END_DEADLINE);
+
+/**
+ * Moves any VIP without resetting its connections: the next owner forwards their packets, and the previous one keeps serving them
+ * until they are closed (TRAPS 70). Without a VIP, there is nothing to change.
+ */
+export function withForwarding(vip: Vip | undefined, context: EndpointContext): AddressControl {
+    const move = (report: Report = () => undefined) => vip && new VipMove(vip, context, report);
+    return {
+        addresses: async (host) => (await addressesOf(context, host)).reachable,
+        owners: () => vipOwners(context),
+        handOver: async (from, report) => move(report)?.handOver(from),
+        release: async (host, { now, report }) => move(report)?.release(host, now),
+        retire: async (leaving, report) => move(report)?.retire(leaving),
+        forget: async (gone) => vip?.forget?.(gone),
+    };
+}
+
+class VipMove {
+    private readonly endpoint: ClusterInventory["endpoint"];
+
+    constructor(
+        private readonly vip: Vip,
+        private readonly context: EndpointContext,
+        private readonly report: Report,
+    ) {
+        this.endpoint = context.inventory.endpoint;
+    }
+
+    /** Also finishes an interrupted move. */
+    async handOver(from: string): Promise<void> {
+        const owner = await this.awaitOwner();
+        if (owner === from) await this.move(from, await this.vip.successors(from, [from], this.report));
+        else await this.finish(from, owner);
+    }
+
+    async release(host: string, now: boolean): Promise<void> {
+        const { vip, context } = this;
+        // First: an interrupted election may have left the VIP without an owner.
+        if (!vip.choosesOwner && (await vipOwners(context)).length === 0) await vip.rejoin(host);
+        let owner = await this.awaitOwner();
+        if (now && owner !== host) {
+            if (vip.choosesOwner) owner = await this.move(owner, [host]);
+            else context.warn?.(`the VIP stays on ${owner}: its hosts elect the owner themselves`);
+        }
+        await this.cleanUp(host, owner);
+    }
+
+    async retire(leaving: readonly string[]): Promise<void> {
+        const owner = await this.awaitOwner();
+        const successors = leaving.includes(owner) ? await this.vip.successors(owner, leaving, this.report) : [];
+        const next = await this.move(owner, successors);
+        for (const host of leaving) {
+            // An earlier attempt may have been interrupted.
+            if (host !== owner) await this.finish(host, next);
+            await this.vip.resign(host, [], this.report);
+        }
+    }
+
+    /** @returns the owner afterwards */
+    private async move(from: string, successors: readonly string[]): Promise<string> {
+        if (successors.length === 0) return from;
+        await this.startForwarding(from, successors);
+        let next: string;
+        try {
+            await this.vip.resign(from, successors, this.report);
+            next = await this.awaitOwner(successors);
+        } catch (error) {
+            await Promise.all([from, ...successors].map((host) => this.vip.rejoin(host)));
+            await this.stopForwarding(from, successors);
+            throw error;
+        }
+        await this.vip.moved?.(from);
+        for (const name of successors) if (name !== next) await this.removeRule(name);
+        await this.finish(from, next);
+        return next;
+    }
+
+    /** Closes the connections that a previous owner still serves, and stops forwarding them. */
+    private async finish(host: string, owner: string): Promise<void> {
+        const { remote, clock, warn } = this.context;
+        if (host !== owner) await this.run(owner, reconnectScript(this.endpoint), "reconnecting its local clients");
+        if (host !== owner && (await this.isStillServing(host))) {
+            const step = { ...CLOSING, script: await this.vip.closingScript(host) };
+            const cut = (await runDetached(remote, this.host(host), step, { clock, report: this.report })).trim();
+            if (cut !== "0")
+                warn?.(`${host}: ${cut} connections were closed, still open after ${LAST_REQUESTS_SECONDS} s`);
+        }
+        await this.stopForwarding(host, [owner]);
+        if (host !== owner) await this.vip.rejoin(owner);
+    }
+
+    /** Removes what interrupted moves have left on any candidate. Skips unreachable ones, except `host`. */
+    private async cleanUp(host: string, owner: string): Promise<void> {
+        const others: string[] = [];
+        for (const name of possibleOwners(this.context.inventory).filter((name) => name !== host)) {
+            const isServing = await this.isStillServing(name).catch(unlessUnreachable);
+            if (isServing === undefined) continue;
+            if (isServing) await this.finish(name, owner);
+            others.push(name);
+        }
+        await this.finish(host, owner);
+        for (const name of [...others, host]) {
+            await this.removeRule(name);
+            await this.vip.rejoin(name);
+        }
+    }
+
+    /** If a host cannot forward, the VIP still moves, and its connections are reset. */
+    private async startForwarding(from: string, successors: readonly string[]): Promise<void> {
+        const { endpoint, context } = this;
+        const previous = this.host(from).address;
+        try {
+            for (const name of successors) {
+                const script = passOnScript(endpoint, this.host(name).address, previous);
+                await this.run(name, script, "preparing to forward connections");
+            }
+            await this.run(from, keepServingScript(endpoint, previous), "preparing to keep serving");
+        } catch (error) {
+            context.warn?.(`connections to ${endpoint.address} will be reset when it moves: ${errorLine(error)}`);
+            await this.stopForwarding(from, successors);
+        }
+    }
+
+    private async stopForwarding(from: string, successors: readonly string[]): Promise<void> {
+        for (const name of successors) await this.removeRule(name);
+        await this.run(from, stopServingScript(this.endpoint, this.host(from).address), "releasing the VIP");
+    }
+
+    private async removeRule(host: string): Promise<void> {
+        await this.run(host, STOP_PASSING_ON, "removing the forwarding rule");
+    }
+
+    private async isStillServing(host: string): Promise<boolean> {
+        return (await addressesOf(this.context, host)).onLoopback.includes(this.endpoint.address);
+    }
+
+    /** Waits for a single owner. @param among by default, any candidate */
+    private awaitOwner(among?: readonly string[]): Promise<string> {
+        return until({
+            what: `${among?.join(" or ") ?? "one host"} to hold the VIP ${this.endpoint.address}`,
+            deadline: MOVE_DEADLINE,
+            interval: POLL,
+            clock: this.context.clock,
+            observe: async () => onlyOwner(await vipOwners(this.context)) ?? "",
+            satisfied: (owner) => among?.includes(owner) ?? owner !== "",
+            describe: (owner) => (owner === "" ? "it has no owner, or several" : `${owner} holds it`),
+            report: this.report,
+        });
+    }
+
+    private host(name: string): InventoryHost {
+        return inventoryHost(this.context.inventory, name);
+    }
+
+    private run(host: string, script: string, what: string): Promise<string> {
+        return runOn(this.context, host, script, what);
+    }
+}

@@ -1,0 +1,104 @@
+import type { InventoryLoadBalancer } from "../../../model/inventory";
+import { Duration } from "../../../model/duration";
+import type { ServerAdminState, ServerView, BalancerServer } from "../../cluster/balancers";
+import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
+import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { serverViews } from "../serverViews";
+import { type ApiRoute, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { uncheckedNames } from "../../../steps/loadBalancer/haproxyConfig";
+import { execOk, RemoteError } from "../../adapters/ssh/remote";
+import { type Balancer, isOneOf, type Servers } from "../balancer";
+import type { EndpointContext } from "../context";
+
+/** For API connections to have a moment without a request under way. */
+const QUIET_SECONDS = 15;
+/** Until they have ended, or are counted. */
+export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
+
+type Route = Pick<ApiRoute, "backend" | "server">;
+
+/** A HAProxy's socket, and what it calls the servers of the inventory. */
+interface Control {
+    readonly adminSocket: string;
+    readonly servers: readonly { readonly backend: string; readonly name: string; readonly label?: string }[];
+}
+
+/**
+ * One HAProxy, through its admin socket. A change is read back in the same round trip, because a reload loses `maint` (TRAPS 20).
+ * A hand-written HAProxy is first queried for its names; without an admin socket it has no servers, and nothing is set.
+ */
+export function openHaproxy({ remote, inventory }: EndpointContext, balancer: InventoryLoadBalancer): Balancer {
+    const on = inventoryHost(inventory, balancer.host);
+    const isHandWritten = balancer.kind === "hand-written";
+    const list = openHandWrittenServers(remote);
+    const control = async (): Promise<Control | undefined> =>
+        isHandWritten ? list(on, balancer) : { adminSocket: balancer.adminSocket, servers: declaredServers(balancer) };
+    const send = (adminSocket: string, commands?: readonly string[]) =>
+        haproxyServers(remote, { host: on, adminSocket }, commands);
+    return {
+        declared: balancer,
+        servers: async () => (isHandWritten ? ((await list(on, balancer))?.servers ?? []) : send(balancer.adminSocket)),
+        async set(wanted, state, inFallback) {
+            const found = await control();
+            if (found === undefined) return;
+            const command = ({ backend, server }: Route) => `set server ${backend}/${server} state ${state}`;
+            const routes = routesTo(wanted, balancer, found);
+            if (routes.length === 0) return;
+            const after = await send(found.adminSocket, routes.map(command));
+            const views = serverViews(isHandWritten ? nodeServers(after, balancer) : after, balancer);
+            assertTaken(balancer.host, wanted, state, views);
+            const fallback = inFallback && !isHandWritten ? fallbackRoutes(routes, after, state) : [];
+            if (fallback.length > 0) await send(found.adminSocket, fallback.map(command));
+        },
+        async endApiConnections(host) {
+            const found = await control();
+            if (found === undefined) return 0;
+            const routes = routesTo({ purpose: "api", host }, balancer, found).filter(({ ports }) => ports.length > 0);
+            const script = endApiConnectionsScript(found.adminSocket, routes, QUIET_SECONDS);
+            const what = `closing the API connections to ${host}`;
+            const counts = await execOk(remote, on, script, { timeout: END_API_CONNECTIONS_DEADLINE, what });
+            return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
+        },
+    };
+}
+
+function declaredServers({ backends }: InventoryLoadBalancer): Control["servers"] {
+    return backends.flatMap(({ name: backend, servers }) => servers.map(({ name }) => ({ backend, name })));
+}
+
+/** The wanted servers as HAProxy addresses them. */
+function routesTo({ purpose, host }: Servers, balancer: InventoryLoadBalancer, { servers }: Control): ApiRoute[] {
+    const { frontends, backends } = balancer;
+    const isWanted = (backend: string) => backends.some((each) => each.name === backend && each.purpose === purpose);
+    return servers
+        .filter(({ backend, name }) => name === host && isWanted(backend))
+        .map(({ backend, label = host }) => ({
+            backend,
+            server: label,
+            ports: frontends.filter((frontend) => frontend.backend === backend).map(({ port }) => port),
+        }));
+}
+
+/** The same servers in the unchecked backends, where they have another state. An older configuration may lack those backends. */
+function fallbackRoutes(
+    routes: readonly Route[],
+    servers: readonly BalancerServer[],
+    state: ServerAdminState,
+): Route[] {
+    const isFallback = ({ backend, name }: BalancerServer): boolean =>
+        routes.some((route) => route.server === name && uncheckedNames(route.backend).includes(backend));
+    return servers
+        .filter((server) => isFallback(server) && server.administrative !== state)
+        .map(({ backend, name }) => ({ backend, server: name }));
+}
+
+function assertTaken(balancer: string, wanted: Servers, state: ServerAdminState, servers: readonly ServerView[]): void {
+    const others = servers.filter((server) => isOneOf(wanted, server) && server.administrative !== state);
+    if (others.length === 0) return;
+    const found = others.map(({ backend, host, administrative }) => `${backend}/${host} ${administrative}`).join(", ");
+    throw new RemoteError(
+        balancer,
+        `HAProxy shows ${found} after they were set to ${state}; expected ${state}; check whether another client changes them`,
+    );
+}

@@ -1,0 +1,56 @@
+import type { InventoryPound } from "../../../model/inventory";
+import type { ServerAdminState } from "../../cluster/balancers";
+import { openHaproxy } from "../haproxy/haproxy";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { RemoteError } from "../../adapters/ssh/remote";
+import { backendsOfPound, type PoundServer } from "./poundOutput";
+import { poundServers } from "./poundServers";
+import type { Balancer } from "../balancer";
+import type { EndpointContext } from "../context";
+
+/**
+ * A load balancer with Pound: it has the servers of HTTP ingress, and HAProxy on the same host has all others. A server that is disabled
+ * gets no new request, not even of clients that are connected, and answers those that it has.
+ */
+export function openPound(context: EndpointContext, balancer: InventoryPound): Balancer {
+    const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
+    const haproxy = openHaproxy(context, { ...balancer, backends });
+    const on = inventoryHost(context.inventory, balancer.host);
+    const query: Query = (commands) => poundServers(context.remote, on, balancer, commands);
+    return {
+        ...haproxy,
+        declared: balancer,
+        servers: async () => (await Promise.all([haproxy.servers(), query()])).flat(),
+        async set(wanted, state, inFallback) {
+            await haproxy.set(wanted, state, inFallback);
+            if (wanted.purpose === "ingress") await setServers(balancer, wanted.host, state, query);
+        },
+    };
+}
+
+type Query = (commands?: readonly string[]) => Promise<PoundServer[]>;
+
+/** Finds the places of the host's servers first, and looks afterwards at whom it has met. */
+async function setServers(
+    balancer: InventoryPound,
+    host: string,
+    state: ServerAdminState,
+    query: Query,
+): Promise<void> {
+    const wanted = state === "ready" ? "ready" : "maint";
+    const before = await query();
+    const isMeant = ({ name }: PoundServer) => name === host;
+    const paths = before.filter(isMeant).map(({ path }) => path);
+    if (paths.length === 0) return;
+    const after = await query(paths.map((path) => `${wanted === "ready" ? "enable" : "disable"} ${path}`));
+    const wrong = after.filter((server) => {
+        const expected = isMeant(server) ? wanted : before.find(({ path }) => path === server.path)?.administrative;
+        return server.administrative !== expected;
+    });
+    if (wrong.length === 0) return;
+    const found = wrong.map(({ backend, name, administrative }) => `${backend}/${name} ${administrative}`).join(", ");
+    throw new RemoteError(
+        balancer.host,
+        `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
+    );
+}
