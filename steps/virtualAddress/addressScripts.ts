@@ -100,3 +100,8 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         load("endConnections.sh"),
     );
 }
+
+/** The same where another program than HAProxy has the connections, such as the API server itself. */
+export function closeSocketsScript(address: string, seconds: number): string {
+    return maintenanceScript("close-sockets", { address, seconds }, RETRY, END_QUIETLY, load("closeSockets.sh"));
+}

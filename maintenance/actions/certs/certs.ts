@@ -11,7 +11,7 @@ import type { RunSettings } from "../../engine/settings";
 import { settleBefore } from "../../engine/settle";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
-import { handOverAddress } from "../../phases/address/handOverAddress";
+import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
@@ -72,11 +72,12 @@ export const CERTS = rollingAction({
                 [prepareCertificates],
                 [cordon],
                 [moveLeaderAway, withdrawApi],
+                [moveVip],
                 [stopApiServer({ withIngress: false })],
                 [again],
             ],
             change: renewCertificates,
-            back: [[startApiServer], [nodeBack], [proveCertificates], [restoreApi], [uncordon]],
+            back: [[startApiServer], [nodeBack], [proveCertificates], [restoreApi], [uncordon], [releaseAddress]],
         },
     },
     words: {

@@ -18,7 +18,7 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
-import { handOverAddress } from "../../phases/address/handOverAddress";
+import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { memberBack } from "../../phases/etcd/memberBack";
@@ -60,6 +60,7 @@ export const REBOOT_SEQUENCES = {
             [handOverAddress],
             ...DRAIN,
             [moveLeaderAway, withdrawApi],
+            [moveVip],
             [stopApiServer({ withIngress: true })],
             [again],
         ],

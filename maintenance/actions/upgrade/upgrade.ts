@@ -23,7 +23,7 @@ import { settleBefore } from "../../engine/settle";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
-import { handOverAddress } from "../../phases/address/handOverAddress";
+import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
@@ -88,6 +88,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
             [install],
             [moveLeaderAway, withdrawApi],
+            [moveVip],
             [stopApiServerForUpgrade({ withIngress: true })],
             [again],
             [activateKubeletSettings],
@@ -110,12 +111,13 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [prepareRelease],
             [cordon],
             [moveLeaderAway, withdrawApi],
+            [moveVip],
             [stopApiServerForUpgrade({ withIngress: false })],
             [againInPlace],
             [activateRelease],
         ],
         change: restartHost,
-        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordon]],
+        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordon], [releaseAddress]],
     },
     cluster: {
         lockstep: true,

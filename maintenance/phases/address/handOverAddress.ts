@@ -37,9 +37,18 @@ export const handOverAddress: Phase<HostScope> = {
     },
 };
 
-function movesBefore(point: MovePoint, { host, inventory }: HostScope): boolean {
+/** The same right before the API server stops, where the VIP would otherwise stay on a host without one. */
+export const moveVip: Phase<HostScope> = {
+    ...handOverAddress,
+    name: "move-vip",
+    title: ({ host }) => `make sure that ${host.name} does not hold the VIP`,
+    shouldRun: (scope) => movesBefore("api-stop", scope),
+};
+
+function movesBefore(point: MovePoint, { host, inventory, settings }: HostScope): boolean {
     const vip = vipOf(inventory);
-    return vip !== undefined && vip.movesBefore.includes(point) && vip.candidates.includes(host.name);
+    if (vip === undefined || (vip.candidates.length === 1 && settings.acceptDowntime)) return false;
+    return vip.movesBefore.includes(point) && vip.candidates.includes(host.name);
 }
 
 /** Lets a balancer that has given the address away have it again: at once where the run is told to, or when another one fails. */

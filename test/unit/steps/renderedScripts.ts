@@ -312,6 +312,7 @@ export const SENT: readonly string[] = [
     address.unservedScript(moving),
     address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),
     address.reconnectScript(moving),
+    address.closeSocketsScript(moving.address, 30),
     address.STOP_PASSING_ON,
     address.keepServingScript(moving, "10.89.0.11"),
     address.stopServingScript(moving, "10.89.0.11"),

@@ -1,0 +1,31 @@
+# On the previous owner of the VIP, where no HAProxy has its connections: the kernel resets each one between two requests, and the
+# client reconnects to the new owner. Prints how many were never idle, and were cut. Needs retry.sh and endQuietly.sh.
+
+# Clients on this host still connect to it until it releases the VIP.
+sockets="src $address and ! dst $address"
+declare -A first_seen=()
+
+# Prints the address and port of each client.
+clients() { ss -Htn state established "$sockets" | awk '{ gsub(/\[|\]|::ffff:/, ""); print $4 }'; }
+
+# close_idle CHOOSY: succeeds when no connection is left. The kernel does not report a connection's age.
+close_idle() {
+    local client sessions='' idle
+    for client in $(clients); do
+        : "${first_seen[$client]:=$SECONDS}"
+        sessions+="$client proto=tcpv4 src=$client age=$((SECONDS - ${first_seen[$client]}))s "$'\n'
+    done
+    [ -n "$sessions" ] || return 0
+    idle=$({ echo "${sessions}clients"; ss -HtinO state established "$sockets"; } | awk -v choosy="$1" "$quiet_ones")
+    [[ $idle == *session* ]] || return 1
+    # A few at a time: the last of a long list would no longer be idle.
+    idle=$(cut -d ';' -f 1-100 <<<"${idle#*$'\n'}")
+    idle=${idle%;}
+    idle=${idle//shutdown session/dst}
+    ss -HtnK state established "$sockets and ( ${idle//;/ or } )" >/dev/null 2>&1
+    return 1
+}
+
+retry $((seconds / 2)) 0.1 close_idle 1 || retry $((seconds / 2)) 0.1 close_idle 0
+clients | wc -l
+timeout 10 ss -HtnK state established "$sockets" >/dev/null 2>&1 || true
