@@ -8,7 +8,7 @@ interface Limit {
     /** Without the word `quorate`. */
     readonly commands: readonly string[];
     readonly reason: string;
-    /** What to do instead, as a phrase that can replace advice to run one of the commands. */
+    /** What to do instead. */
     readonly instead: string | Readonly<Record<Installer, string>>;
 }
 
@@ -76,48 +76,9 @@ export const LIMITS: readonly Limit[] = [
     },
 ];
 
-function alternative({ instead }: Limit, installer: Installer): string {
-    return typeof instead === "string" ? instead : instead[installer];
-}
-
 /** Why a command is refused on another installer's cluster, and what to do instead; undefined if it works. */
 export function limitOf(command: string, installer: Installer): { reason: string; instead: string } | undefined {
     if (SUPPORTED_COMMANDS.includes(command)) return undefined;
-    const limit = LIMITS.find(({ commands }) => commands.includes(command)) ?? CONFIGURATION;
-    return { reason: limit.reason, instead: alternative(limit, installer) };
-}
-
-/** Advice to edit a key that both a stack and a cluster file have, completed for the cluster's installer. */
-export function editAdvice(edit: string, installer: Installer | undefined): string {
-    return installer === undefined ? `${edit} and run \`pulumi up\`` : `${edit} in the cluster file`;
-}
-
-/** A terminal's escape sequence, or text up to the next punctuation or table column. Code in backticks is never split. */
-const PHRASE = /(, )?(\u001b\[[\d;?]*[A-Za-z]|(?:`[^`\n]*`|[^\s\u001b;:,.]|[:,.](?=\S)|(?<! ) (?! ))+)/g;
-/** `quorate upgrade` also names a run with --packages, so it counts only as advice with a purpose. */
-const COMMAND = /`quorate (upgrade(?=` to )|(?:etcd|snapshot) [a-z-]+|(?!upgrade)[a-z]+)/g;
-const PULUMI = /\bpulumi (up|destroy)\b/;
-
-/**
- * A message as it applies to a cluster. For another installer's, each phrase that names `pulumi up` or a refused command is
- * replaced by the alternative from {@link LIMITS}, so that no message needs to know about installers.
- */
-export function reworded(message: string, installer: Installer | undefined): string {
-    if (installer === undefined || !/pulumi |`quorate /.test(message)) return message;
-    let previous = "";
-    return message.replace(PHRASE, (whole: string, comma: string | undefined, phrase: string, offset: number) => {
-        const named = [...phrase.matchAll(COMMAND)].map(([, command = ""]) => command);
-        const forPulumi = () =>
-            /your kubeconfig[^;\n]*$/.test(message.slice(0, offset)) ? CREDENTIALS : CONFIGURATION;
-        const limit = PULUMI.test(phrase)
-            ? forPulumi()
-            : LIMITS.find(({ commands }) => commands.some((command) => named.includes(command)));
-        const advice = limit === undefined ? "" : alternative(limit, installer);
-        const isRepeated = comma !== undefined && advice === previous;
-        previous = advice;
-        if (limit === undefined) return whole;
-        return isRepeated
-            ? ""
-            : `${comma ?? ""}${/^ ?(?:(?:or|and|then|otherwise) )?/.exec(phrase)?.[0] ?? ""}${advice}`;
-    });
+    const { reason, instead } = LIMITS.find(({ commands }) => commands.includes(command)) ?? CONFIGURATION;
+    return { reason, instead: typeof instead === "string" ? instead : instead[installer] };
 }

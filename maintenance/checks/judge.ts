@@ -1,5 +1,3 @@
-import { reworded } from "../../model/installers";
-import type { ClusterInventory } from "../../model/inventory";
 import type { Check, Finding, Going } from "./check";
 import { hostsReachable } from "./hostsReachable";
 
@@ -10,15 +8,7 @@ export interface NamedFinding extends Finding {
 
 /** Everything that these checks find. Of a host without SSH nothing else is told: it all has that one cause. */
 export function judge<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): NamedFinding[] {
-    const installer = (view as Going & { readonly inventory?: ClusterInventory }).inventory?.installer;
-    const all = checks.flatMap(({ name, findings }) =>
-        findings(view).map((finding) => ({
-            check: name,
-            ...finding,
-            found: reworded(finding.found, installer),
-            next: reworded(finding.next, installer),
-        })),
-    );
+    const all = checks.flatMap(({ name, findings }) => findings(view).map((finding) => ({ check: name, ...finding })));
     const isCause = ({ check }: NamedFinding) => check === hostsReachable.name;
     const silent = all.filter(isCause).map(({ subject }) => subject);
     return all.filter((finding) => isCause(finding) || !silent.includes(finding.subject));

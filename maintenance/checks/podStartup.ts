@@ -3,6 +3,7 @@ import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
 import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
+import { QUORATE_REMEDIES } from "../../model/remedies";
 import { cutTo } from "../base/textWidth";
 import { valueOf } from "../facts/answer";
 import type { ClusterFacts, Observation } from "../facts/clusterFacts";
@@ -36,7 +37,7 @@ function brokenNetworks({ podBridges, kubernetes }: ClusterFacts): Finding[] {
                 subject: node,
                 found: `its pod network is broken: ${cause}`,
                 expected,
-                next: "run `quorate reconcile`",
+                next: QUORATE_REMEDIES.resyncNode,
             });
         const podCidr = valueOf(kubernetes)?.podCidrs[node];
         const stale = podCidr && valueOf(answer)?.find((address) => !Cidr.parse(podCidr).contains(address));

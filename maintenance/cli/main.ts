@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
+import { admitCommand } from "./admitCommand";
 import { checkArguments } from "./checkArguments";
 import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
@@ -26,7 +27,6 @@ import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
-import { installerLimits } from "./installerLimits";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 
@@ -89,17 +89,12 @@ function withSubcommands(command: Command): Command[] {
 /** Runs one command line and returns its exit status; every error ends here. */
 export async function run(args: readonly string[], given: Io): Promise<number> {
     const { stdout, stderr, environment } = given;
-    const limits = installerLimits();
-    const io = {
-        ...given,
-        stdout: safeOutput(stdout, environment, limits.rewordResult),
-        stderr: safeOutput(stderr, environment, limits.reword),
-    };
+    const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
     let code: number = EXIT.ok;
     try {
         const quorate = program({ ...io, exit: (status) => (code = status) });
         checkArguments(quorate, args);
-        quorate.hook("preAction", (_, command) => limits.admit(command));
+        quorate.hook("preAction", (_, command) => admitCommand(command));
         await quorate.parseAsync(args, { from: "user" });
         return code;
     } catch (error) {

@@ -5,6 +5,7 @@ import { type RunReporter, tellAll } from "../base/runReporter";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import type { NodeEvents } from "../cluster/nodes";
+import { remediesFor } from "../distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { Action, Guard } from "./action";
 import { TurnFailed } from "./hostTurn";
@@ -171,11 +172,8 @@ function judgeMeasurement({ code, summary, report }: Measured, exitCode: number,
 }
 
 /** Adds what to do about a run that keeps its lock. */
-function withAdvice<C extends Context>(
-    error: unknown,
-    { action, journal, runId, plan }: PlanRun<C>,
-    next: string,
-): unknown {
+function withAdvice<C extends Context>(error: unknown, run: PlanRun<C>, next: string): unknown {
+    const { action, journal, runId, plan, inventory } = run;
     const isOver = error instanceof LockLostError || journal.entries.at(-1)?.kind === "end";
     if (isOver || action.goOn !== RESUME) return error;
     const unlock = `release the lock with \`quorate unlock --run ${runId}\``;
@@ -184,7 +182,7 @@ function withAdvice<C extends Context>(
     const advice =
         action.journal === undefined || stuck === ""
             ? `fix the cause, then run ${next}; if a host is permanently lost, ${unlock}`
-            : `fix ${stuck}, then run ${next}; if ${stuck} is permanently lost, first remove it from the configuration with \`pulumi up\`, or ${unlock} and roll back the rest by hand`;
+            : `fix ${stuck}, then run ${next}; if ${stuck} is permanently lost, first ${remediesFor(inventory).removeHost}, or ${unlock} and roll back the rest by hand`;
     const stopped = `the run has stopped and keeps its lock: ${advice}`;
     if (action.journal === undefined && error instanceof TurnFailed && error.cause instanceof RefusedError)
         return new RefusedError(action.noun, error.cause.seen, stopped);

@@ -75,7 +75,7 @@ export type Scope<C extends Context> = C & TurnScope;
 
 /** What an action brings to the engine. */
 export interface Context {
-    readonly inventory: Pick<ClusterInventory, "clusterName" | "hosts" | "outOfService">;
+    readonly inventory: Pick<ClusterInventory, "clusterName" | "installer" | "hosts" | "outOfService">;
     readonly settings: unknown;
     readonly ports: { readonly clock: Clock };
 }

@@ -12,6 +12,7 @@ import type { PreviousFile } from "../../discover/previousFile";
 import type { Login } from "../../discover/reachHosts";
 import { openSavedFile } from "../../discover/savedFile";
 import { discoverWithoutApi } from "../../discover/withoutApi";
+import { distributionOf } from "../../distributions/distribution";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
@@ -84,9 +85,9 @@ function throughApi(options: DiscoverOptions, previous: PreviousFile, io: Io): (
 
 function summary({ inventory }: Discovery): string {
     const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? "" : "s"}`;
-    const { installer, versions, etcd, loadBalancers, outOfService = [] } = inventory;
+    const { versions, etcd, loadBalancers, outOfService = [] } = inventory;
     return [
-        `found a ${installer} cluster with Kubernetes ${versions.kubernetes}, ${count(inventoryHosts(inventory, "control-plane").length, "control plane")}`,
+        `found a ${distributionOf(inventory).name} cluster with Kubernetes ${versions.kubernetes}, ${count(inventoryHosts(inventory, "control-plane").length, "control plane")}`,
         count(inventoryHosts(inventory, "worker").length + outOfService.length, "worker"),
         `${etcd.topology} etcd ${versions.etcd}`,
         `and HAProxy on ${count(loadBalancers.length, "host")}`,

@@ -7,7 +7,7 @@ import { limitOption, oneOf } from "./optionValues";
 /** Options that every command about a cluster has. */
 export interface ClusterOptions {
     readonly cluster?: string;
-    /** The content of `--cluster`, which `installerLimits` reads before the command runs. */
+    /** The content of `--cluster`, which `admitCommand` reads before the command runs. */
     readonly clusterFile?: StackOutputs;
     readonly outputs?: string;
     readonly stack?: string;

@@ -7,7 +7,7 @@ import { readStackOutputs } from "../../../../maintenance/adapters/pulumi/stackO
 import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
 import { holderHost } from "../../../../maintenance/checks/leases";
 import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clusterSource";
-import { installerLimits } from "../../../../maintenance/cli/installerLimits";
+import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program, run } from "../../../../maintenance/cli/main";
 import { commandLine } from "../../../../maintenance/cli/proberProcess";
 import { answered } from "../../../../maintenance/facts/answer";
@@ -98,25 +98,22 @@ describe("--cluster", () => {
         }
     });
 
-    it("admits a package upgrade, and rewords everything but data", () => {
+    it("admits a package upgrade", () => {
         const upgrade = program(fakeIo().io).commands.find((command) => command.name() === "upgrade")!;
         upgrade.parseOptions(["--cluster", saved(CLUSTER_FILE), "--packages", "all", "--json"]);
-        const limits = installerLimits();
-        limits.admit(upgrade);
-        assert.match(limits.reword("run pulumi up"), /^use kubeadm/);
-        assert.equal(limits.rewordResult('"run pulumi up"'), '"run pulumi up"');
+        assert.doesNotThrow(() => admitCommand(upgrade));
     });
 
     it("is read once, so that a command works on the cluster that was admitted", async () => {
         const status = program(fakeIo().io).commands.find((command) => command.name() === "status")!;
         const path = saved(CLUSTER_FILE);
         status.parseOptions(["--cluster", path]);
-        installerLimits().admit(status);
+        admitCommand(status);
         rmSync(path);
         assert.deepEqual(await readStackOutputs(outputsSource(status.opts())), readClusterFile(saved(CLUSTER_FILE)));
     });
 
-    it("rewords the errors of a command", async () => {
+    it("says where to get a kubeconfig", async () => {
         const { code, err } = await quorate(
             "export",
             join(folder, "out"),

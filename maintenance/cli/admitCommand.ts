@@ -1,0 +1,25 @@
+import type { Command } from "commander";
+import { RefusedError } from "../base/refusedError";
+import { incompleteFileError } from "../cluster/fileDifference";
+
+/** Reads `--cluster` into the option `clusterFile`. @throws ConfigError; RefusedError for an unsupported command */
+export function admitCommand(command: Command): void {
+    const { cluster, packages } = command.opts<{ cluster?: string; packages?: string }>();
+    if (cluster === undefined) return;
+    const files = require("../adapters/readClusterFile") as typeof import("../adapters/readClusterFile");
+    const distributions = require("../distributions/distribution") as typeof import("../distributions/distribution");
+    const clusterFile = files.readClusterFile(cluster);
+    command.setOptionValue("clusterFile", clusterFile);
+    const { inventory } = clusterFile;
+    const name = `${nameOf(command)}${packages === undefined ? "" : " --packages"}`;
+    if (inventory.foundingId === undefined && !/^(certs|resume|abort|unlock)\b/.test(name))
+        throw incompleteFileError(name);
+    const { name: creator, limitOf } = distributions.distributionOf(inventory);
+    const limit = limitOf(name);
+    if (limit)
+        throw new RefusedError(name, [`${creator} created ${inventory.clusterName}`, limit.reason], limit.instead);
+}
+
+function nameOf(command: Command): string {
+    return command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
+}

@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { etcdAlarms } from "../../../../maintenance/checks/etcdAlarms";
+import { etcdDatabase } from "../../../../maintenance/checks/etcdDatabase";
+import { healthChecks } from "../../../../maintenance/checks/healthChecks";
+import { judge } from "../../../../maintenance/checks/judge";
+import { run } from "../../../../maintenance/cli/main";
+import { remediesFor } from "../../../../maintenance/distributions/distribution";
+import { answered } from "../../../../maintenance/facts/answer";
+import { LIMITS } from "../../../../model/installers";
+import { CLUSTER_FILE } from "../../../fakes/existingCluster";
+import { fakeIo } from "../../../fakes/fakeIo";
+import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
+import { healthyFacts } from "../../../fakes/sampleFacts";
+import { read, root } from "../../docs/manualText";
+
+const inventory = kubeadmInventory();
+
+describe("users' text on an existing cluster", () => {
+    const TEXT = "pulumi up failed for stack dns";
+    let folder: string;
+    before(() => (folder = mkdtempSync(join(tmpdir(), "quorate-remedies-"))));
+    after(() => rmSync(folder, { recursive: true, force: true }));
+
+    it("is printed unchanged", async () => {
+        const file = join(folder, "cluster.yaml");
+        writeFileSync(file, CLUSTER_FILE);
+        const { io, printed } = fakeIo({ environment: { HOME: folder } });
+        await run(["export", join(folder, "out"), "--cluster", file, "--kubeconfig", join(folder, TEXT)], io);
+        assert.ok(printed().err.includes(TEXT), printed().err);
+    });
+
+    it("is unchanged in a finding", () => {
+        const health = [{ check: { name: "stacks" }, object: "Stack dns", failure: `reports: ${TEXT}` }];
+        const [{ found }] = judge([healthChecks], { inventory, health, going: [] });
+        assert.equal(found, `Stack dns reports: ${TEXT}`);
+    });
+});
+
+/** Code that no existing cluster reaches, or that names such a command without advising it. */
+const MANAGED_ONLY = [
+    /^actions\/(accept|drill|etcd|leave|reconcile|recover)\//,
+    /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
+    /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
+    /^cli\/(accept|main|commands\/(\w+Command|run(Diff|EtcdCheck|Leave)|snapshot\/runSnapshotCreate))\.ts/,
+    /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|upAtWork)\.ts/,
+];
+
+/** The same for single lines: each needs a stack's output, lock, load balancer or pod network. */
+const MANAGED_LINES =
+    /isUpRun\(|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
+
+describe("remedies on an existing cluster", () => {
+    const refused = LIMITS.flatMap(({ commands }) => commands).filter((name) => name !== "upgrade");
+    const wrong = new RegExp(`pulumi (up|destroy)\\b|\`quorate (${refused.join("|")})\\b`);
+
+    it("name neither `pulumi up` nor a refused command", () => {
+        for (const installer of ["kubeadm", "kubespray"] as const)
+            for (const remedy of Object.values(remediesFor({ installer })))
+                assert.doesNotMatch(typeof remedy === "string" ? remedy : remedy("cp1", "a"), wrong);
+    });
+
+    it("are the only way in which shared code advises such a command", () => {
+        const lines = readdirSync(join(root, "maintenance"), { recursive: true, encoding: "utf8" })
+            .filter((file) => file.endsWith(".ts") && !MANAGED_ONLY.some((pattern) => pattern.test(file)))
+            .flatMap((file) =>
+                read(`maintenance/${file}`)
+                    .split("\n")
+                    .filter((line) => wrong.test(line) && !/^\s*(\/?\*|\/\/)/.test(line) && !MANAGED_LINES.test(line))
+                    .map((line) => `${file}: ${line.trim()}`),
+            );
+        assert.deepEqual(lines, [], "add a remedy to model/remedies.ts");
+    });
+
+    it("advise defragmenting a database that is nearly full", () => {
+        const facts = healthyFacts(inventory);
+        const cp1 = answered({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
+        const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
+        const [{ next }] = judge([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
+        assert.match(next, /`etcdctl defrag` on one member at a time/);
+    });
+
+    it("name every step that clears the alarm NOSPACE", () => {
+        const etcd = { members: [{ host: "cp1", id: "a" }], alarms: [{ host: "cp1", alarm: "NOSPACE" }] };
+        const [{ next }] = judge([etcdAlarms], { inventory, etcd, going: [] });
+        assert.match(next, /etcdctl compact.*etcdctl defrag.*etcdctl alarm disarm/);
+    });
+});
