@@ -35,7 +35,11 @@ export function etcdUnits(names: readonly string[], source: "bundle" | "debian")
             const install = (host: HostConfig, binary: string) =>
                 debian === undefined
                     ? onHost(host, `ln -s ${bundle}/bin/${binary} /usr/local/bin/`)
-                    : upload(host, `${debian}/usr/bin/${binary}`, `install /dev/stdin /usr/local/bin/${binary}`);
+                    : upload(
+                          host,
+                          `${debian}/usr/bin/${binary}`,
+                          `cd /usr/local/bin && cat >${binary} && chmod +x ${binary}`,
+                      );
             await Promise.all(members.flatMap((host) => BINARIES.map((binary) => install(host, binary))));
             await startEtcdUnits(members);
             return { cluster: { etcd: { external: etcdClient(members) } } };
