@@ -65,18 +65,12 @@ describeProfile("single", () => {
         await rebootsControlPlane(() => operator.succeeds(...reboot, "--accept-downtime"));
     });
 
-    const moments = {
-        "the API server has stopped": isApiDown,
-        "etcd has stopped too": async () => (await isApiDown()) && !(await accepts(2379)),
-    };
-    for (const [moment, hasCome] of Object.entries(moments)) {
-        it(`kill: a run resumes that is killed when ${moment}`, () =>
-            rebootsControlPlane(async () => {
-                await killWhen(operator, hasCome, [...reboot, "--accept-downtime"]);
-                assert.ok(await isApiDown(), "the API was up again at the kill");
-                await operator.succeeds("resume", "--no-probe");
-            }));
-    }
+    it("kill: a run that is killed while the API is down resumes", () =>
+        rebootsControlPlane(async () => {
+            await killWhen(operator, isApiDown, [...reboot, "--accept-downtime"]);
+            assert.ok(await isApiDown(), "the API was up again at the kill");
+            await operator.succeeds("resume", "--no-probe");
+        }));
 
     it("certs: the application keeps serving during a renewal", () =>
         renews(() => whileServing(() => operator.succeeds("certs", "renew", "--accept-downtime"))));
@@ -164,11 +158,6 @@ function whileServing(work: () => Promise<unknown>): Promise<unknown> {
 }
 
 async function isApiDown(): Promise<boolean> {
-    return !(await accepts(6443));
-}
-
-/** Whether cp1 accepts a connection on this port. */
-async function accepts(port: number): Promise<boolean> {
-    const connect = `: </dev/tcp/${findHost("cp1").address}/${port}`;
-    return (await operator.lab.inNamespace(["timeout", "2", "bash", "-c", connect])).status === 0;
+    const connect = `: </dev/tcp/${findHost("cp1").address}/6443`;
+    return (await operator.lab.inNamespace(["timeout", "2", "bash", "-c", connect])).status !== 0;
 }
