@@ -27,6 +27,11 @@ const haproxy = z.strictObject({
     backends: z.array(backend),
 });
 
+const kubeVip = z.strictObject({
+    controlPlane: z.boolean().default(false).describe("kube-vip on the control planes holds the endpoint's address."),
+    services: z.boolean().default(false).describe("kube-vip announces the addresses of LoadBalancer Services."),
+});
+
 /**
  * The load balancers in a cluster file. It omits what an operator changes to close an availability gap, such as the admin socket:
  * each run reads that from the hosts.
@@ -34,6 +39,7 @@ const haproxy = z.strictObject({
 export const balancersSchema = z
     .strictObject({
         haproxy: z.array(haproxy).default([]),
+        kubeVip: kubeVip.optional().describe("kube-vip in ARP mode. Each run reads its settings from the hosts."),
         /** An executable on the operator's machine that drains servers on an appliance. */
         balancerHook: storedProgram.optional(),
         /** What the hook controls; by default the backend `k8s-api` with every control plane. */
@@ -54,7 +60,7 @@ export type FileHaproxy = z.output<typeof haproxy>;
 export type FileBackend = z.output<typeof backend>;
 
 /** What the load balancers of a cluster file contribute to its inventory. */
-export interface BalancerInventory extends Pick<ClusterInventory, "loadBalancers" | "balancerHook"> {
+export interface BalancerInventory extends Pick<ClusterInventory, "loadBalancers" | "balancerHook" | "kubeVip"> {
     readonly endpoint: Pick<ClusterInventory["endpoint"], "kind" | "advertIntervalMs">;
     /** Names of the hosts with `ingress: true`. */
     readonly ingressHosts: readonly string[];
@@ -92,10 +98,12 @@ export function balancerInventory(balancers: FileBalancers, hosts: readonly Host
     );
     return {
         loadBalancers,
+        ...(balancers.kubeVip && { kubeVip: balancers.kubeVip }),
         ...(program !== undefined && { balancerHook: { program, backends: backendsOf(hookBackends) } }),
         endpoint: {
             kind: intervals.length > 0 ? "haproxy" : "external",
             advertIntervalMs: intervals.length > 0 ? Math.max(...intervals) : ADVERT_INTERVAL_MS,
+            ...(balancers.kubeVip?.controlPlane && { kind: "kube-vip" }),
         },
         ingressHosts: [...new Set(ingress.flatMap(({ servers }) => Object.keys(servers)))],
     };

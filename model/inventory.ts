@@ -118,7 +118,7 @@ const schema = z.object({
     /** As declared, without the built-in checks. */
     healthChecks: z.array(storedResourceCheck).optional(),
     endpoint: z.object({
-        kind: z.enum(["haproxy", "pound", "external"]),
+        kind: z.enum(["haproxy", "pound", "external", "kube-vip"]),
         address: storedAddress,
         /** What people dial in place of the address; hosts never do. */
         name: storedDomain.optional(),
@@ -136,6 +136,8 @@ const schema = z.object({
     loadBalancers: z.array(loadBalancer),
     /** What takes servers out of a balancer of the user's own: a program on the operator's machine, and what that balancer sends where. */
     balancerHook: z.object({ program: storedProgram, backends: z.array(backend) }).optional(),
+    /** Only for another installer's cluster: which addresses kube-vip announces in ARP mode. */
+    kubeVip: z.object({ controlPlane: z.boolean(), services: z.boolean() }).optional(),
     etcd: z.object({ topology: z.enum(["stacked", "external"]), members: z.array(member) }),
     network: z.object({
         pods: cidr,

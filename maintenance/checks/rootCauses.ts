@@ -1,6 +1,6 @@
-import { inventoryBalancers } from "../../model/inventory";
 import { KUBECONFIG } from "../cluster/certificates";
 import { lockedCommand } from "../cluster/restore";
+import { possibleOwners } from "../endpoints/owners";
 import { expiredHosts } from "../facts/certificateExpiry";
 import { hostLocksOf, isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
@@ -86,8 +86,7 @@ const CAUSES: readonly Cause[] = [
         explains(other, { subject }, view) {
             const allDown = (hosts: readonly string[]) =>
                 hosts.includes(subject) && hosts.every((host) => host in view.unreachable);
-            if (other.check === "api-endpoint")
-                return allDown(inventoryBalancers(view.inventory).map(({ name }) => name));
+            if (other.check === "api-endpoint") return allDown(possibleOwners(view.inventory));
             return other.host === subject || (other.check === "etcd-members" && allDown(memberHosts(view).hosts));
         },
         blocks: [GATED_CHANGE, "every host is reachable"],

@@ -1,5 +1,11 @@
 import type { Report } from "./report";
 
+/** A reason why the VIP cannot move, and its remedy. */
+export interface VipObstacle {
+    readonly found: string;
+    readonly next: string;
+}
+
 /** Who has the virtual address. */
 export interface AddressReadings {
     /** Includes the VIP if the host holds it. */
@@ -24,6 +30,8 @@ export interface AddressChanges {
      * @throws RefusedError when one of them has it and none that stays could
      */
     retire(leaving: readonly string[], report?: Report): Promise<void>;
+    /** Has other nodes take over the Service addresses that a node holds by a Lease. Idempotent. */
+    moveServices(from: string, report: Report): Promise<void>;
     /** When a balancer has left: the others tell it no more who has the address. */
     forget(gone: string): Promise<void>;
 }

@@ -8,12 +8,44 @@ export interface VipDesign {
     /** The hosts that can hold it. They need not be load balancers. */
     readonly candidates: readonly string[];
     readonly movesBefore: readonly MovePoint[];
+    readonly words: VipWords;
 }
 
+/** For messages about a VIP that does not have exactly one owner. */
+export interface VipWords {
+    readonly candidate: string;
+    readonly withoutOwner: string;
+    readonly withTwoOwners: string;
+}
+
+const KEEPALIVED_WORDS: VipWords = {
+    candidate: "load balancer",
+    withoutOwner: "read `journalctl -u keepalived` on the load balancers",
+    withTwoOwners: "allow VRRP (protocol 112) between the load balancers",
+};
+
+const KUBE_VIP_WORDS: VipWords = {
+    candidate: "control plane",
+    withoutOwner:
+        "read kube-vip's logs in /var/log/pods on the control planes; it needs an API server to take its Lease",
+    withTwoOwners: "restart kube-vip on each of them that does not hold its Lease",
+};
+
 /** Undefined if the endpoint has no VIP that quorate can move. */
-export function vipOf({ endpoint, loadBalancers }: ClusterInventory): VipDesign | undefined {
+export function vipOf({ endpoint, loadBalancers, hosts }: ClusterInventory): VipDesign | undefined {
     if (endpoint.kind === "external") return undefined;
-    return { candidates: loadBalancers.map(({ host }) => host), movesBefore: ["drain"] };
+    if (endpoint.kind === "kube-vip") {
+        const candidates = hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
+        // A package upgrade may restart a proxy behind the VIP before the API server stops.
+        const movesBefore: MovePoint[] = loadBalancers.length > 0 ? ["drain", "api-stop"] : ["api-stop"];
+        return { candidates, movesBefore, words: KUBE_VIP_WORDS };
+    }
+    return { candidates: loadBalancers.map(({ host }) => host), movesBefore: ["drain"], words: KEEPALIVED_WORDS };
+}
+
+/** Whether nodes hold the addresses of Services by a Lease, which they must release before they stop. */
+export function electsServiceAddresses({ kubeVip }: ClusterInventory): boolean {
+    return kubeVip?.services === true;
 }
 
 /** How the kinds of load balancers differ. */

@@ -9,6 +9,8 @@ import { openHaproxy } from "./haproxy/haproxy";
 import { openHook } from "./hook/hook";
 import { openExistingKeepalived } from "./keepalived/existingKeepalived";
 import { openManagedKeepalived } from "./keepalived/managedKeepalived";
+import { openKubeVip } from "./kubeVip/kubeVip";
+import { moveServiceAddresses } from "./kubeVip/serviceLeases";
 import { openPound } from "./pound/pound";
 import { unservedByBalancer } from "./unserved";
 import type { Vip } from "./vip";
@@ -27,9 +29,10 @@ function openEndpoint(context: EndpointContext): Endpoint {
         each.kind === "pound" ? openPound(context, each) : openHaproxy(context, each),
     );
     const isExisting = loadBalancers.some(({ kind }) => kind === "hand-written");
+    const openKeepalived = isExisting ? openExistingKeepalived : openManagedKeepalived;
     return {
         balancers: [...onHosts, ...(balancerHook ? [openHook(balancerHook, { clock })] : [])],
-        vip: vipOf(inventory) && (isExisting ? openExistingKeepalived : openManagedKeepalived)(context),
+        vip: vipOf(inventory) && (inventory.endpoint.kind === "kube-vip" ? openKubeVip : openKeepalived)(context),
         gaps: () => availabilityGaps(remote, inventory),
     };
 }
@@ -40,6 +43,9 @@ export function endpointPorts(context: EndpointContext): Pick<ClusterPorts, "bal
     const control = controlAll(balancers);
     return {
         balancers: { ...control, gaps, unserved: (host) => unservedByBalancer(context, control, host) },
-        virtualAddress: withForwarding(vip, context),
+        virtualAddress: {
+            ...withForwarding(vip, context),
+            moveServices: (host, report) => moveServiceAddresses(context, host, report),
+        },
     };
 }

@@ -37,7 +37,7 @@ export const HAND_OVER_DEADLINE = MOVE_DEADLINE.times(2).plus(END_DEADLINE);
  * Moves any VIP without resetting its connections: the next owner forwards their packets, and the previous one keeps serving them
  * until they are closed (TRAPS 70). Without a VIP, there is nothing to change.
  */
-export function withForwarding(vip: Vip | undefined, context: EndpointContext): AddressControl {
+export function withForwarding(vip: Vip | undefined, context: EndpointContext): Omit<AddressControl, "moveServices"> {
     const move = (report: Report = () => undefined) => vip && new VipMove(vip, context, report);
     return {
         addresses: async (host) => (await addressesOf(context, host)).reachable,
@@ -148,7 +148,11 @@ class VipMove {
                 const script = passOnScript(endpoint, this.host(name).address, previous);
                 await this.run(name, script, "preparing to forward connections");
             }
-            await this.run(from, keepServingScript(endpoint, previous), "preparing to keep serving");
+            await this.run(
+                from,
+                keepServingScript(endpoint, previous, !this.vip.choosesOwner),
+                "preparing to keep serving",
+            );
         } catch (error) {
             context.warn?.(`connections to ${endpoint.address} will be reset when it moves: ${errorLine(error)}`);
             await this.stopForwarding(from, successors);
@@ -157,7 +161,11 @@ class VipMove {
 
     private async stopForwarding(from: string, successors: readonly string[]): Promise<void> {
         for (const name of successors) await this.removeRule(name);
-        await this.run(from, stopServingScript(this.endpoint, this.host(from).address), "releasing the VIP");
+        await this.run(
+            from,
+            stopServingScript(this.endpoint, this.host(from).address, !this.vip.choosesOwner),
+            "releasing the VIP",
+        );
     }
 
     private async removeRule(host: string): Promise<void> {

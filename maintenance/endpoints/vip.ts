@@ -1,3 +1,4 @@
+import type { VipObstacle } from "../cluster/address";
 import type { Report } from "../cluster/report";
 
 /** The program that decides which host holds the VIP. `withForwarding` preserves the connections. */
@@ -9,6 +10,8 @@ export interface Vip {
      * @throws RefusedError if no host that stays could serve it
      */
     successors(owner: string, leaving: readonly string[], report: Report): Promise<readonly string[]>;
+    /** What `successors` would refuse now, unless other checks report that. */
+    obstacles?(owner: string): Promise<readonly VipObstacle[]>;
     /** Makes a host give up the VIP. The VIP must find an owner even if the quorate process dies. */
     resign(host: string, successors: readonly string[], report: Report): Promise<void>;
     /** Runs once a successor holds the VIP. */

@@ -5,7 +5,8 @@ import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 /** Scripts for load balancers that others have configured. None writes a file. */
 
 const load = (name: string) => loadScript(__dirname, name);
-const PROCESS = load("process.sh");
+/** Functions that inspect a daemon. */
+export const PROCESS = load("process.sh");
 
 /** The timer that starts keepalived again. */
 export const KEEPALIVED_RETURN = "quorate-keepalived-return";

@@ -14,6 +14,7 @@ import { maintenanceScript, RETRY } from "../maintenanceScript";
 
 /** What one script leaves on a host and another takes away. */
 const SERVING = { arp_file: "/run/quorate-vrrp.arp" };
+const RELEASE_UNIT = "quorate-release-vip";
 const PASSING_ON = { table: "quorate_address_move", end_unit: "quorate-address-move-end" };
 /** The new owner stops passing on by itself after so long. */
 const PASS_ON_SECONDS = 900;
@@ -65,14 +66,35 @@ export function reconnectScript({ address }: Address): string {
 /** On the new owner, when the old one's connections have ended. */
 export const STOP_PASSING_ON = maintenanceScript("stop-passing-on", PASSING_ON, load("stopPassingOn.sh"));
 
-/** On the old owner, before the address goes. @param self the balancer's own address */
-export function keepServingScript({ address }: Address, self: string): string {
-    return maintenanceScript("keep-serving", { ...SERVING, address, self }, INTERFACE, load("keepServing.sh"));
+/**
+ * On the old owner, before the address goes.
+ * @param self the balancer's own address
+ * @param withTimer the host undoes this by itself when forwarding stops
+ */
+export function keepServingScript({ address }: Address, self: string, withTimer = false): string {
+    const release = stopServingScript({ address }, self, true);
+    const settings = {
+        ...SERVING,
+        address,
+        self,
+        ...(withTimer && { release, release_unit: RELEASE_UNIT, seconds: PASS_ON_SECONDS }),
+    };
+    const timer = withTimer ? [load("limitServing.sh")] : [];
+    return maintenanceScript("keep-serving", settings, INTERFACE, ...timer, load("keepServing.sh"));
 }
 
 /** On the old owner, when it has no connection of the address any more, or gets it back. @param self the balancer's own address */
-export function stopServingScript({ address }: Address, self: string): string {
-    return maintenanceScript("stop-serving", { ...SERVING, address, self }, INTERFACE, load("stopServing.sh"));
+export function stopServingScript({ address }: Address, self: string, withTimer = false): string {
+    const timer = withTimer
+        ? [`timeout 10 systemctl stop ${RELEASE_UNIT}.timer 2>/dev/null; rm -f /run/${RELEASE_UNIT}.sh`]
+        : [];
+    return maintenanceScript(
+        "stop-serving",
+        { ...SERVING, address, self },
+        INTERFACE,
+        ...timer,
+        load("stopServing.sh"),
+    );
 }
 
 /** On the old owner, when new connections go to the new one. Prints how many connections were cut when the time was over. */

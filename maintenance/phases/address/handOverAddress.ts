@@ -58,19 +58,20 @@ export function mayHaveAddress({ host, ports, settings, progress }: HostScope): 
 }
 
 async function knownOwner(scope: HostScope): Promise<string | undefined> {
+    const words = vipOf(scope.inventory)?.words;
     let owner: string | undefined;
     try {
         await awaitNothingLeft(scope, {
-            what: "exactly one load balancer to hold the virtual IP",
+            what: `exactly one ${words?.candidate} to hold the virtual IP`,
             deadline: SETTLE,
             missing: async () => {
                 owner = onlyOwner(await scope.ports.virtualAddress.owners());
-                return owner === undefined ? ["no load balancer holds it, or several do"] : [];
+                return owner === undefined ? [`no ${words?.candidate} holds it, or several do`] : [];
             },
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        const next = "check `systemctl status keepalived` on the load balancers, then run again";
+        const next = `${words?.withoutOwner}, then run again`;
         throw new RefusedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
     }
     return owner;

@@ -13,6 +13,7 @@ import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
 import { drainScript, restartPendingScript } from "../../../steps/apiDrain/apiDrainScripts";
 import { adminScript, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import * as kubeVip from "../../../steps/kubeVip/kubeVipScripts";
 import * as handWritten from "../../../steps/handWritten/handWrittenScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
 import { renderImages, renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
@@ -314,6 +315,11 @@ export const SENT: readonly string[] = [
     address.reconnectScript(moving),
     address.closeSocketsScript(moving.address, 30),
     address.STOP_PASSING_ON,
+    kubeVip.SHOW_KUBE_VIP,
+    kubeVip.stopKubeVipScript(7, 30, moving.address),
+    kubeVip.extendAddressScript(moving.address),
+    kubeVip.restartKubeVipScript(moving.address),
+    address.keepServingScript(moving, "10.89.0.11", true),
     address.keepServingScript(moving, "10.89.0.11"),
     address.stopServingScript(moving, "10.89.0.11"),
     address.endConnectionsScript(moving, 15, 30),
