@@ -19,10 +19,20 @@ export function doctorText(
     const warning = gaps.length === 0 ? "" : `\n\nWarning: requests can fail during maintenance.\n\n${gapsText(gaps)}`;
     if (findings.length === 0)
         return skipped + (warning === "" ? "No problem found." : `Nothing is failing now.${warning}`);
+    const blocks = numbered(findings, paint);
+    return skipped + [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n") + warning;
+}
+
+/** Risks that account for no symptom, with a newline before and after; empty if there are none. */
+export function warningsText(warnings: readonly Diagnosis[], paint: Paint): string {
+    return warnings.length === 0 ? "" : `\nWarnings:\n\n${numbered(warnings, paint).join("\n\n")}\n`;
+}
+
+function numbered(findings: readonly Diagnosis[], paint: Paint): string[] {
     const quoted = (text: string) => cutTo(printable(text.replace(/\s+/g, " ")), MAX_COLUMNS);
     const field = (name: string, lines: readonly string[]) =>
         lines.map((line, index) => `   ${paint.faint((index === 0 ? `${name}:` : "").padEnd(9))} ${quoted(line)}`);
-    const blocks = findings.map(({ subject, cause, evidence, log = [], affects, next }, index) => {
+    return findings.map(({ subject, cause, evidence, log = [], affects, next }, index) => {
         const more = affects.length > MAX_AFFECTED ? ` and ${affects.length - MAX_AFFECTED} more` : "";
         return [
             paint.title(`${index + 1}. ${quoted(subject)}: ${quoted(cause)}`),
@@ -32,5 +42,4 @@ export function doctorText(
             ...field("Next", [next]),
         ].join("\n");
     });
-    return skipped + [...blocks, `${plural(findings.length, "finding")}; causes come first.`].join("\n\n") + warning;
 }

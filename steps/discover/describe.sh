@@ -57,10 +57,11 @@ pid=$(static_pod etcd) || read -r pid unit <<<"$(etcd_unit)"
 if [ -n "$pid" ]; then
     echo "etcd yes"
     echo "etcd.unit $unit"
-    for name in data-dir listen-client-urls trusted-ca-file peer-cert-file peer-key-file; do
+    for name in data-dir listen-client-urls trusted-ca-file peer-cert-file peer-key-file initial-cluster initial-cluster-state; do
         value=$(flag "$pid" "$name")
         echo "etcd.$name ${value:-$(variable "$pid" "ETCD_$(tr a-z- A-Z_ <<<"$name")")}"
     done
+    ! grep -qzxE -e '--force-new-cluster(=true)?|ETCD_FORCE_NEW_CLUSTER=true' "/proc/$pid/"{cmdline,environ} || echo "etcd.force-new-cluster yes"
     for name in CACERT CERT KEY; do
         echo "etcd.ETCDCTL_$name $(variable "$pid" "ETCDCTL_$name")"
     done

@@ -1,5 +1,12 @@
 import { ConfigError } from "../../../model/configError";
+import type { Duration } from "../../../model/duration";
+import { inventoryMembers } from "../../../model/inventory";
+import type { Remote } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
+import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
+import type { Diagnosis } from "../../doctor/diagnosis";
+import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/kubernetes/apiUrls";
@@ -8,8 +15,8 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { refuseUnwritable } from "../../base/replaceFile";
 import { diagnose, type Focus } from "../../doctor/diagnose";
-import { doctorText } from "../../doctor/doctorText";
-import { examine, openProbes } from "../../doctor/examination";
+import { doctorText, warningsText } from "../../doctor/doctorText";
+import { examine, openProbes, type Examination } from "../../doctor/examination";
 import { type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
@@ -38,6 +45,7 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
+        const warnings = focus === undefined ? await etcdWarnings(cluster, remote, options.timeout) : [];
         const impact: RebootImpact =
             focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};
         const data = {
@@ -45,6 +53,7 @@ export async function runDoctor(
             cluster: inventory.clusterName,
             outOfService,
             findings,
+            warnings,
             ...(distributionOf(inventory).hasAvailabilityGaps && { gaps }),
             ...impact,
         };
@@ -53,6 +62,7 @@ export async function runDoctor(
                 ? dataText(data, format)
                 : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService, gaps)}\n`,
         );
+        if (!format) io.stdout.write(warningsText(warnings, paintFor(io.stdout, io.environment)));
         const notice = format ? "" : rebootImpactText(impact);
         if (notice !== "") io.stdout.write(`\n${notice}\n`);
         if (options.bundle !== undefined) {
@@ -61,6 +71,20 @@ export async function runDoctor(
         }
         return findings.length === 0 ? EXIT.ok : EXIT.unhealthy;
     });
+}
+
+/** Of the members on the hosts that were examined. */
+export async function etcdWarnings(
+    { inventory, hosts }: Examination,
+    remote: Remote,
+    timeout: Duration,
+): Promise<Diagnosis[]> {
+    const warnings = inventoryMembers(inventory)
+        .filter(({ name }) => typeof hosts[name] === "object")
+        .map(async (host) =>
+            bootstrapWarnings(inventory, host.name, await describeHost(remote, host, { timeout }).catch(errorLine)),
+        );
+    return (await Promise.all(warnings)).flat();
 }
 
 function focusOf(kind: string | undefined, name: string | undefined, namespace: string | undefined): Focus | undefined {

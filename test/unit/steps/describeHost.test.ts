@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { etcdWarnings } from "../../../maintenance/cli/commands/runDoctor";
 import { describeHost, observedLayout } from "../../../maintenance/discover/hostDescription";
+import { warningsText } from "../../../maintenance/doctor/doctorText";
+import { noColours } from "../../../maintenance/report/paint";
 import { Duration } from "../../../model/duration";
+import { sampleInventory } from "../../fakes/sampleCluster";
 import { bashHost } from "./bashHost";
 
 const STATIC_POD =
@@ -49,6 +53,37 @@ describe("the description of another installer's host", () => {
         };
         const options = { timeout: Duration.seconds(10), peer: "192.0.2.22" };
         return describeHost({ exec, close() {} }, { name: "cp1", address: "192.0.2.21", ssh: {} }, options);
+    }
+
+    const ALONE = "--initial-cluster=cp1=https://192.0.2.21:2380";
+    const BOOTSTRAPS = [
+        [
+            "lists only itself",
+            [ALONE],
+            {},
+            /cp1: .*starts an empty cluster[^]*set --initial-cluster-state=existing in .*etcd.yaml/,
+        ],
+        [
+            "lists only itself in a variable",
+            [],
+            { ETCD_INITIAL_CLUSTER: "a=https://x:1,a=https://y:1" },
+            /empty cluster[^]*a=https/,
+        ],
+        ["has followed that advice", [ALONE, "--initial-cluster-state=existing"], {}, /^$/],
+        ["lists its peers", [`${ALONE},cp2=https://192.0.2.22:2380`], {}, /^$/],
+        ["still has --force-new-cluster", ["--force-new-cluster"], {}, /drops all other members/],
+    ];
+    for (const [what, flags, variables, expected] of BOOTSTRAPS) {
+        it(`lets doctor judge an etcd member that ${what}`, async () => {
+            await start("etcd", STATIC_POD, flags, variables);
+            const remote = { exec: async (_, command) => host().run(command) };
+            const warnings = await etcdWarnings(
+                { inventory: sampleInventory(), hosts: { cp1: {} } },
+                remote,
+                Duration.seconds(60),
+            );
+            assert.match(warningsText(warnings, noColours), expected);
+        });
     }
 
     it("has only the identity of a worker", async () => {
