@@ -40,13 +40,31 @@ stage() {
 # shellcheck disable=SC2317 # the other parts call it
 server() { type -P etcd || fail "this host lacks etcd, which --deep needs; install it in /usr/local/bin, or leave --deep out"; }
 
+# source_of FILE: where this host has a file of kubeadm's PKI directory. The path in a flag may exist only in its container.
+source_of() {
+    local path
+    case $1 in
+        etcd/ca.crt) path=$ETCDCTL_CACERT ;;
+        etcd/ca.key) path=$(key_of "$ETCDCTL_CACERT") ;;
+        front-proxy-ca.crt) path=$(api_flag requestheader-client-ca-file) ;;
+        front-proxy-ca.key) path=$(key_of "$(api_flag requestheader-client-ca-file)") ;;
+        sa.key) path=$(api_flag service-account-signing-key-file) ;;
+        sa.pub) path=$(api_flag service-account-key-file) ;;
+    esac
+    if [ -f "${path-}" ]; then printf '%s\n' "$path"; else printf '%s\n' "$pki/$1"; fi
+}
+
+# key_of CERTIFICATE: by the naming of Kubespray and cfssl, or else of kubeadm.
+key_of() { if [ -f "${1%.*}-key.pem" ]; then printf '%s\n' "${1%.*}-key.pem"; else printf '%s\n' "${1%.*}.key"; fi; }
+
 # gather: copies what a snapshot holds besides the database. Without its encryption keys, a snapshot would be useless.
 gather() {
-    local file
+    local file from
     { mkdir -p "$kubernetes/pki/etcd" "$kubernetes/quorate" && printf '%s\n' "$inventory" >"$home/inventory.json"; } ||
         { fail "cannot write to $staging; check whether the disk is full: df $own_disk"; return 1; }
     for file in "${identity_files[@]}"; do
-        [[ $file != pki/* || ! -e $pki/${file#pki/} ]] || cp "$pki/${file#pki/}" "$kubernetes/$file" || { fail "cannot copy $pki/${file#pki/}"; return 1; }
+        from=$(source_of "${file#pki/}")
+        [[ $file != pki/* || ! -e $from ]] || cp "$from" "$kubernetes/$file" || { fail "cannot copy $from"; return 1; }
     done
     [ -e "$kubernetes/pki/ca.crt" ] || { fail "$pki has no ca.crt; correct layout.pkiDirectory in the cluster file"; return 1; }
     if [ -z "$encryption_file" ]; then
