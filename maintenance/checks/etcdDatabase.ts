@@ -9,6 +9,7 @@ import type { Observation } from "../facts/clusterFacts";
 const CATCH_UP_ENTRIES = 5000;
 /** Part of the quota from which compaction and defragmentation should be looked at; at the whole quota etcd refuses writes. */
 const QUOTA_SHARE = 0.8;
+const DEFAULT_QUOTA_BYTES = 2 ** 31;
 
 /** Databases keep up with the newest revision and stay below their quota. */
 export const etcdDatabase: Check<Observation> = {
@@ -37,13 +38,14 @@ function lag({ facts }: Observation, host: string): Finding[] {
 
 function quota({ inventory, facts }: Observation, host: string): Finding[] {
     const status = valueOf(facts.etcd.status[host]);
-    if (status === undefined || status.databaseQuotaBytes === 0) return [];
-    const share = status.databaseBytes / status.databaseQuotaBytes;
+    if (status === undefined) return [];
+    const share = status.databaseBytes / (status.databaseQuotaBytes || DEFAULT_QUOTA_BYTES);
+    const limit = status.databaseQuotaBytes === 0 ? "default quota (its own could not be read)" : "quota";
     if (share < QUOTA_SHARE) return [];
     return [
         warning({
             subject: host,
-            found: `its etcd database fills ${Math.round(share * 100)} % of the quota`,
+            found: `its etcd database fills ${Math.round(share * 100)} % of the ${limit}`,
             expected: `less than ${QUOTA_SHARE * 100} %`,
             next: remediesFor(inventory).defragment,
         }),

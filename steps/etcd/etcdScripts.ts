@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import type { EtcdHost } from "./etcdctlCommand";
+import { type EtcdHost, etcdMetricsCommand } from "./etcdctlCommand";
 
 const DISK = loadScript(__dirname, "disk.sh");
 
@@ -14,7 +14,12 @@ export const SHOW_FILL = maintenanceScript("etcd-fill", { seconds: SECONDS }, lo
 
 /** Prints how full and how fast the disk of etcd's data is. */
 export function showDiskScript(host: EtcdHost): string {
-    return maintenanceScript("etcd-disk", { data: layoutOf(host).etcdDataDirectory }, DISK);
+    return maintenanceScript(
+        "etcd-disk",
+        { data: layoutOf(host).etcdDataDirectory },
+        `client_metrics() { ${etcdMetricsCommand(host)}; }`,
+        DISK,
+    );
 }
 
 /** Until that is told: one answer for all keys, and short ones for each kind. */

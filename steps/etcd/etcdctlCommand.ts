@@ -44,3 +44,10 @@ export function etcdctl(
 export function etcdctlScript(...call: Parameters<typeof etcdctl>): string {
     return findEtcdctl(call[0]) + etcdctl(...call);
 }
+
+/** Prints the metrics of the host's member. Its client URL serves them whether or not it has --listen-metrics-urls. */
+export function etcdMetricsCommand(host: EtcdHost): string {
+    const { etcdCaFile, etcdCertFile, etcdKeyFile, etcdEndpoint } = layoutOf(host);
+    const words = ["--cacert", etcdCaFile, "--cert", etcdCertFile, "--key", etcdKeyFile, `${etcdEndpoint}/metrics`];
+    return `curl --silent --max-time 2 ${words.map(shellQuote).join(" ")}`;
+}

@@ -19,7 +19,7 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
     const at = (host: string) => inventoryHost(inventory, host);
     return {
         members: (host) => etcd.members(at(host), { consistent: false }),
-        status: (host) => etcd.status(at(host)),
+        status: (host) => etcd.status(at(host), { withQuota: true }),
         health: (host) => etcd.health(at(host)),
         alarms: (host) => etcd.alarms(at(host)),
         async view() {

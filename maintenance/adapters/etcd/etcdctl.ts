@@ -7,7 +7,13 @@ import {
     parseHealthByEndpoint,
     parseMemberList,
 } from "./etcdOutput";
-import { COMMAND_SECONDS, etcdctl, etcdctlScript, findEtcdctl } from "../../../steps/etcd/etcdctlCommand";
+import {
+    COMMAND_SECONDS,
+    etcdctl,
+    etcdctlScript,
+    findEtcdctl,
+    etcdMetricsCommand,
+} from "../../../steps/etcd/etcdctlCommand";
 import { shellQuote } from "../../../steps/shellQuote";
 import { systemClock, type Clock } from "../../base/clock";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
@@ -17,7 +23,8 @@ import { whileWritersPause } from "./pausedWriters";
 export interface Etcd {
     /** `consistent` asks through consensus and fails without quorum; otherwise it is what this member knows. */
     members(on: RemoteHost, options: { readonly consistent: boolean }): Promise<EtcdMember[]>;
-    status(on: RemoteHost): Promise<EtcdStatus>;
+    /** `withQuota` costs a second command with etcd 3.5, which has its quota only in its metrics. */
+    status(on: RemoteHost, options?: { readonly withQuota: boolean }): Promise<EtcdStatus>;
     /** A linearizable read through the member on this host. */
     health(on: RemoteHost): Promise<EtcdHealth>;
     /** The same through the member at each of these, all at once from this host; by address. */
@@ -57,7 +64,11 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
         async members(on, { consistent }) {
             return parseMemberList((consistent ? undefined : await listLocally(remote, on)) ?? (await ask(on, LIST)));
         },
-        status: async (on) => parseEndpointStatus(await ask(on, "endpoint status -w json")),
+        async status(on, options) {
+            const status = parseEndpointStatus(await ask(on, "endpoint status -w json"));
+            if (!options?.withQuota || status.databaseQuotaBytes !== 0) return status;
+            return { ...status, databaseQuotaBytes: await readQuota(remote, on).catch(() => 0) };
+        },
         alarms: async (on) => parseAlarms(await ask(on, "alarm list -w json")),
         disarm: async (on) => {
             await ask(on, "alarm disarm");
@@ -82,6 +93,13 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
             await ask(on, `member promote ${shellQuote(id)}`);
         },
     };
+}
+
+async function readQuota(remote: Remote, on: RemoteHost): Promise<number> {
+    const command = `${etcdMetricsCommand(on)} | grep '^etcd_server_quota_backend_bytes '`;
+    const bytes = Number((await execOk(remote, on, command, { timeout: EXEC_TIMEOUT })).split(" ")[1]);
+    // A negative quota turns it off.
+    return bytes < 0 ? Infinity : bytes || 0;
 }
 
 /** Undefined with etcdctl 3.5, which can list members only through consensus. */

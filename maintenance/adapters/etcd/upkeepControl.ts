@@ -44,7 +44,7 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
     };
     const etcd = openEtcd(remote);
     const database = async (host: string): Promise<MemberDatabase> => {
-        const status = await etcd.status(inventoryHost(inventory, host));
+        const status = await etcd.status(inventoryHost(inventory, host), { withQuota: true });
         return {
             revision: status.revision,
             bytes: status.databaseBytes,
