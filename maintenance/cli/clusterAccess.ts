@@ -1,24 +1,33 @@
 import { ConfigError } from "../../model/configError";
+import { Duration } from "../../model/duration";
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { keyHashes } from "../adapters/host/keyHashes";
+import type { Dial } from "../adapters/kubernetes/dial";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { connects, type Relays, withSshFallback } from "../adapters/kubernetes/sshFallback";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
+import type { Tunnels } from "../adapters/ssh/remote";
 import { distributionOf } from "../distributions/distribution";
 import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /**
  * The way to the API of the cluster that the outputs describe.
+ * @param tunnels for the addresses that this machine does not reach
  * @throws ConfigError when there is no kubeconfig, or when it is another cluster's: its nodes may have the same names
  */
 export function accessTo(
     outputs: StackOutputs,
     options: ClusterOptions,
     environment: NodeJS.ProcessEnv,
+    tunnels?: Tunnels,
+    report?: Relays["report"],
 ): ClusterAccess {
     const source = distributionOf(outputs.inventory).hasStack
         ? kubeconfigSource(options, outputs, environment)
         : userKubeconfig(options, environment, outputs.context);
-    const access = readKubeconfig(source);
+    const read = readKubeconfig(source);
+    const access = tunnels ? { ...read, dial: clusterDial(read.dial, outputs.inventory, { tunnels, report }) } : read;
     const { caHash, clusterName } = outputs.inventory;
     if (caHash === "") return access;
     const hashes = keyHashes(access.certificateAuthority);
@@ -28,4 +37,17 @@ export function accessTo(
             ? "is not a PEM certificate; it may be truncated, so save the kubeconfig again"
             : `is not the authority of ${clusterName}, so this kubeconfig is another cluster's; write that of ${clusterName} after --kubeconfig`;
     throw new ConfigError(source.subject, [{ path: "certificate-authority-data", message }]);
+}
+
+const ROUTE_TIMEOUT = Duration.seconds(2);
+
+/** Falls back to the control planes' sshd. On a machine that reaches the endpoint, a tunnel would only hide that its name is broken. */
+export function clusterDial(direct: Dial, inventory: ClusterInventory, ssh: Omit<Relays, "hosts">): Dial {
+    const tunneled = withSshFallback(direct, { ...ssh, hosts: inventoryHosts(inventory, "control-plane") });
+    const { name, address } = inventory.endpoint;
+    let hasRoute: Promise<boolean> | undefined;
+    return async (host, port, signal) => {
+        const isDirect = host === name && (await (hasRoute ??= connects(direct, address, port, ROUTE_TIMEOUT)));
+        return (isDirect ? direct : tunneled)(host, port, signal);
+    };
 }

@@ -27,14 +27,14 @@ const API_TIMEOUT = Duration.seconds(3);
 /** Compares a cluster file with its cluster; a stack has no differences. Never fails. */
 export async function compareClusterFile(
     outputs: StackOutputs,
-    remote: Remote,
+    remote: Remote & Tunnels,
     options: Omit<ClusterOptions, "format">,
     io: Io,
 ): Promise<Comparison> {
     const { inventory } = outputs;
     if (distributionOf(inventory).pinsHosts) return { differences: [], verified: [] };
     const api = () => {
-        const access = accessTo(outputs, options, io.environment);
+        const access = accessTo(outputs, options, io.environment, remote);
         return openApiCaller(access, apiServers(access, inventory), options.explicitTimeout ?? API_TIMEOUT);
     };
     return compareWithCluster(inventory, { remote, api, timeout: options.timeout });

@@ -30,7 +30,7 @@ export function identifyingRemote(remote: Remote & Tunnels, wanted: Identificati
     };
     return {
         exec: (host, command, options) => verify(host).then(() => remote.exec(host, command, options)),
-        connect: (host, port) => verify(host).then(() => remote.connect(host, port)),
+        connect: (host, port, address) => verify(host).then(() => remote.connect(host, port, address)),
         close: () => remote.close(),
     };
 }

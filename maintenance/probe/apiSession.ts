@@ -39,6 +39,7 @@ export async function apiSession(access: ClusterAccess, server = access.server):
 
 /** Asks a credential plugin again, whose tokens live for an hour or less. Those at hand stay when it fails. */
 export async function renewCredentials(session: ApiSession, access: ClusterAccess): Promise<void> {
+    access.dropCredential?.();
     const options = await requestOptions(access, access.server).catch(() => undefined);
     if (options !== undefined) Object.assign(session, credentials(options));
 }

@@ -47,3 +47,13 @@ export async function startApiServer(
             }),
     };
 }
+
+/** The text of a kubeconfig. */
+export function kubeconfigOf(server: string, ca: string, cluster = {}, user: object = { token: "t" }): string {
+    return JSON.stringify({
+        clusters: [{ name: "c", cluster: { server, "certificate-authority-data": btoa(ca), ...cluster } }],
+        users: [{ name: "u", user }],
+        contexts: [{ name: "x", context: { cluster: "c", user: "u" } }],
+        "current-context": "x",
+    });
+}

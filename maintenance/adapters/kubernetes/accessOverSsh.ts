@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { type HostLayout, layoutOf } from "../../../model/hostLayout";
 import { openLoopbackForward } from "../ssh/loopbackForward";
 import { execOk, type Remote, type RemoteHost, type Tunnels } from "../ssh/remote";
+import { dialDirectly } from "./dial";
 import { readKubeconfig, type ClusterAccess } from "./kubeconfig";
 
 /** Where kubeadm keeps the administrator's credentials on a control plane. */
@@ -35,6 +36,7 @@ export async function openAccessOverSsh(
     );
     return {
         ...access,
+        dial: dialDirectly,
         configFor: (server) => access.configFor(server, CERTIFICATE_NAME),
         authenticationFor: (server) => access.authenticationFor(server, CERTIFICATE_NAME),
         forwards: forwards.map(({ port }) => `https://127.0.0.1:${port}`),

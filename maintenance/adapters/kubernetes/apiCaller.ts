@@ -1,3 +1,4 @@
+import type { Agent } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import type { ApiConstructor, ApiType, ConfigurationOptions } from "@kubernetes/client-node";
 // Not from the client's index, which is slow to load.
@@ -7,6 +8,7 @@ import { Observable } from "@kubernetes/client-node/dist/gen/rxjsStub.js";
 import { ServerConfiguration } from "@kubernetes/client-node/dist/gen/servers.js";
 import { Duration } from "../../../model/duration";
 import { lookFirst } from "../../base/fence";
+import { useDial } from "./dial";
 import { KeptConnections, type Connection } from "./keptConnections";
 import type { ClusterAccess } from "./kubeconfig";
 import { endedNote } from "./ownCertificates";
@@ -121,6 +123,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
         }),
     );
     const connections = new KeptConnections();
+    const route = (agent: Agent | undefined) => useDial(agent, access.dial, timeout);
     let preferred = 0;
     return {
         async call(api, request, { failOver = true, contentType, isAdmitted = false } = {}) {
@@ -129,6 +132,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
             const refusals: ApiError[] = [];
             let last: Error | undefined;
             const first = preferred;
+            let { dropCredential } = access;
             let pauses = BUSY.pauses;
             let connection: Connection | undefined = connections.forRequest();
             for (let attempt = 0; attempt < (failOver ? configs.length : 1); attempt++) {
@@ -137,7 +141,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                 if (config === undefined) break;
                 await lookFirst();
                 try {
-                    const options = requestOptions(limit, contentType, connection);
+                    const options = requestOptions(limit, contentType, connection, route);
                     const answer = await request(new api(config), options);
                     preferred = index;
                     return answer;
@@ -155,9 +159,15 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                         attempt--;
                         continue;
                     }
+                    const isRejected = seen instanceof ApiError && seen.code === UNAUTHORIZED && !seen.isDenial;
+                    if (isRejected && dropCredential !== undefined) {
+                        dropCredential();
+                        dropCredential = undefined;
+                        attempt--;
+                        continue;
+                    }
                     // The client keeps nothing of this answer but its code.
-                    if (seen instanceof ApiError && seen.code === UNAUTHORIZED && !seen.isDenial)
-                        throw new ApiError(seen.code, `Unauthorized${endedNote(access, new Date())}`, []);
+                    if (isRejected) throw new ApiError(seen.code, `Unauthorized${endedNote(access, new Date())}`, []);
                     if (seen instanceof ApiError && !UNAVAILABLE.includes(seen.code)) throw seen;
                     if (seen instanceof ApiError) refusals.push(seen);
                     last = seen;
@@ -183,6 +193,7 @@ function requestOptions(
     timeout: Duration,
     contentType: string | undefined,
     connection: Connection | undefined,
+    route: (agent: Agent | undefined) => void,
 ): ConfigurationOptions {
     return {
         middlewareMergeStrategy: "append",
@@ -191,6 +202,7 @@ function requestOptions(
                 pre(context) {
                     context.setSignal(AbortSignal.timeout(timeout.milliseconds));
                     connection?.take(context);
+                    route(context.getAgent());
                     if (contentType !== undefined) context.setHeaderParam("Content-Type", contentType);
                     return new Observable(Promise.resolve(context));
                 },

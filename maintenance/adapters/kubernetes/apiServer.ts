@@ -1,9 +1,10 @@
-import { request } from "node:https";
+import { Agent, request } from "node:https";
 import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
 import type { ApiServerPath, Readiness } from "../../cluster/components";
 import { ApiError, openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
+import { useDial } from "./dial";
 import type { ClusterAccess } from "./kubeconfig";
 
 /** The statuses of a server that refuses anonymous requests. */
@@ -11,7 +12,7 @@ const REFUSALS = [401, 403];
 
 /** Requests `/readyz`. Credentials go only to a server that has the right certificate, and refuses anonymous requests. */
 export async function readReadiness(access: ClusterAccess, timeout: Duration, path: ApiServerPath): Promise<Readiness> {
-    const found = await readiness(path, access.certificateAuthority, timeout);
+    const found = await readiness(path, access, timeout);
     if (!REFUSALS.includes(found.status) || found.certificateProblem) return found;
     return { ...found, ...(await authenticated(path, access, timeout)) };
 }
@@ -33,31 +34,34 @@ async function authenticated({ address, port, identity }: ApiServerPath, access:
  * The certificate is judged after the handshake and not by it, so that a server with an expired or wrong certificate is
  * still seen and named. Nothing secret is sent.
  */
-function readiness(path: ApiServerPath, ca: string, timeout: Duration): Promise<Readiness> {
+function readiness(
+    path: ApiServerPath,
+    { certificateAuthority: ca, dial }: ClusterAccess,
+    timeout: Duration,
+): Promise<Readiness> {
     const started = performance.now();
     // By default, the certificate would also have to name the address that is dialed.
     const tls = { ca, rejectUnauthorized: false, checkServerIdentity: () => undefined };
+    const agent = new Agent();
+    useDial(agent, dial, timeout);
     return new Promise((resolve, reject) => {
-        const asked = request(
-            { host: path.address, port: path.port, path: "/readyz", agent: false, ...tls },
-            (response) => {
-                const socket = response.socket as TLSSocket;
-                const certificate = socket.getPeerCertificate();
-                const problem = certificateProblem(socket, certificate, path.identity);
-                const chunks: Buffer[] = [];
-                response.on("data", (chunk: Buffer) => chunks.push(chunk));
-                response.on("end", () => {
-                    clearTimeout(timer);
-                    resolve({
-                        status: response.statusCode ?? 0,
-                        answer: Buffer.concat(chunks).toString("utf8").split("\n", 1)[0] ?? "",
-                        milliseconds: Math.round(performance.now() - started),
-                        certificateProblem: problem,
-                        certificateNotAfter: new Date(certificate.valid_to),
-                    });
+        const asked = request({ host: path.address, port: path.port, path: "/readyz", agent, ...tls }, (response) => {
+            const socket = response.socket as TLSSocket;
+            const certificate = socket.getPeerCertificate();
+            const problem = certificateProblem(socket, certificate, path.identity);
+            const chunks: Buffer[] = [];
+            response.on("data", (chunk: Buffer) => chunks.push(chunk));
+            response.on("end", () => {
+                clearTimeout(timer);
+                resolve({
+                    status: response.statusCode ?? 0,
+                    answer: Buffer.concat(chunks).toString("utf8").split("\n", 1)[0] ?? "",
+                    milliseconds: Math.round(performance.now() - started),
+                    certificateProblem: problem,
+                    certificateNotAfter: new Date(certificate.valid_to),
                 });
-            },
-        );
+            });
+        });
         const timer = setTimeout(() => asked.destroy(new Error(`no response within ${timeout}`)), timeout.milliseconds);
         asked.on("error", (error) => {
             clearTimeout(timer);

@@ -7,6 +7,8 @@ import { ConfigError } from "../../../model/configError";
 import { type Remedies, QUORATE_REMEDIES } from "../../../model/remedies";
 import { readTextFile } from "../../base/textFile";
 import { k8s } from "./client";
+import { type CredentialPlugin, credentialPlugin, type ExecConfig } from "./credentialPlugin";
+import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { KUBECONFIG_MAX_MIB, parseKubeconfig } from "./kubeconfigFile";
 
 /** A kubeconfig's text and, for relative file names in it, the folder it came from. */
@@ -29,6 +31,10 @@ export interface ClusterAccess extends Pick<KubeconfigSource, "remedies"> {
     readonly certificateAuthority: string;
     /** The certificate that they are, in PEM; undefined for a token and the like. */
     readonly clientCertificate: string | undefined;
+    /** Connects to an API server: through the kubeconfig's proxy, if it has one. */
+    readonly dial: Dial;
+    /** Only with a credential plugin: has the next request get a new credential. */
+    readonly dropCredential?: () => void;
     /** Addresses to dial in place of all others, where only forwarded connections lead to the API servers. */
     readonly forwards?: readonly string[];
     /**
@@ -45,15 +51,18 @@ interface Selection {
     readonly context: Context;
     readonly cluster: Cluster | undefined;
     readonly user: User | undefined;
+    /** The cluster's extension for credential plugins. */
+    readonly pluginConfig: unknown;
 }
 
-/** Settings that are applied here. Any other, such as a credential plugin, a proxy or a file that may change, needs `KubeConfig`. */
-const EMBEDDED = ["name", "server", "caData", "tlsServerName", "certData", "keyData", "token"];
+/** Settings that are applied here. Any other, such as a credential plugin or a file that may change, needs `KubeConfig`. */
+const EMBEDDED = ["name", "server", "caData", "tlsServerName", "proxyUrl", "certData", "keyData", "token"];
 
 /** @throws ConfigError that names what is wrong with the selected context, and quotes no secret */
 export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const { subject } = source;
-    const { context, cluster, user } = load(source);
+    const selection = load(source);
+    const { context, cluster, user } = selection;
     if (cluster === undefined)
         throw invalid(subject, "current-context", "names no cluster; select a context that has one");
     const certificateAuthority = pemOf(subject, "certificate-authority", cluster.caData, cluster.caFile);
@@ -71,14 +80,18 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     const isEmbedded = Object.entries({ ...cluster, ...user }).every(([key, set]) => !set || EMBEDDED.includes(key));
     // Now, so that loading does not count against the timeout of a request.
     if (!isEmbedded) k8s();
+    const plugin = pluginOf(source, selection, certificateAuthority);
     const configFor = (server: string, tlsServerName = cluster.tlsServerName) => {
         const config = new (k8s().KubeConfig)();
         config.loadFromOptions({
-            clusters: [{ ...cluster, server, tlsServerName }],
-            users: user === undefined ? [] : [user],
+            clusters: [{ ...cluster, server, tlsServerName, proxyUrl: undefined }],
+            users: user === undefined ? [] : [{ ...user, exec: undefined }],
             contexts: [context],
             currentContext: context.name,
         });
+        plugin?.login();
+        if (plugin)
+            config.addAuthenticator({ isAuthProvider: () => true, applyAuthentication: (_, to) => plugin.apply(to) });
         return config;
     };
     return {
@@ -86,12 +99,38 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
         remedies: source.remedies,
         certificateAuthority,
         clientCertificate,
+        dial: dialOf(subject, cluster),
+        ...(plugin && { dropCredential: () => plugin.drop() }),
         configFor,
         authenticationFor: (server, name = cluster.tlsServerName) =>
             isEmbedded && server.startsWith("https:")
                 ? embeddedAuthentication(certificateAuthority, name, user)
                 : configFor(server, name),
     };
+}
+
+function dialOf(subject: string, { proxyUrl }: Cluster): Dial {
+    if (!proxyUrl) return dialDirectly;
+    if (URL.canParse(proxyUrl) && /^(https?|socks\w*):/i.test(proxyUrl)) return proxyDial(new URL(proxyUrl));
+    throw invalid(subject, "proxy-url", "is not an http, https or socks5 URL; fix it");
+}
+
+function pluginOf(
+    source: KubeconfigSource,
+    { cluster, user, pluginConfig }: Selection,
+    ca: string,
+): CredentialPlugin | undefined {
+    const exec = user?.exec as ExecConfig | null | undefined;
+    if (!exec) return undefined;
+    if (typeof exec.command !== "string") throw invalid(source.subject, "exec.command", `is missing; ${SAVE_AGAIN}`);
+    const info = {
+        server: cluster?.server,
+        "tls-server-name": cluster?.tlsServerName,
+        "certificate-authority-data": Buffer.from(ca).toString("base64"),
+        "proxy-url": cluster?.proxyUrl,
+        config: pluginConfig,
+    };
+    return credentialPlugin(exec, info, source.directory);
 }
 
 function embeddedAuthentication(ca: string, servername: string | undefined, user?: User): SecurityAuthentication {
@@ -139,11 +178,19 @@ function load({ subject, text, directory, context, remedies = QUORATE_REMEDIES }
     }
     return {
         context: selected,
+        pluginConfig: named(named(data["clusters"], selected.cluster)?.["cluster"]?.["extensions"], EXEC_EXTENSION)?.[
+            "extension"
+        ],
         cluster: clusters.find((one) => one.name === selected.cluster),
         user: users.find((one) => one.name === selected.user),
     };
 }
 
+function named(list: unknown, name: string): Record<string, Record<string, unknown>> | undefined {
+    return Array.isArray(list) ? list.find((entry) => entry?.name === name) : undefined;
+}
+
+const EXEC_EXTENSION = "client.authentication.k8s.io/exec";
 const SAVE_AGAIN = "the kubeconfig may be truncated, so save it again";
 
 /** Checks the credentials here: TLS would report them later, for every API server, as an error of OpenSSL. */

@@ -12,6 +12,7 @@ import {
     type Remote,
     type RemoteHost,
     type Tunnels,
+    SessionRefusedError,
 } from "../ssh/remote";
 import { Output, type Session } from "../ssh/runCommand";
 import { loginFailure } from "./loginFailure";
@@ -77,7 +78,7 @@ class MasterConnection implements Connection {
                 if (code !== SSH_FAILED) return resolve(code ?? undefined);
                 const { kind } = readAnswer(output.text("stdout"));
                 if (kind === "none" && output.text("stderr").includes(SESSION_REFUSED))
-                    return refuse("sshd refused another session; raise its MaxSessions to 10");
+                    return reject(new SessionRefusedError(this.host.name));
                 resolve(kind === "whole" ? code : undefined);
             });
         });
@@ -90,8 +91,8 @@ class MasterConnection implements Connection {
         };
     }
 
-    forward(port: number): Promise<Duplex> {
-        const child = this.client("-v", "-W", `127.0.0.1:${port}`, "master");
+    forward(port: number, address: string): Promise<Duplex> {
+        const child = this.client("-v", "-W", `[${address}]:${port}`, "master");
         return new Promise((resolve, reject) => {
             let errors = "";
             const fail = (why: string) =>

@@ -1,5 +1,4 @@
 import type { Duplex } from "node:stream";
-import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { lookFirst } from "../../base/fence";
 import { handshakeLimit, type Limit } from "../../base/staggered";
@@ -14,6 +13,7 @@ import {
     type Tunnels,
 } from "./remote";
 import { runCommand, type Sessions } from "./runCommand";
+import { type SessionLimit, sessionLimit } from "./sessionLimit";
 import type { SudoPassword } from "./sudoPassword";
 
 /** A bastion through which every host is reached; its key is pinned as well. */
@@ -37,7 +37,7 @@ export interface PoolOptions {
 /** One authenticated connection to a host. */
 export interface Connection extends Sessions {
     /** See {@link Tunnels.connect}. */
-    forward(port: number): Promise<Duplex>;
+    forward(port: number, address: string): Promise<Duplex>;
     onClose(listener: () => void): void;
     /** Logs out. */
     close(): void;
@@ -55,8 +55,6 @@ export interface Bastion<C> {
 /** Connects to a host. @throws the errors of {@link Remote.exec} */
 export type Dial<C> = (host: RemoteHost, timeout: Duration, bastion: Bastion<C> | undefined) => Promise<C>;
 
-/** sshd's default MaxSessions is 10; two are left for people. */
-const MAX_CHANNELS = 8;
 /** A host that is booting is dialled again and again. */
 const DIAL_TIMEOUT = Duration.seconds(5);
 const DEFAULT_TIMEOUT = Duration.seconds(30);
@@ -66,11 +64,12 @@ export function pooledRemote<C extends Connection>(dial: Dial<C>, options: PoolO
     return new PooledRemote(dial, options);
 }
 
-type Pending<C> = Promise<{ readonly connection: C; readonly limit: Limit }>;
+type Pending<C> = Promise<{ readonly connection: C; readonly limit: SessionLimit }>;
 
 class PooledRemote<C extends Connection> implements Remote, Tunnels {
     private readonly connections = new Map<string, Pending<C>>();
     private readonly handshakes = handshakeLimit();
+    private isClosed = false;
 
     constructor(
         private readonly dial: Dial<C>,
@@ -89,18 +88,21 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
             return await limit(async () => {
                 await lookFirst();
                 return runCommand(connection, { host, command, stdin: options.stdin, timeout }, this.options.sudo);
-            });
+            }, timeout);
         } catch (error) {
             if (error instanceof BrokenConnectionError) this.forget(host, pending);
             throw error;
         }
     }
 
-    async connect(host: RemoteHost, port: number): Promise<Duplex> {
-        return (await this.connection(host, this.bastion())).connection.forward(port);
+    async connect(host: RemoteHost, port: number, address = "127.0.0.1"): Promise<Duplex> {
+        // An abandoned API request may still ask for one.
+        if (this.isClosed) throw new BrokenConnectionError(host.name, "its SSH connection has closed");
+        return (await this.connection(host, this.bastion())).connection.forward(port, address);
     }
 
     close(): void {
+        this.isClosed = true;
         for (const pending of this.connections.values()) {
             pending.then(({ connection }) => connection.close()).catch(() => undefined);
         }
@@ -118,7 +120,7 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         const timeout = this.options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
         const pending: Pending<C> = inTurn(() => this.dial(host, timeout, bastion)).then((connection) => {
             connection.onClose(() => this.forget(host, pending));
-            return { connection, limit: pLimit(MAX_CHANNELS) };
+            return { connection, limit: sessionLimit() };
         });
         this.connections.set(keyOf(host), pending);
         pending.catch(() => this.forget(host, pending));

@@ -60,11 +60,11 @@ export interface Remote {
 /** Carries byte streams to hosts. */
 export interface Tunnels {
     /**
-     * A connection to a port of the host's own loopback.
+     * A connection to a port of the host's own loopback, or of an address that the host reaches.
      * @throws UnreachableError, HostKeyError, BrokenConnectionError as a command does
      * @throws RemoteError when nobody listens there, or the host's sshd forwards nothing
      */
-    connect(host: RemoteHost, port: number): Promise<Duplex>;
+    connect(host: RemoteHost, port: number, address?: string): Promise<Duplex>;
 }
 
 /** A command on a host did not do its work. */
@@ -104,6 +104,13 @@ export class HostKeyError extends RemoteError {
     constructor(host: string, what: string) {
         super(host, what);
         this.name = "HostKeyError";
+    }
+}
+
+/** sshd has no session left on this connection, so the command has not started. */
+export class SessionRefusedError extends RemoteError {
+    constructor(host: string) {
+        super(host, "cannot start a command: sshd refused another session; raise its MaxSessions to 10");
     }
 }
 

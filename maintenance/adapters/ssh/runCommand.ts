@@ -166,6 +166,14 @@ function answered(host: RemoteHost, { code, stdout, stderr }: ExecResult): ExecR
     const { kind, text } = readAnswer(stdout);
     const errors = errorsOf(stderr);
     if (kind === "none" && code < SIGNALLED) {
+        if (stderr.includes("you must have a tty")) {
+            const line = `Defaults:${host.ssh.user ?? "USER"} !requiretty`;
+            throw new RemoteError(
+                host.name,
+                `sudo requires a terminal; add \`${line}\` with visudo, or log in as root`,
+                code,
+            );
+        }
         const why = code === 0 ? "; check whether sshd forces a command for this user (ForceCommand)" : "";
         const shell = host.ssh.user === undefined ? "the login shell" : `the login shell of ${host.ssh.user}`;
         const what = NEEDS_PASSWORD.test(stderr)

@@ -2,7 +2,7 @@ import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { remoteCommand } from "../../../steps/remoteCommand";
 import { type Connection, type Dial, type PoolOptions, pooledRemote } from "./pooledRemote";
-import { RemoteError, type Remote, type RemoteHost, type Tunnels } from "./remote";
+import { RemoteError, type Remote, type RemoteHost, type Tunnels, SessionRefusedError } from "./remote";
 import { type Output, type Session, SIGNALLED } from "./runCommand";
 import { DEFAULT_USER, dial, type SshIdentity, type Transport } from "./sshDial";
 import { forward } from "./sshForward";
@@ -48,6 +48,8 @@ class ClientConnection implements Connection {
         const exit = new Promise<number | undefined>((resolve, reject) => {
             lost = () => resolve(undefined);
             const started = (error: Error | undefined, given: ClientChannel) => {
+                if (error && "reason" in error && typeof error.reason === "number")
+                    return reject(new SessionRefusedError(host.name));
                 if (error) return reject(new RemoteError(host.name, `cannot start a command: ${error.message}`));
                 channel = given;
                 serverCloses(given);
@@ -75,14 +77,14 @@ class ClientConnection implements Connection {
         };
     }
 
-    forward(port: number): Promise<Duplex> {
+    forward(port: number, address: string): Promise<Duplex> {
         return new Promise((resolve, reject) => {
             const fail = (why: string) =>
                 reject(new RemoteError(this.host.name, `cannot connect to port ${port} through SSH: ${why}`));
             try {
-                this.client.forwardOut("127.0.0.1", 0, "127.0.0.1", port, (error, stream) => {
+                this.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
                     if (error === undefined) resolve(stream);
-                    else fail(`${error.message}; enable AllowTcpForwarding in its sshd`);
+                    else fail(`${error.message}; if the port is open, enable AllowTcpForwarding in its sshd`);
                 });
             } catch {
                 fail("its SSH connection has closed");

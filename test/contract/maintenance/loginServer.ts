@@ -40,13 +40,13 @@ export class LoginServer {
     ) {}
 
     /** Accepts the key `client`, and certificates of the key `ca`, which has also signed its host key. */
-    static async start(): Promise<LoginServer> {
+    static async start({ sshd = "", sudoers = "" } = {}): Promise<LoginServer> {
         const server = new LoginServer(mkdtempSync(path.join(os.tmpdir(), "quorate-login-")), await freePort());
         chmodSync(server.directory, 0o755);
         for (const name of ["host", "client", "ca", "certified"])
             execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", server.file(name)]);
         server.sign("host", "-h");
-        server.writeSystem();
+        server.writeSystem(sshd, sudoers);
         await server.listen();
         return server;
     }
@@ -86,7 +86,7 @@ export class LoginServer {
         rmSync(this.directory, { recursive: true, force: true });
     }
 
-    private writeSystem(): void {
+    private writeSystem(sshd: string, sudoers: string): void {
         const hash = (input: string) =>
             execFileSync("openssl", ["passwd", "-6", "-stdin"], { input }).toString().trim();
         const hashes: Record<string, string> = { admin: hash(SUDO_PASSWORD), other: hash("another") };
@@ -103,6 +103,7 @@ auth [default=die] pam_faillock.so authfail nodelay dir=${this.file("faillock")}
 account required pam_permit.so
 session required pam_permit.so\n`,
             "etc/sudoers": `Defaults !fqdn, !lecture, !syslog, timestamp_timeout=0, loglinelen=0, logfile=${this.file("sudo.log")}
+${sudoers}
 deploy ALL=(ALL) NOPASSWD: ALL
 admin,other ALL=(ALL) ALL\n`,
             "etc/hosts": `127.0.0.1 localhost ${os.hostname()}\n`,
@@ -113,6 +114,7 @@ TrustedUserCAKeys ${this.file("ca.pub")}
 AuthorizedKeysFile ${this.file("client.pub")}
 AuthenticationMethods publickey
 PermitOpen 127.0.0.1:*
+${sshd}
 PidFile none
 StrictModes no
 LogLevel VERBOSE\n`,

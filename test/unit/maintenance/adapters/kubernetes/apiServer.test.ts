@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
+import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/dial";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type TestApiServer } from "../../../../fakes/apiServer";
@@ -27,7 +28,11 @@ describe("asking API servers for /readyz", () => {
 
     it("tells status, answer, time and the certificate's end", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, IN_AN_HOUR);
-        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
+        const readiness = await readReadiness(
+            { certificateAuthority: authority.pem, dial: dialDirectly },
+            TIMEOUT,
+            path,
+        );
         assert.equal(readiness.status, 200);
         assert.equal(readiness.answer, "ok");
         assert.equal(readiness.certificateProblem, "");
@@ -57,30 +62,46 @@ describe("asking API servers for /readyz", () => {
 
     it("tells what is not ready", async () => {
         const path = await start(authority, { "/readyz": { status: 500, body: "[-]etcd failed\n[+]log ok\n" } });
-        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
+        const readiness = await readReadiness(
+            { certificateAuthority: authority.pem, dial: dialDirectly },
+            TIMEOUT,
+            path,
+        );
         assert.deepEqual([readiness.status, readiness.answer], [500, "[-]etcd failed"]);
     });
 
     it("names a certificate of another authority", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
         const other = testAuthority();
-        const { certificateProblem } = await readReadiness({ certificateAuthority: other.pem }, TIMEOUT, path);
+        const { certificateProblem } = await readReadiness(
+            { certificateAuthority: other.pem, dial: dialDirectly },
+            TIMEOUT,
+            path,
+        );
         assert.match(certificateProblem, /not trusted by the cluster's CA/);
     });
 
     it("names an expired certificate and still tells its end", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, new Date("2020-01-01T00:00:00Z"));
-        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path);
+        const readiness = await readReadiness(
+            { certificateAuthority: authority.pem, dial: dialDirectly },
+            TIMEOUT,
+            path,
+        );
         assert.match(readiness.certificateProblem, /CERT_HAS_EXPIRED/);
         assert.deepEqual(readiness.certificateNotAfter, new Date("2020-01-01T00:00:00Z"));
     });
 
     it("names a certificate that lacks the address clients dial", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
-        const { certificateProblem } = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, {
-            ...path,
-            identity: "10.89.0.10",
-        });
+        const { certificateProblem } = await readReadiness(
+            { certificateAuthority: authority.pem, dial: dialDirectly },
+            TIMEOUT,
+            {
+                ...path,
+                identity: "10.89.0.10",
+            },
+        );
         assert.match(certificateProblem, /10\.89\.0\.10 is not in the cert's list/);
     });
 
@@ -89,7 +110,7 @@ describe("asking API servers for /readyz", () => {
             { ...authority, issue: (_, end) => authority.issue("192.0.2.10", end) },
             { "/readyz": { body: "ok" } },
         );
-        const readiness = await readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, {
+        const readiness = await readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, TIMEOUT, {
             ...path,
             identity: "192.0.2.10",
         });
@@ -99,13 +120,16 @@ describe("asking API servers for /readyz", () => {
     it("gives up on a server that hangs", async () => {
         const path = await start(authority, {});
         await assert.rejects(
-            readReadiness({ certificateAuthority: authority.pem }, SHORT, path),
+            readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, SHORT, path),
             /no response within 400ms/,
         );
     });
 
     it("fails at once where nobody listens", async () => {
         const path = { address: "127.0.0.1", port: 1, identity: "127.0.0.1" };
-        await assert.rejects(readReadiness({ certificateAuthority: authority.pem }, TIMEOUT, path), /ECONNREFUSED/);
+        await assert.rejects(
+            readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, TIMEOUT, path),
+            /ECONNREFUSED/,
+        );
     });
 });

@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
+import { connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import { readJson } from "../../../maintenance/adapters/kubernetes/apiRead";
+import { readReadiness } from "../../../maintenance/adapters/kubernetes/apiServer";
+import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
+import { Duration } from "../../../model/duration";
+import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
+import { testAuthority } from "../../fakes/testCertificates";
+import { freePort } from "../steps/freePort";
+
+const timeout = Duration.seconds(60);
+
+describe("a kubeconfig that works with kubectl", function () {
+    this.timeout(300_000);
+    let api, authority, directory;
+
+    before(async () => {
+        authority = testAuthority();
+        api = await startApiServer(authority, {
+            "/readyz": { body: "ok" },
+            "/version": { body: {} },
+            get "/revoked"() {
+                return { status: api.authorizations.at(-1) === "Bearer t1" ? 401 : 200, body: {} };
+            },
+        });
+    });
+    after(() => api.close());
+    beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "quorate-plugin-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
+
+    const open = (cluster, user?) =>
+        readKubeconfig({ subject: "test", directory, text: kubeconfigOf(api.url, authority.pem, cluster, user) });
+    const relay = (socket) => pipeline(socket, connect(api.port, "127.0.0.1"), socket, () => undefined);
+    const proxies = {
+        "http://ann:p%40ss@": () =>
+            createHttpServer().on("connect", ({ headers }, socket) => {
+                if (headers["proxy-authorization"] !== `Basic ${btoa("ann:p@ss")}`)
+                    return void socket.end("HTTP/1.1 407 No\r\n\r\n");
+                socket.write("HTTP/1.1 200 OK\r\n\r\n");
+                relay(socket);
+            }),
+        "socks5://": () =>
+            createServer((socket) =>
+                socket.once("data", () => {
+                    socket.write(Buffer.from([5, 0]));
+                    socket.once("data", () => {
+                        socket.write(Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]));
+                        relay(socket);
+                    });
+                }),
+            ),
+    };
+    for (const [scheme, create] of Object.entries(proxies)) {
+        it(`reaches a server only through its proxy-url ${scheme}`, async () => {
+            const proxy = create().listen(0, "127.0.0.1");
+            await once(proxy, "listening");
+            try {
+                const access = open({ "proxy-url": `${scheme}127.0.0.1:${proxy.address().port}` });
+                const path = { address: "127.0.0.1", port: await freePort(), identity: "127.0.0.1" };
+                assert.equal((await readReadiness(access, timeout, path)).status, 200);
+                assert.deepEqual(
+                    await readJson(openApiCaller(access, [`https://127.0.0.1:${path.port}`], timeout), "/version"),
+                    {},
+                );
+            } finally {
+                proxy.close();
+            }
+        });
+    }
+
+    /** Its tokens are t1, t2 and so on. */
+    function plugin(settings = {}, status = "") {
+        const script = `#!/bin/sh\necho "$KUBERNETES_EXEC_INFO" >>"$0.log"\nprintf '{"status":{${status}"token":"t%d"}}' $(wc -l <"$0.log")`;
+        writeFileSync(join(directory, "plugin"), script, { mode: 0o755 });
+        const exec = {
+            apiVersion: "client.authentication.k8s.io/v1",
+            command: join(directory, "plugin"),
+            interactiveMode: "Never",
+            ...settings,
+        };
+        return (path = "/version") => readJson(openApiCaller(open({}, { exec }), [api.url], timeout), path);
+    }
+    const calls = () => readFileSync(join(directory, "plugin.log"), "utf8").split("\n").slice(0, -1);
+
+    it("gives its plugin KUBERNETES_EXEC_INFO, and finds it next to the kubeconfig", async () => {
+        await plugin({ provideClusterInfo: true, command: "./plugin" })();
+        const { kind, spec } = JSON.parse(calls()[0]);
+        assert.deepEqual([kind, spec.interactive, spec.cluster.server], ["ExecCredential", false, api.url]);
+    });
+
+    it("runs its plugin once for all requests", async () => {
+        const read = plugin();
+        await Promise.all([read(), read(), read()]);
+        assert.equal(calls().length, 1);
+    });
+
+    it("runs its plugin again when the token is rejected", async () => {
+        const read = plugin();
+        await Promise.all([read("/revoked"), read("/revoked")]);
+        assert.equal(calls().length, 2);
+    });
+
+    it("runs its plugin again when the token has expired", async () => {
+        const read = plugin({}, '"expirationTimestamp":"2020-01-01T00:00:00Z",');
+        await read();
+        await read();
+        assert.notEqual(api.authorizations.at(-1), api.authorizations.at(-2));
+    });
+
+    it("shows the installHint of a missing plugin", () =>
+        assert.rejects(plugin({ command: "./missing", installHint: "install kubelogin" })(), /install kubelogin/));
+
+    it("does not quote a plugin's malformed output", () =>
+        assert.rejects(
+            plugin({ command: "echo", args: ["s3cret"] })(),
+            ({ message }) => /no ExecCredential/.test(message) && !/s3cret/.test(message),
+        ));
+
+    it("says that a plugin needs a terminal", async function () {
+        if (process.stdin.isTTY) return this.skip();
+        await assert.rejects(plugin({ interactiveMode: "Always" })(), /needs a terminal/);
+        assert.ok(!existsSync(join(directory, "plugin.log")));
+    });
+});
