@@ -41,6 +41,12 @@ const host = z.strictObject({
         .describe("How SSH reaches this host."),
     etcd: z
         .strictObject({
+            member: z
+                .boolean()
+                .optional()
+                .describe(
+                    "Whether the host runs a member. By default, the `etcd` hosts do; without any, the control planes.",
+                ),
             name: storedName.optional().describe("By default, the host's name."),
             clientUrl: storedEtcdUrl.optional().describe("By default, port 2379 of `address`."),
             peerUrl: storedEtcdUrl.optional().describe("By default, port 2380 of `address`."),
@@ -55,6 +61,8 @@ const host = z.strictObject({
 const hosts = z.array(host).superRefine((all, context) => {
     const refuse = (path: PropertyKey[], message: string) => context.addIssue({ code: "custom", path, message });
     if (!all.some(({ role }) => role === "control-plane")) refuse([], "has no control plane; run `quorate discover`");
+    else if (!all.some((each) => each.etcd?.member ?? isMemberByDefault(each, all)))
+        refuse([], "has no etcd member; run `quorate discover`");
     all.forEach((each, index) => {
         for (const key of ["name", "address"] as const) {
             const first = all.findIndex((other) => other[key] === each[key]);
@@ -62,6 +70,8 @@ const hosts = z.array(host).superRefine((all, context) => {
         }
         if (each.outOfService === true && each.role !== "worker")
             refuse([index, "outOfService"], "is only for workers; remove it");
+        else if (each.outOfService === true && each.etcd?.member === true)
+            refuse([index, "outOfService"], "is not for a host with an etcd member, which counts toward quorum");
     });
 });
 
@@ -101,9 +111,7 @@ export const clusterFileSchema = z.strictObject({
         .prefault({})
         .describe("The cluster's networks."),
     ssh: z.strictObject(login).optional().describe("The SSH login of every host that does not set its own."),
-    hosts: hosts.describe(
-        "Every node, etcd host and load balancer. Without `etcd` hosts, each control plane has a member.",
-    ),
+    hosts: hosts.describe("Every node, etcd host and load balancer."),
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
     snapshots: z
         .strictObject({ recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot.") })
@@ -125,6 +133,11 @@ export function parseClusterFile(input: unknown, subject: string): ClusterFile {
     return parseConfig(clusterFileSchema, input, subject);
 }
 
+/** The default of a host's `etcd.member`. */
+export function isMemberByDefault({ role }: Pick<HostInput, "role">, all: readonly Pick<HostInput, "role">[]): boolean {
+    return role === (all.some((each) => each.role === "etcd") ? "etcd" : "control-plane");
+}
+
 /** The member that a host has unless the file says otherwise. */
 export function defaultMember({ name, address }: Pick<HostInput, "name" | "address">) {
     return { name, clientUrl: `https://${address}:2379`, peerUrl: `https://${address}:2380` };
@@ -134,7 +147,7 @@ export function defaultMember({ name, address }: Pick<HostInput, "name" | "addre
 export function clusterFileInventory(file: ClusterFile, subject: string): ClusterInventory {
     const isExternal = file.hosts.some(({ role }) => role === "etcd");
     const members = file.hosts
-        .filter(({ role }) => role === (isExternal ? "etcd" : "control-plane"))
+        .filter((each) => each.etcd?.member ?? isMemberByDefault(each, file.hosts))
         .map((each) => ({ host: each.name, ...defaultMember(each), ...each.etcd }));
     const outOfService = file.hosts.filter((each) => each.outOfService === true).map(({ name }) => name);
     const { ingressHosts, endpoint, ...balancers } = balancerInventory(file.balancers, file.hosts);

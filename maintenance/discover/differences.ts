@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
-import { type ClusterInventory, type InventoryHost, inventoryNodes } from "../../model/inventory";
+import { type ClusterInventory, hasMember, type InventoryHost, inventoryNodes } from "../../model/inventory";
 import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import type { Remote } from "../adapters/ssh/remote";
@@ -31,7 +31,7 @@ export async function compareWithCluster(
     inventory: ClusterInventory,
     { remote, api, timeout }: { readonly remote: Remote; readonly api: () => ApiCaller; readonly timeout: Duration },
 ): Promise<Comparison> {
-    const servers = inventory.hosts.filter(({ role }) => role === "control-plane" || role === "etcd");
+    const servers = inventory.hosts.filter(({ name, role }) => role === "control-plane" || hasMember(inventory, name));
     const identify = async () => readIdentity(api());
     const verified: string[] = [];
     const compare = async (host: InventoryHost) => {

@@ -2,8 +2,8 @@ import { isIP } from "node:net";
 import { Cidr } from "../../model/address";
 import {
     CLUSTER_FILE_KIND,
-    clusterFileInventory,
     type ClusterFileInput,
+    clusterFileInventory,
     defaultMember,
     type HostInput,
     parseClusterFile,
@@ -21,7 +21,8 @@ import { RefusedError } from "../base/refusedError";
 import { discoverBalancers } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
-import { findBalancerHosts, findEtcdHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
+import { withEtcdHosts } from "./etcdHosts";
+import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
 import {
     knownBalancers,
     type PreviousFile,
@@ -63,10 +64,11 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const caHash = caHashOf(objects, request.access);
     refuseOtherCluster(previous, { id: objects.id, caHash });
     const nodes = await findNodes(login, objects.nodes);
-    const servers = [...nodes, ...(await findEtcdHosts(login, nodes))];
+    const servers = await withEtcdHosts(login, nodes);
     refuseAny(
         servers
-            .filter(({ entry, found }) => entry.role !== "worker" && found["etcd"] && !found["etcd.data-dir"])
+            .filter(({ entry }) => entry.etcd?.member ?? entry.role !== "worker")
+            .filter(({ found }) => found["etcd"] && !found["etcd.data-dir"])
             .map(({ entry }) => `etcd on ${entry.name} has neither --data-dir nor ETCD_DATA_DIR`),
         "quorate reads etcd's flags and variables, not its --config-file",
     );
@@ -115,7 +117,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         versions: { ...draft.versions, etcd: etcd.version },
         hosts: draft.hosts.map((host) => ({
             ...host,
-            etcd: withoutDefaults(etcd.members.get(host.name), defaultMember(host)),
+            etcd: withoutDefaults({ ...host.etcd, ...etcd.members.get(host.name) }, defaultMember(host)),
         })),
         balancers: balancers.haproxy.length === 0 ? undefined : balancers,
     };
@@ -133,10 +135,10 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
 
 /** A host's entry in the file. */
 export function entryOf(host: FoundHost, previous: PreviousFile): HostInput {
-    const { name, role, address, layout } = host.entry;
+    const { name, role, address, layout, etcd } = host.entry;
     const ssh = withoutDefaults({ address: host.destination }, { address });
     return withHostSettings(
-        { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})) },
+        { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})), etcd },
         host,
         previous,
     );
@@ -222,9 +224,15 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
     const read = results.filter((result) => typeof result !== "string");
     const list = read[0]?.list ?? [];
     const hostOf = (id: string) => read.find(({ status }) => status.id === id)?.host;
-    refuseOtherMembers(
-        list.filter(({ id }) => hostOf(id) === undefined),
-        inventory,
+    refuseAny(
+        list
+            .filter(({ id }) => hostOf(id) === undefined)
+            .map(
+                ({ id, peerUrls }) =>
+                    `etcd member ${id} at ${peerUrls.join()} is on none of the hosts that SSH reaches`,
+            ),
+        "run `etcdctl endpoint health --cluster`, and keep every healthy member: pass --ssh-address ADDRESS=DESTINATION for its host; " +
+            "remove a member only if it is permanently lost",
     );
     const members = new Map(
         list.map(({ id, name, clientUrls, peerUrls }) => [
@@ -233,30 +241,6 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
         ]),
     );
     return { members, version: read[0]?.status.version ?? "" };
-}
-
-/** A member that discovery has not found may be healthy, and needed for quorum. @throws RefusedError if there is any */
-function refuseOtherMembers(
-    members: readonly { readonly id: string; readonly peerUrls: readonly string[] }[],
-    { hosts }: ClusterInventory,
-): void {
-    const onWorkers = members.flatMap(({ id, peerUrls }) =>
-        hosts
-            .filter(({ role, address }) => role === "worker" && peerUrls.some((url) => url.includes(`//${address}:`)))
-            .map(({ name }) => `etcd member ${id} is on the worker ${name}`),
-    );
-    refuseAny(
-        onWorkers,
-        "quorate does not support etcd on workers; keep the member, which counts toward quorum, and maintain this cluster with its installer",
-    );
-    refuseAny(
-        members.map(
-            ({ id, peerUrls }) =>
-                `etcd member ${id} at ${peerUrls.join()} is on none of the control planes or etcd hosts`,
-        ),
-        "run `etcdctl endpoint health --cluster`, and keep every healthy member: quorate needs all members on the control planes, " +
-            "or all on hosts that are no nodes and are listed in --etcd-servers; remove a member only if it is permanently lost",
-    );
 }
 
 function encryptionWarning({ entry, found }: FoundHost): string[] {

@@ -5,7 +5,7 @@ import { RefusedError } from "../base/refusedError";
 import { staggered } from "../base/staggered";
 import { type ListedNode, ownClusterError } from "./clusterObjects";
 import { type HostDescription, observedLayout } from "./hostDescription";
-import { type Login, reach, type Reached, resolveOn } from "./reachHosts";
+import { type Login, reach, type Reached } from "./reachHosts";
 
 /** A host of the cluster, and what SSH found there. */
 export interface FoundHost extends Reached {
@@ -58,7 +58,6 @@ export async function findNodes(login: Login, nodes: readonly ListedNode[]): Pro
 /** A node with the address and layout that its host shows. */
 export function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Reached): FoundHost {
     const advertised = reached.found["api.advertise-address"] ?? "";
-    // An etcd on a worker is an application's.
     const layout = { runtimeUnit: UNITS[runtime], ...(role === "control-plane" && observedLayout(reached.found)) };
     return { ...reached, entry: { name, role, address: isIPv4(advertised) ? advertised : address, layout } };
 }
@@ -77,42 +76,6 @@ function requireControlPlanes(hosts: readonly FoundHost[]): void {
             .map(({ entry }) => `${entry.name} runs no kube-apiserver static pod`),
         "discovery reads the running API servers, so start them first",
     );
-}
-
-/** The hosts of an external etcd; none if etcd is stacked. @throws RefusedError for any other placement, or an unreachable host */
-export async function findEtcdHosts(login: Login, nodes: FoundNodes): Promise<FoundHost[]> {
-    const controlPlanes = nodes.filter(({ entry }) => entry.role === "control-plane");
-    const without = controlPlanes.filter(({ found }) => !found["etcd"]);
-    if (without.length === 0) return [];
-    const next =
-        "quorate needs a running member, as a static pod or a systemd unit, on every control plane or only on hosts that are no nodes";
-    if (without.length < controlPlanes.length)
-        refuseAny(
-            without.map(({ entry }) => `${entry.name} runs no etcd member`),
-            next,
-        );
-    const urls = controlPlanes.flatMap(({ found }) => found["api.etcd-servers"]?.split(",") ?? []);
-    const names = [...new Set(urls.filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname))];
-    const hosts = await Promise.all(
-        names.map(async (name): Promise<FoundHost | string> => {
-            const [address] = await resolveOn(login, nodes[0], name);
-            if (address === undefined) return `etcd server ${name} has no IPv4 address`;
-            const node = nodes.find(({ entry }) => entry.address === address);
-            if (node !== undefined || address.startsWith("127."))
-                throw new RefusedError("discover", [`the API servers use etcd on ${node?.entry.name ?? name}`], next);
-            const mismatch = (found: HostDescription) => {
-                if (!found["addresses"]?.split(" ").includes(address)) return `does not have the address ${address}`;
-                return found["etcd"] ? undefined : "runs no etcd member as a static pod or a systemd unit";
-            };
-            const result = await reach(login, { name, address, mismatch });
-            if (typeof result === "string") return `etcd server ${name} cannot be read (${result})`;
-            return {
-                ...result,
-                entry: { name: hostname(result), role: "etcd", address, layout: observedLayout(result.found) },
-            };
-        }),
-    );
-    return allFound(hosts);
 }
 
 /** The hosts that `--balancer` names, unless they are known already. @throws RefusedError for an unreachable one */
@@ -137,7 +100,8 @@ export async function findBalancerHosts(
     return all.slice(known.length).filter(isFirst);
 }
 
-function hostname({ destination, found }: Reached): string {
+/** The name of a host that is no node. */
+export function hostname({ destination, found }: Reached): string {
     const name = found["hostname"]?.toLowerCase() ?? "localhost";
     return name.startsWith("localhost") ? destination : name;
 }

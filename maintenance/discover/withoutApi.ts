@@ -8,7 +8,8 @@ import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { ownClusterError } from "./clusterObjects";
 import { rootCaHashes } from "./differences";
 import { type Discovery, type DiscoveryRequest, endpointOf, entryOf, installerOf, SUBJECT } from "./discover";
-import { findEtcdHosts, FIX_SSH, type FoundHost, nodeHost, refuseAny } from "./findHosts";
+import { withEtcdHosts } from "./etcdHosts";
+import { FIX_SSH, type FoundHost, nodeHost, refuseAny } from "./findHosts";
 import type { HostDescription } from "./hostDescription";
 import { refuseOtherCluster, withFileSettings } from "./previousFile";
 import { type Login, reach } from "./reachHosts";
@@ -40,7 +41,7 @@ export async function discoverWithoutApi(
         "pass only the control planes of one cluster",
     );
     refuseOtherCluster(previous, { caHash });
-    const hosts = [first, ...others, ...(await findEtcdHosts(login, [first, ...others]))];
+    const hosts = await withEtcdHosts(login, [first, ...others], { listsMembers: false });
     const found: ClusterFileInput = {
         kind: CLUSTER_FILE_KIND,
         formatVersion: STORED_FORMATS.clusterFile.version,

@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import { type ClusterInventory, hasMember, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
@@ -88,10 +88,12 @@ export class SnapshotCaller {
         throw new RemoteError(host, `snapshots are not set up on this host; ${next}`, result.code);
     }
 
-    /** Asks the first control plane that can be reached. */
+    /** Asks the first control plane that can be reached. Those with a member come first: they have etcd's tools. */
     async any<T>(question: (host: string) => Promise<T>): Promise<T> {
         const failures: string[] = [];
-        for (const { name } of inventoryHosts(this.options.inventory, "control-plane")) {
+        const { inventory } = this.options;
+        const rank = ({ name }: InventoryHost): number => (hasMember(inventory, name) ? 0 : 1);
+        for (const { name } of inventoryHosts(inventory, "control-plane").toSorted((a, b) => rank(a) - rank(b))) {
             try {
                 return await question(name);
             } catch (error) {

@@ -124,6 +124,36 @@ describe("a cluster of another installer", () => {
             assert.deepEqual([saved.etcd.topology, saved.etcd.members.length], ["external", 1]);
         });
 
+        for (const [title, members, servers] of [
+            ["two control planes and a worker", ["cp1", "cp2", "w1"], [21, 22, 31]],
+            ["a worker that no API server names", ["cp1", "cp2", "w1"], []],
+            ["one of two control planes", ["cp2"], [22]],
+            ["a worker alone", ["w1"], [31]],
+            ["a control plane, a worker and a host that is no node", ["cp1", "w1", "e1"], [21]],
+        ] as const) {
+            it(`finds etcd members on ${title}`, async () => {
+                const urls = servers.map((last) => `https://192.0.2.${last}:2379`).join() || "https://127.0.0.1:2379";
+                const api = { ...KUBEADM_API, "api.etcd-servers": urls };
+                cluster.machines = [
+                    ...[1, 2].map((index) => machine(`cp${index}`, 20 + index, "control-plane", { ...api })),
+                    ...[1, 2].map((index) => machine(`w${index}`, 30 + index, "worker")),
+                    machine("e1", 41, "etcd"),
+                ];
+                for (const name of members)
+                    Object.assign(cluster.machine(name).prints, KUBEADM_ETCD, { "etcd.unit": "etcd", member: name });
+                const { saved } = await discovered();
+                const hosts = members.map((name) => `${name}.example.org`);
+                assert.deepEqual(
+                    saved.etcd.members.map(({ name, host }) => [name, host]),
+                    members.map((name, index) => [name, hosts[index]]),
+                );
+                assert.deepEqual(
+                    saved.hosts.filter(({ layout }) => layout?.etcdUnit === "etcd").map(({ name }) => name),
+                    hosts,
+                );
+            });
+        }
+
         it("prefers a node's name, unless that leads to another machine", async () => {
             cluster.machine("cp1").reachedAt.push("cp1.example.org", "cp2.example.org");
             cluster.machine("cp3").reachedAt = ["third"];
@@ -176,9 +206,9 @@ describe("a cluster of another installer", () => {
                 /192\.0\.2\.9:2380 is on none.*keep every healthy member.*only if it is permanently lost/s,
             ],
             [
-                "a member on a worker, without the advice to remove it",
+                "a stopped member on a worker, without the advice to remove it",
                 () => cluster.staleMembers.push(`https://${cluster.machine("w1").address}:2380`),
-                /^(?!.*remove).*is on the worker w1.*keep the member/s,
+                /^(?!.*remove).*w1.example.org runs no etcd member.*keep the member/s,
             ],
             [
                 "a path with shell syntax",
