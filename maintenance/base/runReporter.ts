@@ -12,6 +12,8 @@ export interface RunEvent {
     readonly detail: string;
     /** Longest time that it may take. */
     readonly deadlineMs?: number;
+    /** With `--accept-downtime`: whose requests are expected to fail, `api` or `ingress`. */
+    readonly downtime?: readonly string[];
 }
 
 /** Who is told while a run goes on. Never throws, and takes no time. */

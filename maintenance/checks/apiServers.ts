@@ -21,7 +21,7 @@ export const apiServers: Check<SharedFacts> = {
                     next: "read the log of the kube-apiserver static pod in /var/log/pods on the host",
                 }),
             ),
-            ...(out !== "" && unready.length === staying.length
+            ...(out !== "" && unready.length === staying.length && !(view.allowsDowntime && names.length === 1)
                 ? [
                       against(
                           `without ${out}, no API server would be available`,

@@ -1,5 +1,5 @@
 import { groupBy } from "../../model/groupBy";
-import type { InventoryLoadBalancer } from "../../model/inventory";
+import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
 import { settableBalancers, type ServerView } from "../cluster/balancers";
 import { hasNoPod } from "../cluster/services";
 import type { SharedFacts } from "../facts/sharedFacts";
@@ -26,7 +26,7 @@ export const balancerServers: Check<SharedFacts> = {
     title: "every server is up on every balancer",
 
     findings(view) {
-        const pools = poolsThatStay(view);
+        const pools = poolsThatStay(view).filter((pool) => !(view.allowsDowntime && losesOnlyServer(view, pool)));
         const idle = pools.filter((pool) => isUnused(view, pool));
         return [
             ...silent(view),
@@ -65,6 +65,12 @@ function poolsThatStay(view: SharedFacts & Going): Pool[] {
                 servers: servers.filter((server) => server.backend === backend.name),
             }));
         });
+}
+
+/** The backend is down with its only server, whose pod the drain may already have evicted. */
+function losesOnlyServer(view: SharedFacts & Going, { backend }: Pool): boolean {
+    const declared = backend.purpose === "api" ? inventoryHosts(view.inventory, "control-plane") : backend.servers;
+    return declared.length === 1 && declared.every(({ name }) => !stays(view, name));
 }
 
 function silent(view: SharedFacts & Going): Finding[] {

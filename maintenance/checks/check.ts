@@ -20,6 +20,8 @@ export interface Going {
     readonly runId: string;
     /** They leave the cluster, with their members of etcd; otherwise they come back. */
     readonly forGood?: boolean;
+    /** Downtime that the cluster's declared shape makes unavoidable is no finding. Downtime because of a failure still is. */
+    readonly allowsDowntime?: boolean;
 }
 
 /** A named condition of the cluster. Pure: judges the facts that it names, and asks nothing. */

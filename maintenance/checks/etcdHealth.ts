@@ -1,10 +1,12 @@
 import type { Remedies } from "../../model/remedies";
 import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
+import { needsEveryMember } from "../cluster/outages";
 import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { hostInWords } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
-import { against, problem, stays, type Check, type Finding, type Going } from "./check";
+import { problem, stays, type Check, type Finding, type Going } from "./check";
+import { oneMember } from "./takeOut/oneMember";
 
 /**
  * Every member answers a linearizable read, under one leader, and those that stay are a quorum. Minded for hosts of every role,
@@ -18,7 +20,7 @@ export const etcdHealth: Check<MemberFacts> = {
         const { etcd } = view;
         if (typeof etcd === "string") return [];
         const votes = count(view, etcd);
-        return [...silent(view, etcd, votes), ...leader(etcd), ...quorum(view, votes)];
+        return [...silent(view, etcd, votes), ...leader(etcd), ...oneMember.findings(view), ...quorum(view, votes)];
     },
 };
 
@@ -82,24 +84,23 @@ function leader({ leader: host }: EtcdView): Finding[] {
     ];
 }
 
-function quorum({ going }: Going, { voters, out, failed, healthy, needed }: Votes): Finding[] {
+function quorum(
+    { going, inventory, allowsDowntime }: MemberFacts & Going,
+    { voters, out, failed, healthy, needed }: Votes,
+): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");
-    const together =
-        out.length > 1
-            ? [against(`${names} would be down at the same time`, "take etcd members down one at a time")]
-            : [];
+    if (allowsDowntime && needsEveryMember(inventory) && failed === undefined) return [];
     const expected = going.length === 0 ? voters : needed;
-    if (healthy >= expected) return together;
+    if (healthy >= expected) return [];
     const without = names && `without ${names}, `;
     return [
-        ...together,
         problem({
             subject: "etcd",
             ...(failed && { host: failed.host }),
             found: `${without}${healthy} of ${voters} voters are healthy and quorum needs ${needed}`,
             expected: `${expected} healthy voters`,
             next:
-                out.length > 0 && voters < 3
+                out.length > 0 && voters < 3 && !allowsDowntime
                     ? "add control planes until there are 3"
                     : "bring the missing members back before anything else",
         }),

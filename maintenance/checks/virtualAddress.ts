@@ -30,6 +30,7 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
 }
 
 function successor(view: SharedFacts & Going): Finding[] {
+    if (view.allowsDowntime && view.inventory.loadBalancers.length === 1) return [];
     const out = view.inventory.loadBalancers.filter(({ host }) => !stays(view, host)).map(({ host }) => host);
     const isServing = view.balancers.some(({ balancer, unreachable }) => stays(view, balancer) && unreachable === "");
     if (out.length === 0 || isServing) return [];

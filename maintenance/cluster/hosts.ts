@@ -88,6 +88,8 @@ export interface StopOptions {
     readonly withIngress: boolean;
     /** Whether the server stays stopped if the endpoint does not fail over. */
     readonly acceptDowntime?: boolean | undefined;
+    /** Stops only kubelet; all pods keep running. */
+    readonly keepsServing?: boolean;
     /** The upgrade run whose files must be restored before kubelet starts again. */
     readonly preparedBy?: string | undefined;
     readonly report?: Report;

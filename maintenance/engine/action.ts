@@ -1,4 +1,5 @@
 import type { Phase } from "../base/phase";
+import type { HostPart, Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
 import type { Step } from "./plan";
 import type { PlanRun, RunOutcome } from "./runPlan";
@@ -24,6 +25,8 @@ export interface Action<C extends Context = RollingContext> {
         write(settings: C["settings"]): unknown;
         read(stored: unknown): C["settings"];
     };
+    /** Only for an action that may stop what no other host can take over. */
+    readonly downtime?: Downtime<C>;
     /** Fences the ports and adds what the settings ask for. Without it, every phase is fenced as a whole. */
     equip?(run: PlanRun<C>, guard: Guard): PlanRun<C>;
     /** Marks hosts that are still to be changed, or removes the mark. Failures are warnings. */
@@ -42,6 +45,18 @@ export interface Action<C extends Context = RollingContext> {
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
     /** The last line of a run. Without it, the cause of a rollback is thrown. */
     summary?(outcome: RunOutcome): string;
+}
+
+/** How an action handles a cluster that lacks redundancy. */
+export interface Downtime<C extends Context = RollingContext> {
+    /** What a step makes unavailable on one of its hosts. */
+    outages(context: C, step: Step, host: string): readonly Outage[];
+    /** Whether the operator has passed `--accept-downtime`. */
+    isAccepted(context: C): boolean;
+    /** Needs no option, because the released command did not. */
+    readonly implied?: HostPart;
+    /** Checks over SSH that no API server is ready. */
+    isApiDown(context: C): Promise<boolean>;
 }
 
 /** Runs a change only while the cluster lock is ours. @throws LockLostError */

@@ -9,7 +9,7 @@ import { reasons } from "../checks/judge";
 import { batches } from "../checks/takeOut/batches";
 import { askPods, gatherTakeOutFacts } from "../facts/takeOut/gatherTakeOutFacts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
-import type { DrainPolicy } from "../phases/hostScope";
+import { type DrainPolicy, type HostScope } from "../phases/hostScope";
 import { cordonForDrain } from "../phases/node/cordon";
 import { evictRest } from "../phases/pods/evictRest";
 import { evictStorage } from "../phases/pods/evictStorage";
@@ -22,6 +22,7 @@ import type { PlanRun } from "./runPlan";
 import type { RunSettings } from "./settings";
 import { overriddenBudgets } from "../checks/takeOut/evictions";
 import { healthFailures } from "../cluster/health";
+import { isSingleNode } from "../cluster/outages";
 import { summary } from "../phases/awaitNothingLeft";
 import { awaitWorkloads } from "./awaitWorkloads";
 import type { Tolerance } from "./outOfService";
@@ -76,14 +77,16 @@ export function isSelectedWorker({ host, role }: DrainRequest): (worker: { reado
     return ({ name }) => selects(host, name) && selects(role, "worker");
 }
 
-/** Takes a node out of ingress rotation and drains it. */
+/** Takes a node out of ingress rotation and drains it. The only node is just cordoned. */
 export const DRAIN: Steps = [
     [withdrawIngress],
     [cordonForDrain],
-    [surge],
-    [evictStorage],
-    [evictRest],
-    [volumesDetached],
+    ...[surge, evictStorage, evictRest, volumesDetached].map((phase) => [
+        {
+            ...phase,
+            shouldRun: (scope: HostScope) => !isSingleNode(scope.inventory) && (phase.shouldRun?.(scope) ?? true),
+        },
+    ]),
 ];
 
 /** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
@@ -157,7 +160,11 @@ export function judgeDrains(
     const health = drainedHosts({ steps }).length === 0 ? [] : facts.health;
     // Hosts of one step are away together, and those of the others are there.
     const against = (checks: readonly Check<TakeOutFacts>[]): string[] => [
-        ...new Set(steps.flatMap(({ hosts }) => reasons(checks, { ...facts, health, runId, going: hosts }))),
+        ...new Set(
+            steps.flatMap(({ hosts }) =>
+                reasons(checks, { ...facts, health, runId, going: hosts, allowsDowntime: true }),
+            ),
+        ),
     ];
     const going = plannedHosts({ steps });
     return {

@@ -8,6 +8,7 @@ import type { NodeEvents } from "../cluster/nodes";
 import { remediesFor } from "../distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { Action, Guard } from "./action";
+import { currentOutages } from "./downtime";
 import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
@@ -115,11 +116,12 @@ async function execute<C extends Context>(
     let ended: Ended;
     let measured: Measured | undefined;
     try {
-        prober = await startProber(execution, run);
+        const measure = async () => void (prober ??= await startProber(execution, run));
+        await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await tell("started", started);
-        ended = await work(run);
+        ended = await work({ ...run, beforeHosts: measure });
         await lock.release();
         measured = await prober?.stop();
         if (ended.text !== "") reporter.line(ended.text);
@@ -138,11 +140,12 @@ async function execute<C extends Context>(
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
-    if (isRolling && measured === undefined) io.stderr.write("quorate: availability was not measured (--no-probe)\n");
+    const why = session.startProber ? "the run resumed during its outage" : "--no-probe";
+    if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
 }
 
-/** A run does not continue without its prober. If no host is in progress, it leaves nothing behind. */
+/** A run does not continue without its prober, except to end its own outage. If no host is in progress, it leaves nothing behind. */
 async function startProber<C extends Context>(
     { folder, session, lock }: Execution<C>,
     run: PlanRun<C>,
@@ -151,6 +154,11 @@ async function startProber<C extends Context>(
     try {
         return await session.startProber?.(folder, (text) => run.reporter.line(text.trim().replace(/^quorate: /, "")));
     } catch (error) {
+        const [outage] = currentOutages(run, run.journal.entries);
+        if (outage !== undefined) {
+            run.reporter.warn(`availability is not measured until ${outage.host} is back`);
+            return undefined;
+        }
         if (hostsIn(run.journal.entries, ["away", "back"]).length === 0) {
             await leaveNothing(run, "stopped", errorLine(error));
             await lock.release();

@@ -8,6 +8,7 @@ import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
 import type { RunReporter } from "../base/runReporter";
 import { interruptibleClock, StopRequest } from "../base/stopRequest";
+import { stopsApi } from "../cluster/outages";
 import {
     type Context,
     type HostScope,
@@ -86,6 +87,7 @@ export class HostTurn<C extends Context> {
             runId: context.runId,
             action: context.action,
             together: this.sequence.lockstep ? step.hosts : batch,
+            outages: context.action.downtime?.outages(context, step, key),
             ...shared,
             // Notes of an earlier turn that was rolled back do not count.
             notes: {
@@ -207,7 +209,18 @@ export class HostTurn<C extends Context> {
     }
 
     private async isPending(): Promise<boolean> {
-        return (await this.sequence.change.pending?.(this.scope)) ?? true;
+        const { change } = this.sequence;
+        // No gate can pass during the outage that the change has caused. Only finishing the change ends it.
+        const mayHaveStoppedApi = this.scope.outages?.some(stopsApi) && this.record()?.begun.includes(change.name);
+        if (mayHaveStoppedApi && (await this.context.action.downtime?.isApiDown(this.context))) return false;
+        return (await change.pending?.(this.scope)) ?? true;
+    }
+
+    /** Whose requests may fail during a phase, with the operator's consent. The only ingress server may already stop with the drain. */
+    private acceptedDowntime(isDisruptive: boolean): string[] {
+        if (!this.context.action.downtime?.isAccepted(this.context)) return [];
+        const outages = this.scope.outages?.filter(({ part }) => isDisruptive || part === "ingress");
+        return [...new Set(outages?.flatMap(({ affects }) => affects))];
     }
 
     /** A failure counts once all have come to their end; one after which the host can be put back counts least. */
@@ -252,6 +265,7 @@ export class HostTurn<C extends Context> {
         const { reporter, ports } = this.context;
         const host = this.subject;
         const named = subjects?.() ?? [];
+        const downtime = this.acceptedDowntime(undone || purpose === "change" || this.isPastReturn());
         const event = (state: "started" | "finished" | "failed", detail: string) =>
             (named.length > 0 ? named : [host]).forEach((subject) =>
                 reporter.event({
@@ -262,6 +276,7 @@ export class HostTurn<C extends Context> {
                     state,
                     detail,
                     ...(deadlineMs === undefined ? {} : { deadlineMs }),
+                    ...(downtime.length > 0 && { downtime }),
                 }),
             );
         event("started", title(this.scope));

@@ -12,6 +12,7 @@ import { impactOf } from "../checks/takeOut/impact";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { healthSummaries, healthWarnings } from "../cluster/health";
+import { isSingleNode } from "../cluster/outages";
 import type { Report } from "../cluster/report";
 import { gatherReachable } from "../facts/takeOut/gatherReachable";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
@@ -22,6 +23,7 @@ import { observeLanes } from "../probe/observe/observer";
 import { impactText } from "../report/impactText";
 import type { Action, Guard } from "./action";
 import { refuseCausedFaults } from "./causedFaults";
+import { acceptedOutages, outageLines, possibleSteps } from "./downtime";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
@@ -183,7 +185,7 @@ export function rollingJob(
         if (planned.kind === "refused") return planned;
         const out = (context.inventory.outOfService ?? []).map((host) => ({ host, why: "out of service" }));
         const plan = { ...planned.plan, skipped: [...planned.plan.skipped, ...out] };
-        return { ...planned, plan, text: planText(plan, wanted.action), settings: wanted.settings };
+        return { ...planned, plan, text: planText(plan, wanted.action, context.inventory), settings: wanted.settings };
     });
 }
 
@@ -226,6 +228,7 @@ export function leaseJob(
                 throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
             const { plan, text, baseline, probed = [], drainFacts } = planned;
+            const downtime = acceptedOutages({ ...context, action, plan }, drainFacts);
             const wanted = { noun: action.noun, plan, accepted: request.acceptFaults ?? [] };
             const settledRuns = drainFacts && (await refuseCausedFaults(opened.context, wanted, report));
             const impact = drainFacts && impactOf(drainFacts, drainedHosts(plan), settings);
@@ -255,13 +258,19 @@ export function leaseJob(
                 plan,
                 text,
                 notice: [
-                    ...sigtermLines(plan, settings),
+                    ...outageLines(downtime),
+                    ...(isSingleNode(rest.inventory) ? [] : sigtermLines(plan, settings)),
                     ...healthChecks.map(healthLine),
                     impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
                 ]
                     .filter(Boolean)
                     .join("\n"),
-                data: { ...plan, ...(impact && { impact }), ...(healthChecks.length > 0 && { healthChecks }) },
+                data: {
+                    ...plan,
+                    ...(downtime.length > 0 && { downtime }),
+                    ...(impact && { impact }),
+                    ...(healthChecks.length > 0 && { healthChecks }),
+                },
             };
         },
     };
@@ -304,12 +313,16 @@ export function oneByOne(
 }
 
 /** The plan as text, without a final newline. */
-export function planText({ steps, skipped, surged = [] }: RunPlan, { words }: RollingAction): string {
+export function planText(
+    { steps, skipped, surged = [] }: RunPlan,
+    { words }: RollingAction,
+    inventory?: ClusterInventory,
+): string {
     if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
     return [
         `${words.would}, one step at a time:`,
         ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
-        ...hostLines(steps, words.sequences),
+        ...hostLines(steps, possibleSteps(words.sequences, inventory)),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
         ...skippedLines(skipped),
     ].join("\n");

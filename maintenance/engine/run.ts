@@ -10,6 +10,7 @@ import { InterruptedError } from "../base/interruptedError";
 import { type Io, saysYes } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
+import { stopsApi } from "../cluster/outages";
 import { restoreId } from "../cluster/restoreRevision";
 import { remediesFor } from "../distributions/distribution";
 import { noQuorumAdvice } from "../phases/etcd/preflight";
@@ -17,6 +18,7 @@ import { undrainApiServers } from "../phases/etcd/undrainApi";
 import type { Context, RecoveryContext } from "../phases/hostScope";
 import { dataText } from "../report/dataText";
 import type { Action } from "./action";
+import { isInApiOutage, plannedOutages } from "./downtime";
 import { carryOut, type Execution } from "./execution";
 import { memoryJournal, openJournalFile } from "./journal/journalFile";
 import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "./journal/runFolder";
@@ -134,6 +136,9 @@ async function start<C extends Context>(
         release: async () => (replan ? undefined : clusterLock.release()),
     };
     const record = await openRecord(proposal, runId, io);
+    const planned = { ...context, action, plan };
+    if (record.folder !== undefined && plannedOutages(planned).some(stopsApi))
+        clusterLock.expectOutage(record.folder, () => isInApiOutage(planned, record.journal.entries));
     const code = await carryOut({
         ...context,
         ...record,

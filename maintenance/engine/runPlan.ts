@@ -5,6 +5,7 @@ import type { RunReporter } from "../base/runReporter";
 import { isOpen, type Window } from "../base/window";
 import { type Context, newBatchScope, type RollingContext } from "../phases/hostScope";
 import { sequenceFor } from "./action";
+import { isInApiOutage } from "./downtime";
 import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
 import type { Journal } from "./journal/journal";
 import type { MirroredJournal } from "./journal/mirroredJournal";
@@ -17,6 +18,8 @@ export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
     readonly journal: Journal & Partial<Pick<MirroredJournal, "settle">>;
     /** Outside it, no host is started. */
     readonly window?: Window | undefined;
+    /** Called when the cluster is ready for the next hosts, and none is in progress. */
+    readonly beforeHosts?: () => Promise<void>;
 };
 
 /** Why a run has stopped early: a host was rolled back, or the next one was not started. */
@@ -41,8 +44,10 @@ export type RunOutcome =
 export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOutcome> {
     const { action, journal, plan } = run;
     await skipAbsentHosts(run);
-    await action.markPending?.(run, hostsIn(journal.entries, ["done"]), false);
-    await action.markPending?.(run, leftOf(run), true);
+    if (!(await isInApiOutage(run, journal.entries))) {
+        await action.markPending?.(run, hostsIn(journal.entries, ["done"]), false);
+        await action.markPending?.(run, leftOf(run), true);
+    }
     const committed = plan.steps.filter(({ mode }) => mode === "finish");
     for (const key of leftOf(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
     for (const step of plan.steps) {
@@ -74,7 +79,8 @@ export async function abortRun<C extends Context>(
     run: PlanRun<C>,
 ): Promise<{ readonly finished: string[]; readonly putBack: string[] }> {
     await skipAbsentHosts(run);
-    await run.action.markPending?.(run, plannedHosts(run.plan), false);
+    if (!(await isInApiOutage(run, run.journal.entries)))
+        await run.action.markPending?.(run, plannedHosts(run.plan), false);
     const finished = hostsIn(run.journal.entries, ["back"]);
     const putBack = hostsIn(run.journal.entries, ["away"]);
     const turns = (keys: readonly string[], together?: readonly string[]) =>
@@ -131,6 +137,7 @@ async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly stri
     const stopped = reasonNotToBegin(run);
     if (stopped !== undefined) return stopped;
     const why = await run.action.awaitNext?.(run, next);
+    if (!why) await run.beforeHosts?.();
     return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
 }
 

@@ -4,6 +4,7 @@ import type { Clock } from "../base/clock";
 import type { ClockReading } from "../base/clockReading";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { Reachable } from "../cluster/hosts";
+import type { Outage } from "../cluster/outages";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
@@ -37,7 +38,7 @@ export interface TakeOutSettings {
     readonly surge: boolean;
     /** How long an evicted pod without a preStop hook keeps running after its endpoints are withdrawn; not at all if left out. */
     readonly sigtermDelay?: Duration | undefined;
-    /** Whether the API endpoint, or a workload whose pods fit on no other node, may be down with its host. */
+    /** Whether the API, a load balancer or a workload may be down with its host, if no other host can take over. */
     readonly acceptDowntime?: boolean | undefined;
     /** Whether a host is refused if one of its checks would be inconclusive. */
     readonly strict?: boolean | undefined;
@@ -113,6 +114,8 @@ export interface TurnScope extends BatchScope {
     readonly runId: string;
     /** What is done with the host, as the noun of a sentence, `reboot`, how it is begun again, `quorate reboot`, and how it goes on. */
     readonly action: { readonly noun: string; readonly command: string; readonly goOn: string };
+    /** What is unavoidably down during the host's change; undefined for an action that allows no downtime. */
+    readonly outages?: readonly Outage[] | undefined;
     readonly notes: HostNotes;
     readonly progress: HostProgress;
     /**

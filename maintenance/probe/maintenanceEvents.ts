@@ -9,6 +9,8 @@ const phaseEvent = z.object({
     phase: z.string(),
     /** One of ours, or whatever another program says. */
     purpose: z.string().optional(),
+    /** Whose failures the operator has accepted from here on: `api`, `ingress`. */
+    downtime: z.array(z.string()).optional().catch(undefined),
     state: z.enum(["started", "finished", "failed"]),
 });
 

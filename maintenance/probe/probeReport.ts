@@ -2,9 +2,10 @@ import { suspectPhases } from "./suspectPhases";
 import { exceeded, invalidReasons, type Budget } from "./budget";
 import { closedLoop } from "./closedLoop";
 import { groupBy } from "../../model/groupBy";
+import { acceptedFailures } from "./acceptedDowntime";
 import type { Measurement } from "./measurement";
 import { percentiles } from "./percentiles";
-import { PROBE_SCHEMA_VERSION, type ProbeReport, type ReportedFailure } from "./reportShape";
+import { PROBE_SCHEMA_VERSION, type ProbeReport, type ReportedFailure, type TargetReport } from "./reportShape";
 import { laneSpans, phaseSpans, type PhaseSpan } from "./spans";
 import { summarise } from "./targetSummary";
 import { timeline } from "./timeline";
@@ -14,11 +15,13 @@ const NOTHING = { planned: 0, crowded: 0, missed: 0 };
 /** Judges a run. A run that proves nothing is invalid, whatever it has found. */
 export function probeReport(run: Measurement, budget: Budget): ProbeReport {
     const byTarget = groupBy(run.samples, ({ target }) => target);
-    const targets = run.targets.map((target) =>
-        summarise(target, byTarget.get(target.name) ?? [], run.dispatch.get(target.name) ?? NOTHING, run),
-    );
+    const summaries = targetSummaries(run, byTarget);
+    const targets = summaries.map(({ reported }) => reported);
     const invalid = invalidReasons(run, targets, budget);
-    const over = exceeded(targets, budget);
+    const over = exceeded(
+        summaries.map(({ budgeted }) => budgeted),
+        budget,
+    );
     // The events of a run that goes on begin with those of its earlier attempts.
     const isMeasured = ({ end }: { readonly end: number }) => end > run.start;
     const phases = phaseSpans(run.events.phases, run.end).filter(isMeasured);
@@ -51,6 +54,22 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
             run,
         ),
     };
+}
+
+/** Each target as it was measured, and as the error budget sees it: without the accepted failures. */
+function targetSummaries(
+    run: Measurement,
+    byTarget: ReadonlyMap<string, Measurement["samples"]>,
+): { reported: TargetReport; budgeted: TargetReport }[] {
+    const isAccepted = acceptedFailures(run.events.phases);
+    return run.targets.map((target) => {
+        const [samples, dispatch] = [byTarget.get(target.name) ?? [], run.dispatch.get(target.name) ?? NOTHING];
+        const all = summarise(target, samples, dispatch, run);
+        const accepted = samples.filter(isAccepted).length;
+        if (accepted === 0) return { reported: all, budgeted: all };
+        const excused = samples.map((sample) => (isAccepted(sample) ? { ...sample, ok: true } : sample));
+        return { reported: { ...all, accepted }, budgeted: summarise(target, excused, dispatch, run) };
+    });
 }
 
 function closedLoops(run: Measurement, byTarget: ReadonlyMap<string, Measurement["samples"]>) {

@@ -20,6 +20,8 @@ const targetReport = z.object({
     sent: count,
     ok: count,
     failed: count,
+    /** Of `failed`: during downtime that the operator has accepted, so outside the error budget. Missing if there are none. */
+    accepted: count.optional(),
     /** Planned, and nothing was learned about the cluster, for the prober's own reasons. */
     notJudged: count,
     /** HTTP statuses, and what became of requests without one, of all that is judged. */

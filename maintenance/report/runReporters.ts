@@ -27,8 +27,8 @@ export function lineReporter(write: Write): RunReporter {
 /** Events as data, nothing else: for programs and for the prober. */
 export function eventReporter(write: (event: object) => unknown): RunReporter {
     return {
-        event: ({ time, host, phase, purpose, state, detail }) =>
-            void write({ time, host, phase, purpose, state, detail }),
+        event: ({ time, host, phase, purpose, state, detail, downtime }) =>
+            void write({ time, host, phase, purpose, state, detail, ...(downtime && { downtime }) }),
         observed: () => undefined,
         hostEnded: () => undefined,
         line: () => undefined,

@@ -28,9 +28,11 @@ export function runVerdict(report: ProbeReport): string {
 function result({ failures }: ProbeReport, targets: TargetReport[], requests: string): string {
     const { failed, judged, notJudged } = totals({ targets });
     const outage = Math.max(0, ...targets.map(({ longestOutage }) => longestOutage));
+    const accepted = targets.reduce((sum, target) => sum + (target.accepted ?? 0), 0);
     const phase = failures.find(({ target }) => targets.some(({ name }) => name === target))?.phases[0];
     return [
         `${failed} of ${judged} requests failed (${requests})`,
+        ...(accepted === 0 ? [] : [`${accepted} of them during the accepted downtime`]),
         ...(phase === undefined ? [] : [`the first ${phase.relation} ${phase.phase} on ${phase.host}`]),
         ...(outage === 0 ? [] : [`longest outage ${lengthInWords(outage)}`]),
         ...(notJudged === 0 ? [] : [`${notJudged} more inconclusive`]),
@@ -55,6 +57,8 @@ export function applicationAdvice(
 }
 
 /** The verdict in the manual's terms; JSON keeps `invalid`. */
-export function verdictInWords({ verdict }: ProbeReport): string {
+export function verdictInWords({ verdict, targets }: ProbeReport): string {
+    if (verdict === "within budget" && targets.some(({ accepted }) => accepted))
+        return `${verdict}, apart from the accepted downtime`;
     return verdict === "invalid" ? "inconclusive" : verdict;
 }

@@ -55,6 +55,16 @@ export function readyzScript(host: ApiServerHost): string {
     return maintenanceScript("readyz", readyzSettings(host), READYZ, "readyz 4");
 }
 
+const KUBELET_STOP = loadScript(__dirname, "stopKubelet.sh");
+const KUBELET_STOP_SETTINGS = {
+    start_unit: START_API_SERVER_UNIT,
+    kubelet_return: KUBELET_RETURN,
+    return_seconds: KUBELET_RETURN_SECONDS,
+};
+
+/** The first half of {@link stopApiServerScript}: the API server keeps serving. */
+export const STOP_KUBELET = maintenanceScript("stop-kubelet", KUBELET_STOP_SETTINGS, KUBELET_STOP);
+
 /**
  * Stops kubelet and the API server until the next boot. May be run again after an interruption.
  * @param ingressPods uids of pods that balancers send nothing to any more; they end as well
@@ -63,9 +73,7 @@ export function readyzScript(host: ApiServerHost): string {
 export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false, host = OWN_HOST): string {
     const settings = {
         ...readyzSettings(host),
-        start_unit: START_API_SERVER_UNIT,
-        kubelet_return: KUBELET_RETURN,
-        return_seconds: KUBELET_RETURN_SECONDS,
+        ...KUBELET_STOP_SETTINGS,
         ingress_pods: ingressPods,
         seconds: isImmediate ? 1 : STOP_SECONDS,
         orphan_seconds: isImmediate ? 1 : ORPHAN_SECONDS,
@@ -77,6 +85,7 @@ export function stopApiServerScript(ingressPods: readonly string[], isImmediate 
         OWN_SERVERS,
         END_SERVERS,
         READYZ,
+        KUBELET_STOP,
         loadScript(__dirname, "stopApiServer.sh"),
     );
 }

@@ -1,10 +1,6 @@
 # Ends the API server as its kubelet would end it, with SIGTERM and the whole shutdown delay (TRAPS 66), but changes nothing on disk
 # for it: while kubelet is stopped nobody starts the static pod again, and every boot starts both. Kubelet comes back by itself,
-# should nobody reboot the host. Needs endServers.sh and readyz.sh.
-timeout 120 systemctl stop "$start_unit.service" 2>/dev/null
-timeout 120 systemctl stop "$kubelet_return.timer" 2>/dev/null
-systemd-run --quiet --collect --unit="$kubelet_return" --on-active="$return_seconds" --timer-property=AccuracySec=1s systemctl start kubelet || exit 1
-timeout 120 systemctl stop kubelet || exit 1
+# should nobody reboot the host. Follows stopKubelet.sh; needs endServers.sh and readyz.sh.
 
 # Balancers send nothing to these pods any more. Such a pod serves on for a while when it is told to end, so it is told now:
 # otherwise the reboot waits for it.

@@ -1,7 +1,7 @@
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
 import { loadScript } from "../hostScript";
-import { HOST_LOCK, maintenanceScript } from "../maintenanceScript";
+import { HOST_LOCK, maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 import { FINISH_INSTALLATION, PACKAGE_STATE } from "../packages/packageState";
 
 /** Prints whether the host needs a reboot: yes, no or unknown. */
@@ -15,10 +15,22 @@ export const REBOOT_REQUIRED = maintenanceScript(
 /**
  * Orders a reboot, once. While a block inhibitor would stop it, prints `inhibited` and the inhibitors instead. Fails on a host that may
  * not boot.
+ * @param stopsApiServer for the only control plane, whose API server serves until now
  */
-export function rebootScript({ layout }: Pick<InventoryHost, "layout">): string {
-    const settings = { finish_installation: FINISH_INSTALLATION, etcd_unit: layout?.etcdUnit ?? "" };
-    return maintenanceScript("reboot", settings, HOST_LOCK, PACKAGE_STATE, loadScript(__dirname, "reboot.sh"));
+export function rebootScript({ layout }: Pick<InventoryHost, "layout">, stopsApiServer = false): string {
+    const settings = {
+        finish_installation: FINISH_INSTALLATION,
+        etcd_unit: layout?.etcdUnit ?? "",
+        stops_api_server: stopsApiServer,
+    };
+    return maintenanceScript(
+        "reboot",
+        settings,
+        HOST_LOCK,
+        PACKAGE_STATE,
+        OWN_SERVERS,
+        loadScript(__dirname, "reboot.sh"),
+    );
 }
 
 /**

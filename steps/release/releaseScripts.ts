@@ -155,10 +155,17 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
     return maintenanceScript("activate-release", settings, ...SWITCHING, ...texts);
 }
 
-/** Restarts these services, except containerd, which the activation restarts. */
-export function restartScript(restarts: readonly Service[]): string {
+/**
+ * Restarts these services, except containerd, which the activation restarts.
+ * @param isServing for the only control plane, which has not been stopped. One script stops and starts it, so a killed run prolongs no outage.
+ */
+export function restartScript(restarts: readonly Service[], isServing = false): string {
     const settings = { restarts, ...RESTART_SETTINGS };
-    return maintenanceScript("restart-services", settings, UPGRADE_LOCK, ...ENDING, load("restart.sh"));
+    const stop =
+        isServing && restarts.includes("control-plane")
+            ? ["end_servers 'kube-apiserver|kube-controller-manager|kube-scheduler' 5 || exit 1"]
+            : [];
+    return maintenanceScript("restart-services", settings, UPGRADE_LOCK, ...ENDING, ...stop, load("restart.sh"));
 }
 
 /** Restores what a run has replaced, if anything, and restarts these services; idempotent. */

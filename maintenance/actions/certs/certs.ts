@@ -1,8 +1,12 @@
 import { Duration } from "../../../model/duration";
+import { layoutOf } from "../../../model/hostLayout";
+import type { InventoryHost } from "../../../model/inventory";
 import type { Io } from "../../base/io";
 import { endsBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
+import { rollingDowntime } from "../../engine/downtime";
 import type { DownWorker, Tolerance } from "../../engine/outOfService";
 import { rollingAction, type RollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
@@ -54,6 +58,16 @@ const loadBalancer: Sequence = {
     back: [[balancerBack], [proveCertificates], [releaseAddress]],
 };
 
+/** What a renewal restarts. Another installer's etcd unit and a member on a worker keep their certificates, and keep running. */
+function restartedOn(host: InventoryHost): HostPart[] {
+    if (host.role !== "control-plane") return host.role === "worker" ? [] : [host.role];
+    return layoutOf(host).etcdUnit === undefined ? ["api-server", "etcd"] : ["api-server"];
+}
+
+const downtime = rollingDowntime(({ inventory }, _, name) =>
+    outagesOf(inventory, name, inventory.hosts.filter((host) => host.name === name).flatMap(restartedOn)),
+);
+
 /**
  * `quorate certs renew`: every certificate of control planes, kubelets and hosts of etcd is made anew. Pods stay where they are; a control
  * plane goes out of the API meanwhile, and members of etcd begin anew one at a time, behind the same gate as before a reboot.
@@ -62,6 +76,7 @@ export const CERTS = rollingAction({
     name: "certs",
     noun: "certificate renewal",
     command: "quorate certs renew",
+    downtime,
     sequences: {
         worker,
         etcd,
@@ -100,6 +115,7 @@ export const CERTS_IN_PLACE: RollingAction = {
     ...CERTS,
     name: "certs-in-place",
     where: "with a single control plane",
+    downtime: { ...downtime, implied: "api-server" },
     words: {
         ...CERTS.words,
         sequences: {

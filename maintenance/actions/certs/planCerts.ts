@@ -53,7 +53,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
     const found = steps.flatMap(({ hosts }) => {
-        const view = { ...withReady(facts, hosts), runId: options.runId };
+        const view = { ...withReady(facts, hosts), runId: options.runId, allowsDowntime: true };
         return [
             ...reasons(gate, { ...view, going: hosts.filter((name) => name !== only) }),
             ...reasons([waitsCanEnd], { ...view, going: hosts }),
@@ -74,7 +74,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
         .filter((name) => name === only)
         .map(
             (name) =>
-                `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that; pods keep running`,
+                `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that without --accept-downtime; pods keep running`,
         );
     const known = reasons([knownFaults], { ...facts, runId: options.runId, going: plannedHosts({ steps }) });
     return {

@@ -2,7 +2,9 @@ import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
 import { bootObjections } from "../../checks/packages";
+import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
+import { rollingDowntime } from "../../engine/downtime";
 import {
     DRAIN,
     DRAINING,
@@ -92,6 +94,7 @@ export const REBOOT = rollingAction({
     noun: "reboot",
     command: "quorate reboot",
     sequences: REBOOT_SEQUENCES,
+    downtime: rollingDowntime(({ inventory }, _, host) => outagesOf(inventory, host)),
     words: {
         would: "Would reboot",
         sequences: {

@@ -167,7 +167,9 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
                   "the cluster takes no snapshots, so there would be no way back: set `snapshots.recipients` and run `pulumi up`, or pass --no-snapshot",
               ]
             : []),
-        ...steps.flatMap(({ hosts }) => reasons(GATE, { ...judged, runId: options.runId, going: hosts })),
+        ...steps.flatMap(({ hosts }) =>
+            reasons(GATE, { ...judged, runId: options.runId, going: hosts, allowsDowntime: true }),
+        ),
         ...drains.objections,
         ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
     ]);

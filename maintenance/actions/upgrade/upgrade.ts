@@ -3,9 +3,11 @@ import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
+import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { distributionOf } from "../../distributions/distribution";
 import type { Sequences } from "../../engine/action";
+import { rollingDowntime } from "../../engine/downtime";
 import {
     DRAIN,
     DRAINING,
@@ -126,7 +128,16 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         back: Object.keys(ADDONS).map((addon) => [rollOut(addon as Addon)]),
     },
     worker: {
-        away: [[before], [prepareRelease], ...drain, [install], [again], [activateKubeletSettings], [activateRelease]],
+        away: [
+            [before],
+            [prepareRelease],
+            ...drain,
+            [install],
+            [moveLeaderAway],
+            [again],
+            [activateKubeletSettings],
+            [activateRelease],
+        ],
         change: restartHost,
         back: [
             [verifyRelease],
@@ -144,6 +155,12 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     },
 };
 
+/** Every other sequence may reboot its host. */
+const STOPPED_IN_PLACE: Readonly<Record<string, readonly HostPart[]>> = {
+    "control-plane-in-place": ["api-server", "etcd"],
+    "in-place": [],
+};
+
 /** `quorate upgrade`: activates the staged release, installs package updates and reboots, with at most one drain for each host. */
 export const UPGRADE: RollingAction = {
     ...rollingAction({
@@ -153,6 +170,9 @@ export const UPGRADE: RollingAction = {
         command: "quorate upgrade",
         sequences: SEQUENCES,
         words: WORDS,
+        downtime: rollingDowntime(({ inventory }, { sequence = "" }, host) =>
+            outagesOf(inventory, host, STOPPED_IN_PLACE[sequence]),
+        ),
     }),
     journal: { write: writeSettings, read: readUpgradeSettings },
 };
@@ -187,7 +207,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             baseline: found.baseline,
             drainFacts: found,
             probed,
-            text: upgradeText(planned.plan),
+            text: upgradeText(planned.plan, inventory),
         };
     });
 }

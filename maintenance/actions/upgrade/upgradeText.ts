@@ -1,5 +1,7 @@
 import { groupBy } from "../../../model/groupBy";
+import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
+import { possibleSteps } from "../../engine/downtime";
 import type { Step } from "../../engine/plan";
 import { stepLines, hostLines } from "../../engine/planLines";
 import type { RollingAction } from "../../engine/rolling";
@@ -33,7 +35,10 @@ const SETTINGS: Readonly<Record<string, string>> = {
 const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [] } as const;
 
 /** The plan as text, without a final newline. Hosts with the same changes share their lines. */
-export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: UpgradePlan): string {
+export function upgradeText(
+    { steps, hosts, cluster, manifestDiff, surged }: UpgradePlan,
+    inventory?: ClusterInventory,
+): string {
     if (steps.length === 0) return WORDS.nothing;
     const changes = groupBy(hosts, (host) => {
         const lines = [
@@ -48,7 +53,7 @@ export function upgradeText({ steps, hosts, cluster, manifestDiff, surged }: Upg
     return [
         `${WORDS.would}, one step at a time:`,
         ...stepLines(steps, stepText),
-        ...hostLines(steps, WORDS.sequences, hostKind),
+        ...hostLines(steps, possibleSteps(WORDS.sequences, inventory), hostKind),
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),

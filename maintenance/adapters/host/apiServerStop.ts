@@ -3,6 +3,7 @@ import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../..
 import {
     API_SERVER_STOP_DEADLINE,
     STOP_API_SERVER_UNIT,
+    STOP_KUBELET,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
@@ -25,10 +26,10 @@ export async function stopApiServer(
     inventory: ClusterInventory,
     host: InventoryHost,
     ingressPods: readonly string[],
-    { report, warn, preparedBy, acceptDowntime }: StopOptions,
+    { report, warn, preparedBy, acceptDowntime, keepsServing }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory);
-    const stop = stopApiServerScript(ingressPods, false, host);
+    const stop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
     const script = isWatched ? watchedStopScript(watch, stop, restore) : stop;

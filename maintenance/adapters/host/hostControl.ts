@@ -21,6 +21,7 @@ import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { shellQuote } from "../../../steps/shellQuote";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
+import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { ingressPods } from "../proofs/ingressPods";
@@ -104,7 +105,11 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         },
         async reboot(host) {
             try {
-                const output = await run(host, rebootScript(at(host)), "ordering a reboot");
+                const output = await run(
+                    host,
+                    rebootScript(at(host), isOnlyControlPlane(inventory, host)),
+                    "ordering a reboot",
+                );
                 const [, inhibitors] = /^inhibited (.*)/.exec(output) ?? [];
                 if (inhibitors !== undefined) throw new RebootInhibitedError(inhibitors);
                 return true;

@@ -5,6 +5,7 @@ import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kub
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import * as scripts from "../../../steps/release/releaseScripts";
 import { findSnapshot } from "../../cluster/findSnapshot";
+import { isOnlyControlPlane } from "../../cluster/outages";
 import type { ReleaseControl } from "../../cluster/releases";
 import type { Report, Reporter } from "../../cluster/report";
 import type { Snapshots } from "../../cluster/snapshots";
@@ -117,7 +118,13 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
                 reporter,
             ),
         restart: (host, services, report) =>
-            detached(host, "restart-services", "restarting services", scripts.restartScript(services), report),
+            detached(
+                host,
+                "restart-services",
+                "restarting services",
+                scripts.restartScript(services, isOnlyControlPlane(inventory, host)),
+                report,
+            ),
         useLocalBalancer: (host, report) =>
             detached(
                 host,

@@ -1,3 +1,4 @@
+import { outagesOf } from "../../cluster/outages";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { TOGETHER } from "../checks";
 import { capacity } from "./capacity";
@@ -17,7 +18,10 @@ export function batches(
     { maxParallelWorkers, runId, isInPlace = false }: BatchOptions,
 ): string[][] {
     const checks = TOGETHER.filter((check) => !isInPlace || check !== capacity);
+    // No other host could be drained or verified during an outage.
+    const alone = new Set(workers.filter((host) => outagesOf(facts.inventory, host).length > 0));
     const fits = (going: readonly string[]) =>
+        !going.some((host) => alone.has(host)) &&
         checks.every(({ findings }) => findings({ ...facts, runId, going }).length === 0);
     const groups: string[][] = [];
     for (const worker of workers) {

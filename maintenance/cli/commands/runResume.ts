@@ -6,8 +6,10 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { parseHolder } from "../../cluster/lockHolder";
+import { stopsApi } from "../../cluster/outages";
 import type { Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
+import { isInApiOutage, plannedOutages } from "../../engine/downtime";
 import { readAgeKeyFile } from "../ageKeyFile";
 import { REFUSES } from "../matchClusterFile";
 import type { ClusterOptions } from "../options/commonOptions";
@@ -15,6 +17,7 @@ import type { ContinueOptions } from "../options/runOptions";
 import { carryOut, type Execution, takeBack } from "../../engine/execution";
 import { findRun } from "../../engine/journal/findRun";
 import { openJournalFile } from "../../engine/journal/journalFile";
+import { readRun } from "../../engine/journal/runEnded";
 import { journalPath, runsFolder } from "../../engine/journal/runFolder";
 import { ClusterLock } from "../../engine/lock/clusterLock";
 import { firstLock } from "../../engine/lock/hostLock";
@@ -63,6 +66,9 @@ export async function workOnRun(
     const session = sessionOf(options, io);
     const lock = new ClusterLock(opened.lock, { clusterName, runId, isNew: false }, session);
     await lock.inspect();
+    const planned = { ...opened.context, action, plan };
+    if (plannedOutages(planned).some(stopsApi))
+        lock.expectOutage(join(runs, runId), () => isInApiOutage(planned, readRun(runs, runId)));
     io.onInterrupt?.(() => session.stop.ask("a signal"));
     return lock.hold(() => {
         // Until now, the run may still have been alive and writing to it.

@@ -46,7 +46,10 @@ export function strictOption(): Option {
 
 /** `--accept-downtime` */
 export function acceptDowntimeOption(): Option {
-    return new Option("--accept-downtime", "continue if the API endpoint or a workload cannot move to another host");
+    return new Option(
+        "--accept-downtime",
+        "accept downtime of the API, a load balancer or a workload that no other host can take over",
+    );
 }
 
 /** `--host`, `--role` and `--out-of-service` */

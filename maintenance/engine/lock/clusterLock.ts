@@ -11,6 +11,7 @@ import type { Session } from "../session";
 import { bestEffortLease } from "./bestEffortLease";
 import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
 import { keepRenewing, takeLock, takeTurn } from "./lease";
+import { takeLocalLock } from "./localLock";
 import { RunLock } from "./runLock";
 
 /** Which parts of the cluster lock a run takes. Every kind but `none` is refused while another run holds either part. */
@@ -51,6 +52,7 @@ interface Holder {
 export class ClusterLock {
     private lease: RunLock | undefined;
     private hostLock: HostLock | undefined;
+    private isInOutage = (): Promise<boolean> => Promise.resolve(false);
     private found: LockState = { traces: new Map(), failures: new Map(), interrupted: undefined, replaced: [] };
 
     constructor(
@@ -66,6 +68,15 @@ export class ClusterLock {
             this.found = lockState(await request.ports.survey(), request.operation, this.session.takeOver === true);
         else if (request.kind !== "none") await request.refuseHostLock();
         return this.found;
+    }
+
+    /**
+     * For a run that stops the API itself: it keeps the lock meanwhile, and can be resumed on the same machine.
+     * @throws LockHeldError while another process of the run is alive
+     */
+    expectOutage(runDirectory: string, isInOutage: () => Promise<boolean>): void {
+        const isAlone = takeLocalLock(runDirectory, this.holder.runId);
+        this.isInOutage = async () => (isAlone || this.lease !== undefined) && isInOutage();
     }
 
     /** Takes the Lease and renews it during the work, which calls {@link release} unless it leaves something half done. @throws LockHeldError */
@@ -112,7 +123,14 @@ export class ClusterLock {
         const { io, stop } = session;
         const { clusterName, runId, isNew } = this.holder;
         const isTransient = request.kind === "transient";
-        const purpose = { runId, isNew, isTransient, stop, runs: () => runsFolder(clusterName, io.environment) };
+        const purpose = {
+            runId,
+            isNew,
+            isTransient,
+            stop,
+            isInOutage: () => this.isInOutage(),
+            runs: () => runsFolder(clusterName, io.environment),
+        };
         if (request.kind === "none") return undefined;
         if (request.kind !== "hosts") return (request.kind === "up" ? takeTurn : takeLock)(request.lease, purpose, io);
         if (overSsh === undefined) return undefined;

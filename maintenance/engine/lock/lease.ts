@@ -9,10 +9,11 @@ import { type LockHolder, parseHolder } from "../../cluster/lockHolder";
 import type { RunLease } from "../../cluster/runStore";
 import { isUpRun } from "../../cluster/upRun";
 import { hasEnded } from "../journal/runEnded";
+import type { LockOptions } from "./lockClaim";
 import { RunLock } from "./runLock";
 
 /** What a process wants to do under the lock. */
-export interface Purpose {
+export interface Purpose extends Pick<LockOptions, "isInOutage"> {
     readonly runId: string;
     /** Folder of all runs on this machine. */
     runs(): string;
@@ -29,7 +30,7 @@ export interface Purpose {
 /** Takes the cluster's lock for this process. @throws LockHeldError, InterruptedError */
 export function takeLock(
     store: RunLease,
-    { runId, runs, isNew, isTransient = false, borrows = false, stop }: Purpose,
+    { runId, runs, isNew, isTransient = false, borrows = false, stop, isInOutage }: Purpose,
     { stderr }: Io,
 ): Promise<RunLock> {
     return RunLock.acquire({
@@ -39,6 +40,7 @@ export function takeLock(
         isPlanning: isNew,
         isTransient,
         borrows,
+        isInOutage,
         isAlive,
         hasEnded: (other) => isUpRun(other) || hasEnded(runs(), other),
         watch: {

@@ -15,6 +15,8 @@ export interface LockOptions {
     readonly isTransient?: boolean;
     /** Whether a run that stopped half-way, and keeps the lock, lends it: it has it again after the release. */
     readonly borrows?: boolean;
+    /** Whether the API is down because of this run. Nobody can take the Lease then, so that counts as a renewal. */
+    readonly isInOutage?: (() => Promise<boolean>) | undefined;
     /** Whether a process of this machine is alive. */
     isAlive(pid: number): boolean;
     /** Whether a run, by its journal on this machine, has come to its end. */

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
 import { fenced } from "../../base/fence";
-import { LockLostError } from "../../base/lockErrors";
+import { LockHeldError, LockLostError } from "../../base/lockErrors";
 import { holderText, type LockHolder, planningText } from "../../cluster/lockHolder";
 import type { LeaseRecord } from "../../cluster/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
@@ -32,7 +32,8 @@ export class RunLock {
         private readonly options: LockOptions,
         /** As the Lease has to name it. */
         private holder: string,
-        private record: LeaseRecord,
+        /** Undefined for a run that was resumed during its outage, until the API is back. */
+        private record: LeaseRecord | undefined,
         asked: ClockReading,
     ) {
         this.confirmed = asked;
@@ -44,16 +45,15 @@ export class RunLock {
      * @throws LockHeldError naming the holder
      */
     static async acquire(options: LockOptions): Promise<RunLock> {
-        const found = await options.store.read();
-        if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
-        const asked = readClock(options.clock);
-        const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
-        const taken = await (found === undefined
-            ? options.store.create(wanted)
-            : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
-        if (taken !== undefined) return new RunLock(options, wanted.holder, taken, asked);
-        // Somebody was faster, and may be through with it by now.
-        return RunLock.acquire(options);
+        try {
+            const { record, asked } = await take(options);
+            return new RunLock(options, record.holder, record, asked);
+        } catch (error) {
+            const asked = readClock(options.clock);
+            if (error instanceof LockHeldError || !(await options.isInOutage?.())) throw error;
+            options.watch?.report("the API is down because of this run; the Lease is taken over when it is back");
+            return new RunLock(options, holderText(options.holder), undefined, asked);
+        }
     }
 
     /**
@@ -94,8 +94,8 @@ export class RunLock {
             try {
                 await this.renew();
                 isSent = true;
-                const { lender } = this.record;
-                if ((await store.replace({ ...this.record, holder: lender, lender: "" })) !== undefined) return;
+                const { record } = this;
+                if (record && (await store.replace({ ...record, holder: record.lender, lender: "" }))) return;
             } catch (error) {
                 // Only the answer was lost: whoever has it now could take it because it was free.
                 if (error instanceof LockLostError && isSent) return;
@@ -111,8 +111,13 @@ export class RunLock {
         this.refuseWhenGone();
         if (this.options.isTransient !== true) this.holder = holderText(this.options.holder);
         // The answer to a renewal may be old when it is read: the driver has stood still since it asked.
-        while (!this.isTrusted() || this.record.holder !== this.holder) await this.confirmPatiently();
+        while (!this.isTrusted() || !this.isNamed()) await this.confirmPatiently();
         this.refuseWhenGone();
+    }
+
+    /** Until the Lease says that the run has changed something, others may take it. */
+    private isNamed(): boolean {
+        return this.record === undefined || this.record.holder === this.holder;
     }
 
     private isTrusted(): boolean {
@@ -133,6 +138,8 @@ export class RunLock {
                 return await this.renew();
             } catch (error) {
                 if (error instanceof LockLostError) throw error;
+                const asked = readClock(clock);
+                if (this.isNamed() && (await this.options.isInOutage?.())) return void (this.confirmed = asked);
                 if (isLast) {
                     throw this.lose(`no API server confirms it for ${PATIENCE} (${errorLine(error)})`);
                 }
@@ -143,6 +150,12 @@ export class RunLock {
 
     private async confirm(): Promise<void> {
         if (this.lost) throw this.lost;
+        if (this.record === undefined) {
+            ({ record: this.record, asked: this.confirmed } = await take(this.options).catch((error: unknown) => {
+                throw error instanceof LockHeldError ? this.lose(`${error.holder} has it now`) : error;
+            }));
+            return;
+        }
         const { store, clock, holder } = this.options;
         const asked = readClock(clock);
         const renewed = await store.replace({ ...this.record, holder: this.holder, renewedAt: clock.now() });
@@ -167,6 +180,18 @@ export class RunLock {
         this.lost = new LockLostError(what);
         return this.lost;
     }
+}
+
+async function take(options: LockOptions): Promise<{ record: LeaseRecord; asked: ClockReading }> {
+    const found = await options.store.read();
+    if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
+    const asked = readClock(options.clock);
+    const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
+    const record = await (found === undefined
+        ? options.store.create(wanted)
+        : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
+    // Another process was faster, and may have finished by now.
+    return record === undefined ? take(options) : { record, asked };
 }
 
 function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "resourceVersion"> {

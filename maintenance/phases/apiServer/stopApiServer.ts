@@ -19,7 +19,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
     return {
         name: "stop-api-server",
         purpose: "control-plane",
-        title: ({ host }) => `stop the API server of ${host.name}`,
+        title: (scope) => `stop ${keepsServing(scope) ? "the kubelet" : "the API server"} of ${scope.host.name}`,
         shouldRun: ({ host }) => host.role === "control-plane",
         deadline: () => API_SERVER_STOP_DEADLINE,
         async run(scope) {
@@ -27,6 +27,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
             try {
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,
+                    ...(keepsServing(scope) && { keepsServing: true }),
                     acceptDowntime: settings.acceptDowntime,
                     preparedBy: hasPreparedRelease?.(scope) ? runId : undefined,
                     report: (line) => progress.report(line),
@@ -46,6 +47,11 @@ export function stopApiServer<S extends HostScope = HostScope>({
         },
         undo: start,
     };
+}
+
+/** The last gate and the lock need the only API server, so it stops with the reboot or restart itself. */
+function keepsServing({ outages = [] }: HostScope): boolean {
+    return outages.some(({ part }) => part === "api-server");
 }
 
 /** Starts it again where the host has not booted. */

@@ -1,8 +1,10 @@
 import { Duration } from "../../../model/duration";
+import { hasMember } from "../../../model/inventory";
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
+import { needsEveryMember } from "../../cluster/outages";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
 /** One question to etcd, asked through a control plane that has just booted, may have no answer. */
@@ -14,7 +16,7 @@ export const moveLeaderAway: Phase<HostScope> = {
     purpose: "control-plane",
     title: ({ host }) => `transfer etcd leadership away from ${host.name}`,
     deadline: () => DEADLINE,
-    shouldRun: runsMember,
+    shouldRun: (scope) => runsMember(scope) && !losesQuorum(scope),
 
     async run(scope) {
         try {
@@ -29,12 +31,18 @@ export const moveLeaderAway: Phase<HostScope> = {
 
 /** Whether the host has a member of etcd that may lead. */
 export function runsMember({ host, inventory }: HostScope): boolean {
-    return inventory.etcd.members.some((member) => member.host === host.name);
+    return hasMember(inventory, host.name);
+}
+
+/** No leader survives the restart of such a member. A removal is different: it lowers the quorum. */
+function losesQuorum({ outages, inventory }: HostScope): boolean {
+    return outages !== undefined && needsEveryMember(inventory);
 }
 
 /** Hands the leadership over when the host has it. @throws DeadlineError with what keeps it there, LockLostError */
 export function seeLeaderElsewhere(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
+    if (losesQuorum(scope)) return Promise.resolve();
     return awaitNothingLeft(scope, {
         what: `etcd leadership to move away from ${host.name}`,
         deadline: DEADLINE,

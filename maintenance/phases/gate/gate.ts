@@ -14,6 +14,7 @@ import { reasons } from "../../checks/judge";
 import { otherBoot, withReady } from "../../checks/nodesReady";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { OwnWork } from "../../cluster/nodes";
+import { isSingleNode } from "../../cluster/outages";
 import { STILL_TRUE, type HostScope } from "../hostScope";
 import { gateFacts } from "./gateFacts";
 
@@ -98,7 +99,7 @@ async function look(scope: HostScope, options: GateOptions): Promise<Found> {
     try {
         const [objections, pods, ownWork] = await Promise.all([
             found(scope, options),
-            afterDrain ? podsSinceDrain(scope) : [],
+            afterDrain && !isSingleNode(scope.inventory) ? podsSinceDrain(scope) : [],
             afterDrain ? ownWorkToNote(scope) : undefined,
         ]);
         return { objections, pods, ownWork };
@@ -120,6 +121,8 @@ async function found(scope: HostScope, options: GateOptions) {
             baseline: settings.baseline,
             runId,
             going: options.staysInPlace ? [] : together,
+            // The cluster may have shrunk since the plan. Only the plan knows whether an ingress server was in use.
+            allowsDowntime: scope.outages?.every(({ part }) => settings.acceptDowntime || part === "ingress") === true,
         }),
         ...(options.afterDrain ? opened(facts, host.name) : []),
         ...(options.curesNode ? [] : mistaken(facts, host.name)),

@@ -8,7 +8,7 @@ import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
 import { awaitNothingLeft } from "../awaitNothingLeft";
-import { apiBehindBalancers, behindBalancers } from "../traffic/behindBalancers";
+import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 
 /** The boot id before the reboot, in the notes. From then on the reboot may have been ordered. */
@@ -123,7 +123,7 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
  */
 async function stayAway(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
-    if (behindBalancers(scope)) await ports.balancers.setIngress(host.name, "maint");
+    if (leavesIngressRotation(scope)) await ports.balancers.setIngress(host.name, "maint");
     if (apiBehindBalancers(scope)) await ports.balancers.setApi(host.name, "drain");
     if (runsMember(scope)) await seeLeaderElsewhere(scope);
 }

@@ -4,7 +4,7 @@ import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { awaitProof } from "../awaitProof";
 import { awaitLocalIngress } from "./awaitLocalIngress";
-import { behindBalancers } from "./behindBalancers";
+import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
 
 /** The host's servers in the load balancers' ingress backends. */
@@ -54,7 +54,7 @@ export const withdrawIngress: Phase<HostScope> = {
     name: "withdraw-ingress",
     purpose: "traffic",
     title: ({ host }) => `take ${host.name} out of ingress rotation`,
-    shouldRun: behindBalancers,
+    shouldRun: leavesIngressRotation,
     deadline: ({ settings }) => settings.deadlines.sessions,
 
     run: (scope) => withdrawOrDefer(scope, ingressRotation),

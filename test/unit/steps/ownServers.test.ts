@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { renewControlPlaneScript } from "../../../steps/certificates/certificateScripts";
-import { stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { STOP_KUBELET, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { FIND_API_SERVERS } from "../../../steps/apiServer/pauseCommands";
+import { rebootScript } from "../../../steps/reboot/rebootScripts";
+import { restartScript } from "../../../steps/release/releaseScripts";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { bashHost } from "./bashHost";
 
@@ -49,6 +51,19 @@ describe("a host whose pods have control planes of their own", () => {
             assert.equal(code, 0, stderr);
             assert.deepEqual(new Set(ended()), new Set(["kill -TERM 11"]));
         }
+    });
+
+    it("keeps the only API server running until the script that restarts or reboots", () => {
+        assert.equal(host().run(STOP_KUBELET).code, 0);
+        assert.equal(host().calls().at(-1), "systemctl stop kubelet");
+        host().run(rebootScript({}, true));
+        assert.match(
+            host().calls().at(-1)!,
+            /sh -c kill -TERM 11; sleep 2; kill -KILL 11; +timeout 60 systemctl reboot .* start kubelet$/,
+        );
+        assert.deepEqual(ended(), []);
+        assert.equal(host().run(restartScript(["kubelet", "control-plane"], true)).code, 0);
+        assert.deepEqual([ended(), host().calls().at(-1)], [["kill -TERM 11"], "systemctl restart kubelet"]);
     });
 
     it("has its own killed when they do not end, an API server without etcd soon", () => {

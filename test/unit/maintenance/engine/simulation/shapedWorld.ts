@@ -43,5 +43,5 @@ export function shapedWorld(shape: string): World {
         const [uid, node] = [`app${index}`, preferring("worker").at(index)!.name];
         world.pods.set(uid, { uid, owner: "app", storage: false, node, readyAt: 0 });
     }
-    return world;
+    return { ...world, hasOutages: true };
 }

@@ -3,6 +3,7 @@ import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
 import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
 import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
+import { withApiOutages } from "./apiOutage";
 import type { Random } from "./random";
 import { pods } from "./simPods";
 import { withReleases } from "./simReleases";
@@ -19,6 +20,7 @@ import {
     isIngressReady,
     isKeepalivedStopped,
     isMemberUp,
+    isOnly,
     isReady,
     isUp,
     KUBELET_RETURN_MILLISECONDS,
@@ -149,7 +151,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             },
         },
     };
-    return world.releases ? withReleases(world, ports, request) : (ports as ClusterPorts);
+    const all = world.releases ? withReleases(world, ports, request) : (ports as ClusterPorts);
+    return world.hasOutages ? withApiOutages(world, all, alive) : all;
 }
 
 /** Makes a request to the world of what it does there. */
@@ -200,6 +203,8 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
             }
         }),
         setApi: request((name: string, state: "ready" | "drain") => {
+            if (state === "drain" && isOnly(world, "control-plane"))
+                world.violations.push("the only API server left rotation");
             if (state === "drain") world.apiDrained.add(name);
             else world.apiDrained.delete(name);
         }),
@@ -314,7 +319,10 @@ function certificates(world: World, request: Request): ClusterPorts["certificate
             const host = world.hosts.get(name)!;
             if (host.host.role === "worker") renew(host);
         }),
-        renewInPlace: request((name: string) => renew(world.hosts.get(name)!)),
+        renewInPlace: request((name: string) => {
+            renew(world.hosts.get(name)!);
+            if (world.hasOutages) world.hosts.get(name)!.readyAt = world.now + READY_MILLISECONDS;
+        }),
         renewBalancer: request((name: string) => {
             if (world.addressOwner === name) world.violations.push(`${name} renewed while it has the address`);
             renew(world.hosts.get(name)!);
@@ -322,6 +330,7 @@ function certificates(world: World, request: Request): ClusterPorts["certificate
         renewServers: request((name: string) => {
             const host = world.hosts.get(name)!;
             world.violations.push(...brokenByRenewal(world, host));
+            host.isMemberStopped = world.hasOutages === true;
             renew(host);
         }),
     };

@@ -12,7 +12,7 @@ import {
 } from "../../../../../steps/release/releaseScripts";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
-import { brokenByServersEnd, isApiStopped, isBalancer, isMemberUp, isReady, isUp } from "./worldRules";
+import { brokenByServersEnd, isApiStopped, isBalancer, isMemberUp, isOnly, isReady, isUp } from "./worldRules";
 
 /** What the scripts in steps/release and steps/packages keep on a host. */
 export interface SimInstallation {
@@ -92,6 +92,10 @@ export function stage(world: World, active: Release, staged: Release): SimReleas
     return (world.releases = { staged, hosts, snapshots: 0, canaries: {}, ...clusterObjects(world, active) });
 }
 
+function isInRotation(world: World, name: string): boolean {
+    return !world.apiDrained.has(name) && !isOnly(world, "control-plane");
+}
+
 function hasFault({ releases }: World, name: string, ...faults: SimInstallation["fault"][]): boolean {
     const { fault, running } = releases!.hosts[name]!;
     return faults.includes(fault) && running["control-plane"] === releases!.staged;
@@ -104,7 +108,7 @@ function startServices(world: World, name: string, services: readonly Service[])
     if (services.includes("kubelet") && own.kubelet) own.kubelet.isLoaded = own.kubelet.isActive === true;
     if (services.includes("control-plane")) own.startedAt = world.now;
     if (hasFault(world, name, "crash-loop")) host.readyAt = Infinity;
-    if (hasFault(world, name, "crash-loop", "canary") && !world.apiDrained.has(name))
+    if (hasFault(world, name, "crash-loop", "canary") && isInRotation(world, name))
         world.violations.push(`the faulty API server of ${name} started in rotation`);
     // The kubelet of a control plane connects to its own API server only.
     for (const [node, { running }] of Object.entries(hosts))
@@ -201,7 +205,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
         balancers: {
             ...ports.balancers,
             setApi: also(ports.balancers.setApi, (_own, name) => {
-                if (!world.apiDrained.has(name) && hasFault(world, name, "crash-loop", "canary"))
+                if (isInRotation(world, name) && hasFault(world, name, "crash-loop", "canary"))
                     broken(`the faulty API server of ${name} gets traffic`);
             }),
         },
@@ -225,7 +229,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 startServices(world, name, Object.keys(own.running) as Service[]);
             }),
             stopApiServer: also(ports.hosts.stopApiServer, (_own, name) => {
-                if (!world.apiDrained.has(name)) broken(`the API server of ${name} stopped in rotation`);
+                if (isInRotation(world, name)) broken(`the API server of ${name} stopped in rotation`);
             }),
             startApiServer: also(ports.hosts.startApiServer, (own, name, before) => {
                 if (own.isPrepared && own.files !== releases.staged)
@@ -287,7 +291,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if (own.backup === undefined) return;
                 own.isPrepared = own.isBypassing = false;
                 if (services.includes("control-plane")) {
-                    if (!world.apiDrained.has(name)) broken(`the API server of ${name} rolled back in rotation`);
+                    if (isInRotation(world, name)) broken(`the API server of ${name} rolled back in rotation`);
                     world.hosts.get(name)!.apiStoppedAt = Infinity;
                 }
                 switchTo(name, own.backup, services);

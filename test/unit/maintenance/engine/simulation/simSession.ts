@@ -11,6 +11,7 @@ import type { Journal, JournalEntry } from "../../../../../maintenance/engine/jo
 import { mirroredJournal } from "../../../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
+import { isInApiOutage } from "../../../../../maintenance/engine/downtime";
 import { Duration } from "../../../../../model/duration";
 import type { Random } from "./random";
 import { simPorts } from "./simPorts";
@@ -62,12 +63,14 @@ export async function openSession(
     entries: JournalEntry[],
     options: {
         readonly pid: number;
+        /** Needed for a run that stops the API. */
+        readonly plan?: RunPlan;
         readonly fate?: Fate;
         readonly action?: Action;
         readonly settings?: TakeOutSettings;
     },
 ): Promise<Session> {
-    const { action = REBOOT, settings = SETTINGS } = options;
+    const { action = REBOOT, settings = SETTINGS, plan = { steps: [] } } = options;
     let isDead = false;
     const alive = () => {
         if (isDead) throw new Killed();
@@ -80,6 +83,7 @@ export async function openSession(
         holder: { user: "ann", machine: "bastion", pid: options.pid, runId: RUN_ID },
         isAlive: () => false,
         hasEnded: () => false,
+        isInOutage: () => isInApiOutage({ inventory: world.inventory, ports, settings, action, plan }, entries),
     });
     const { killedAt, killedAfter, killedAfterChange, onEntry } = options.fate ?? {};
     let count = 0;

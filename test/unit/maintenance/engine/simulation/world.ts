@@ -25,6 +25,8 @@ export interface SimHost {
     avoided: boolean;
     /** When its kubelet and API server were stopped, until something starts them. */
     apiStoppedAt: number | undefined;
+    /** A renewal has stopped its etcd member, which kubelet starts again. */
+    isMemberStopped?: boolean;
     /** Its kubelet is paused until then. */
     pausedUntil?: number;
     /** Its certificates end then; those of a load balancer that has none never change. */
@@ -78,6 +80,8 @@ export interface World {
         /** By host, when its keepalived was stopped, until something starts it. */
         readonly stoppedAt: Map<string, number>;
     };
+    /** Whether requests fail without an API server or quorum, and unavoidable downtime is no violation. */
+    readonly hasOutages?: boolean;
     /** Only in a cluster that is upgraded. */
     releases?: SimReleases;
     now: number;

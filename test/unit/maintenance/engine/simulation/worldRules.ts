@@ -1,6 +1,11 @@
 import { isNode } from "../../../../../model/hosts";
 import type { SimHost, SimPod, World } from "./world";
 
+/** Whether downtime is unavoidable, because there is one host of these roles. */
+export function isOnly({ hasOutages, inventory }: World, ...roles: string[]): boolean {
+    return hasOutages === true && inventory.hosts.filter(({ role }) => roles.includes(role)).length === 1;
+}
+
 /** Whether a host answers. */
 export function isUp(world: World, { upAt }: SimHost): boolean {
     return world.now >= upAt;
@@ -26,6 +31,7 @@ export function isReady(world: World, host: SimHost): boolean {
 
 /** Whether its member of etcd answers, or could: one beside an API server does before the node is ready. */
 export function isMemberUp(world: World, host: SimHost): boolean {
+    if (host.isMemberStopped && isApiStopped(world, host)) return false;
     return isNode(host.host) ? isUp(world, host) : isReady(world, host);
 }
 
@@ -119,8 +125,10 @@ export function brokenByServersEnd(world: World, going: SimHost, what: string): 
     const out = alike.filter((host) => !isReady(world, host)).map(({ host }) => host.name);
     return [
         ...(out.length > 0 ? [`${name} ${what} while ${out.join()} is out`] : []),
-        ...(world.leader === name ? [`${name} ${what} while it leads etcd`] : []),
-        ...(hasApiServer(going) ? brokenByApiEnd(world, going, what) : []),
+        ...(world.leader === name && world.inventory.etcd.members.length > 2
+            ? [`${name} ${what} while it leads etcd`]
+            : []),
+        ...(hasApiServer(going) && !isOnly(world, "control-plane") ? brokenByApiEnd(world, going, what) : []),
     ];
 }
 
@@ -137,7 +145,7 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
     const { name, ingress } = going.host;
     const others = [...world.hosts.values()].filter((host) => host !== going);
     const broken = going.isMember || hasApiServer(going) ? brokenByServersEnd(world, going, "rebooted") : [];
-    if (ingress) {
+    if (ingress && others.some(({ host }) => host.ingress)) {
         const states = world.inventory.loadBalancers.map(({ host }) => world.ingress.get(`${host}/${name}`));
         if (!states.every((state) => state === "maint"))
             broken.push(`${name} rebooted while balancers send it requests`);
@@ -145,7 +153,7 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
         if (outs.length > 0)
             broken.push(`${name} rebooted while ingress of ${outs.map(({ host }) => host.name).join()} is out`);
     }
-    if (isBalancer(world, going)) {
+    if (isBalancer(world, going) && world.inventory.loadBalancers.length > 1) {
         if (world.addressOwner === name) broken.push(`${name} rebooted while it has the address`);
         const serving = others.filter((other) => isBalancer(world, other) && isBalancing(world, other));
         if (serving.every(({ host }) => isKeepalivedStopped(world, host.name))) {
@@ -156,7 +164,8 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
         if (world.now < (going.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
         if (going.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
         const left = [...world.pods.values()].filter((pod) => pod.node === name);
-        if (left.length > 0) broken.push(`${name} rebooted with ${left.length} pods on it`);
+        if (left.length > 0 && !isOnly(world, "control-plane", "worker"))
+            broken.push(`${name} rebooted with ${left.length} pods on it`);
     }
     return broken;
 }

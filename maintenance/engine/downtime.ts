@@ -1,0 +1,95 @@
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { RefusedError } from "../base/refusedError";
+import { isSingleNode, needsEveryMember, type Outage, stopsApi } from "../cluster/outages";
+import { hostLocks, lockableHosts, servingHosts } from "../cluster/recoveryPorts";
+import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import type { Context, RollingContext } from "../phases/hostScope";
+import type { Action, Downtime } from "./action";
+import type { JournalEntry } from "./journal/journal";
+import { hostsIn } from "./journal/runState";
+import type { Plan } from "./plan";
+
+type PlannedRun<C extends Context> = C & { readonly action: Action<C>; readonly plan: Plan };
+
+/** Completes the {@link Downtime} of a rolling action. */
+export function rollingDowntime(outages: Downtime["outages"]): Downtime {
+    return {
+        outages,
+        isAccepted: ({ settings }) => settings.acceptDowntime === true,
+        async isApiDown({ inventory, ports: { hosts } }) {
+            const [serving, locks] = await Promise.all([
+                servingHosts(inventory, hosts),
+                hostLocks(lockableHosts(inventory), (name) => hosts.hostLock(name)),
+            ]);
+            // With a host lock, the outage is that of a restore or a recovery.
+            return serving.length === 0 && locks.length === 0;
+        },
+    };
+}
+
+/** The outages of a whole plan, in its order. */
+export function plannedOutages<C extends Context>(run: PlannedRun<C>): Outage[] {
+    return run.plan.steps.flatMap((step) =>
+        step.hosts.flatMap((host) => run.action.downtime?.outages(run, step, host) ?? []),
+    );
+}
+
+/** The outages of the hosts that the journal has in progress. */
+export function currentOutages<C extends Context>(run: PlannedRun<C>, entries: readonly JournalEntry[]): Outage[] {
+    const hosts = hostsIn(entries, ["away", "back"]);
+    return hosts.length === 0 ? [] : plannedOutages(run).filter(({ host }) => hosts.includes(host));
+}
+
+/** Whether the API is down, and the run has a host in progress that accounts for it. */
+export async function isInApiOutage<C extends Context>(
+    run: PlannedRun<C>,
+    entries: readonly JournalEntry[],
+): Promise<boolean> {
+    return currentOutages(run, entries).some(stopsApi) && (await run.action.downtime?.isApiDown(run)) === true;
+}
+
+/**
+ * The outages that a new plan announces. An ingress server that is not known to be up is left out.
+ * @throws RefusedError unless the operator has accepted them
+ */
+export function acceptedOutages(run: PlannedRun<RollingContext>, facts: TakeOutFacts | undefined): Outage[] {
+    const { action, settings } = run;
+    const up = facts?.balancers.flatMap(({ servers }) =>
+        servers.filter((each) => each.purpose === "ingress" && each.up),
+    );
+    const outages = plannedOutages(run).filter(
+        ({ part, host }) => part !== "ingress" || up?.some((each) => each.host === host),
+    );
+    const unaccepted = outages.filter(({ part }) => !settings.acceptDowntime && part !== action.downtime?.implied);
+    if (unaccepted.length === 0) return outages;
+    throw new RefusedError(
+        action.noun,
+        unaccepted.map(({ detail }) => detail),
+        "nothing was changed; pass --accept-downtime to accept this, or select other hosts with --host",
+    );
+}
+
+/** For the plan. */
+export function outageLines(outages: readonly Outage[]): string[] {
+    return outages.length === 0 ? [] : ["Downtime:", ...outages.map(({ detail }) => `  ${detail}`)];
+}
+
+/** The descriptions of an action's sequences, without the steps that need another host if the cluster has none. */
+export function possibleSteps(
+    words: Readonly<Record<string, string>>,
+    inventory?: ClusterInventory,
+): Readonly<Record<string, string>> {
+    if (inventory === undefined) return words;
+    const isSkipped: Readonly<Record<string, boolean>> = {
+        "drain it": isSingleNode(inventory),
+        "move API traffic away": inventoryHosts(inventory, "control-plane").length === 1,
+        "move etcd's leadership away": needsEveryMember(inventory),
+        "move the VIP away": inventory.loadBalancers.length === 1,
+    };
+    const possible = (text: string): string =>
+        text
+            .split(", ")
+            .filter((step) => !isSkipped[step])
+            .join(", ");
+    return Object.fromEntries(Object.entries(words).map(([name, text]) => [name, possible(text)]));
+}
