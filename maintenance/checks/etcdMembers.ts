@@ -16,12 +16,14 @@ export const etcdMembers: Check<MemberFacts> = {
     },
 };
 
-function noList({ inventory }: MemberFacts, why: string): Finding {
+function noList({ inventory, apiServers = {} }: MemberFacts, why: string): Finding {
     return problem({
         subject: "etcd",
         found: `no member returns the member list (${why})`,
         expected: `${inventory.etcd.members.length} members`,
-        next: `${startMembers(inventory)}, or if most of them are permanently lost, ${remediesFor(inventory).recoverQuorum}`,
+        next: Object.values(apiServers).includes("")
+            ? "an API server is ready, so etcd is running; fix that error, or pass a longer --timeout"
+            : `${startMembers(inventory)}, or if most of them are permanently lost, ${remediesFor(inventory).recoverQuorum}`,
     });
 }
 

@@ -1,6 +1,7 @@
+import type { EtcdMember } from "../cluster/etcd";
 import { remediesFor } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
-import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
+import { memberHosts, type Observation, hasQuorum, knownMembers } from "../facts/clusterFacts";
 import { listed, problem, type Check } from "./check";
 import { readMemberLog } from "./memberWords";
 
@@ -10,15 +11,24 @@ export const etcdQuorum: Check<Observation> = {
     title: "etcd has quorum",
 
     findings(view) {
-        if (hasQuorum(view)) return [];
+        if (hasQuorum(view.facts)) return [];
         const { hosts, needed, unreachable } = memberHosts(view);
         const withData = (answer: boolean | undefined) =>
             hosts.filter((host) => valueOf(view.facts.etcdData[host]) === answer);
         const survivors = withData(true).filter((host) => valueOf(view.facts.etcd.status[host])?.learner !== true);
         const empty = withData(false).filter((host) => !unreachable.includes(host));
+        const voters = knownMembers(view.facts)?.filter(({ learner }) => !learner) ?? [];
+        const unstarted = voters.filter(({ started }) => !started);
+        const size = unstarted.length > 0 ? voters.length : hosts.length;
+        const majority = Math.floor(size / 2) + 1;
+        const next =
+            survivors.length >= needed && survivors.length < majority
+                ? withoutUnstarted(view, unstarted)
+                : nextStep(view, survivors, withData(undefined));
         const reasons = [
             ...(unreachable.length > 0 ? [`${listed(unreachable)} unreachable`] : []),
             ...(empty.length > 0 ? [`no data on ${listed(empty)}`] : []),
+            ...unstarted.map(({ id, peerUrls }) => `voter ${id} at ${peerUrls.join()} has never started`),
         ];
         // Unreachable from this machine, a majority may still be serving its users.
         const isUnknown =
@@ -27,21 +37,19 @@ export const etcdQuorum: Check<Observation> = {
             problem({
                 subject: "etcd",
                 found: `quorum ${isUnknown ? "cannot be confirmed" : "is lost"} (${reasons.join(", ") || "no member has a leader"})`,
-                expected: `at least ${needed} of ${hosts.length} members running and connected`,
-                next: `${isUnknown ? "check this machine's network first; " : ""}${nextStep(view, survivors, withData(undefined))}`,
+                expected: `at least ${majority} of ${size} members running and connected`,
+                next: `${isUnknown ? "check this machine's network first; " : ""}${next}`,
             }),
         ];
     },
 };
 
-/** Any sign counts: members cannot be queried without SSH, and slow disks fail reads under a leader. */
-function hasQuorum({ facts }: Observation): boolean {
-    const statuses = Object.values(facts.etcd.status).flatMap((answer) => valueOf(answer) ?? []);
-    return (
-        isApiUp(facts) ||
-        Object.values(facts.etcd.health).some((answer) => valueOf(answer)?.healthy === true) ||
-        statuses.some(({ learner, leaderId }) => !learner && leaderId !== undefined)
-    );
+/** Where only voters that never started keep the others from a quorum. Removing one needs a quorum too. */
+function withoutUnstarted(view: Observation, unstarted: readonly EtcdMember[]): string {
+    const { unreachable } = memberHosts(view);
+    const start = `start etcd at ${listed(unstarted.flatMap(({ peerUrls }) => peerUrls))} with --initial-cluster-state=existing`;
+    const removals = listed(unstarted.map(({ id }) => remediesFor(view.inventory).removeMember(id)));
+    return `${unreachable.length > 0 ? `bring back ${listed(unreachable)}, or ` : ""}${start}; then remove an unwanted voter with ${removals}`;
 }
 
 /** @param survivors reachable voting members with data @param unknown hosts that may be up, but could not be inspected */

@@ -9,7 +9,7 @@ import type { NodeFacts } from "../cluster/nodes";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { SnapshotLook } from "../cluster/snapshots";
-import type { Answer } from "./answer";
+import { type Answer, valueOf } from "./answer";
 import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
 import type { MovableIngress } from "../cluster/services";
@@ -89,9 +89,11 @@ export interface Observation {
     readonly facts: ClusterFacts;
 }
 
-/** The member list of the first member that has one, in the order of the inventory. */
+/** The member list of the first healthy member, or else of any: one that is cut off may have an outdated list. */
 export function knownMembers({ etcd }: Pick<ClusterFacts, "etcd">): readonly EtcdMember[] | undefined {
-    return Object.values(etcd.members).find((answer) => answer.answered)?.value;
+    const hosts = Object.keys(etcd.members);
+    const healthy = hosts.filter((host) => valueOf(etcd.health[host])?.healthy);
+    return [...healthy, ...hosts].map((host) => valueOf(etcd.members[host])).find(Boolean);
 }
 
 /** Alarms are one replicated list, so the first member that answers tells them all. */
@@ -160,4 +162,14 @@ export interface KubernetesFacts {
     readonly deployments: readonly ReplicaCount[];
     /** Of Velero, where there is one. */
     readonly backupSchedules: readonly BackupSchedule[];
+}
+
+/** Whether etcd has quorum. Any sign counts: members cannot be queried without SSH, and slow disks fail reads under a leader. */
+export function hasQuorum(facts: ClusterFacts): boolean {
+    const statuses = Object.values(facts.etcd.status).flatMap((answer) => valueOf(answer) ?? []);
+    return (
+        isApiUp(facts) ||
+        Object.values(facts.etcd.health).some((answer) => valueOf(answer)?.healthy === true) ||
+        statuses.some(({ learner, leaderId }) => !learner && leaderId !== undefined)
+    );
 }

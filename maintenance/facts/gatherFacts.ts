@@ -19,6 +19,9 @@ import {
     type ClusterFacts,
     type EtcdFacts,
     type KubernetesFacts,
+    hasQuorum,
+    knownMembers,
+    memberHosts,
 } from "./clusterFacts";
 import { hostQueries } from "./hostQueries";
 import { apiFrontendPort, apiServerPort, directBalancers, certifiedHosts } from "./topology";
@@ -86,7 +89,10 @@ export async function gatherFacts(
         return { movableIngress: await fromApi((server) => server.services.movableIngress()) };
     });
     const entries = await Promise.all(Object.entries(pending).map(async ([key, fact]) => [key, await fact] as const));
-    return { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>), ...(await movable) };
+    const facts = { observedAt, ...(Object.fromEntries(entries) as Resolved<typeof pending>), ...(await movable) };
+    // With a quorum, a missing member list is most likely a query that timed out among all the others.
+    const isLate = !knownMembers(facts) && hasQuorum(facts) && memberHosts({ inventory, facts }).mostReachable;
+    return isLate ? { ...facts, etcd: await etcdFacts(inventory, ports.etcd, timeout) } : facts;
 }
 
 function whyUnreadable(error: unknown): string {

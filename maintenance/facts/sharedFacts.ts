@@ -40,7 +40,7 @@ export interface SharedFacts extends Pick<
 }
 
 /** What is known of etcd, and what was declared. */
-export type MemberFacts = Pick<SharedFacts, "inventory" | "etcd">;
+export type MemberFacts = Pick<SharedFacts, "inventory" | "etcd"> & Partial<Pick<SharedFacts, "apiServers">>;
 
 /** The same from what `quorate status` has gathered. */
 export function sharedFacts({ inventory, facts }: Observation): SharedFacts {

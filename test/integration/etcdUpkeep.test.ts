@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
+import { until } from "../../lab/wait";
 import { compactJob, defragJob } from "../../maintenance/actions/etcd/defrag";
 import { repairJob } from "../../maintenance/actions/etcd/repair";
 import { EXIT } from "../../maintenance/base/exitCodes";
@@ -9,8 +10,10 @@ import { LockHeldError } from "../../maintenance/base/lockErrors";
 import { machineName } from "../../maintenance/base/machineName";
 import { RefusedError } from "../../maintenance/base/refusedError";
 import { checkEtcd } from "../../maintenance/cli/commands/runEtcdCheck";
+import { listMembers } from "../../maintenance/cli/commands/runEtcdMembers";
 import { Duration } from "../../model/duration";
 import { loopbackEtcd } from "../contract/maintenance/loopbackEtcd";
+import { freePort } from "../contract/steps/freePort";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { fakeIo } from "../fakes/fakeIo";
 import { storedLease } from "../fakes/storedLease";
@@ -49,6 +52,26 @@ describe("the upkeep of etcd", function () {
         const puts = events.map((name) => `put /registry/events/default/${name} ${"x".repeat(10_000)}\n`);
         etcd().etcdctl("cp1", ["txn"], `\n${puts.join("")}\n\n`);
     }
+
+    it("lists a voter that never started", async () => {
+        const add = ["member", "add", "fourth", `--peer-urls=http://127.0.0.24:${await freePort()}`];
+        // etcd refuses a new member until all others have been connected for 5 s.
+        await until({
+            what: "a new member",
+            deadlineMs: 60_000,
+            satisfied: (text) => text.includes("added to"),
+            describe: String,
+            observe: () =>
+                Promise.resolve()
+                    .then(() => etcd().etcdctl("cp1", add))
+                    .catch(String),
+        });
+        const { out } = await said((io) => listMembers(etcd().cluster, { ...OPTIONS, json: true }, io));
+        assert.deepEqual(
+            JSON.parse(out).members.map(({ role, healthy }) => healthy || role),
+            [true, true, true, "unstarted"],
+        );
+    });
 
     it("defragments one member after the other, the leader last, and tells what each has won", async () => {
         for (let count = 0; count < 6; count++) put("/registry/configmaps/default/a", large.subarray(0, 250_000));

@@ -72,10 +72,13 @@ export function etcdView(
 }
 
 /** Host in the inventory at whose address a member is; empty for a member that is on none of them. */
-export function hostOfMember(inventory: ClusterInventory, { peerUrls }: EtcdMember): string {
+export function hostOfMember(inventory: ClusterInventory, { peerUrls, started }: EtcdMember): string {
     const at = (address: string) => peerUrls.some((url) => new URL(url).hostname === address);
-    const declared = inventory.etcd.members.find(({ peerUrl }) => peerUrls.includes(peerUrl))?.host;
-    return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? declared ?? "";
+    const declared = inventory.etcd.members.find(({ peerUrl }) => peerUrls.includes(peerUrl));
+    if (declared !== undefined) return declared.host;
+    // Added with a wrong port, next to that host's real member.
+    if (!started && inventory.etcd.members.some(({ peerUrl }) => at(new URL(peerUrl).hostname))) return "";
+    return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
 }
 
 function whyUnhealthy(health: EtcdHealth | string | undefined): string {

@@ -46,7 +46,8 @@ describe("the checks of a cluster whose etcd has hosts of its own", () => {
         const sick = answered({ healthy: false, reason: "deadline" });
         const one = findings(etcd(({ health }) => ({ health: { ...health, e1: sick } })));
         assert.match(one.join(), /e1: its etcd member fails.*read `journalctl -u quorate-etcd` on the host/);
-        const none = findings(etcd(() => ({ members: { e1: unanswered("no SSH") } })));
+        const noList = etcd(() => ({ members: { e1: unanswered("no SSH") } }));
+        const none = findings((facts) => ({ ...noList(facts), apiServers: { ...facts.apiServers, direct: {} } }));
         assert.match(none.join(), /no member returns the member list.*start quorate-etcd on the etcd hosts/);
     });
 });
