@@ -83,7 +83,8 @@ async function firstToConnect(
             clearTimeout(timer);
             const route = waiting.shift();
             if (route === undefined || cancel.signal.aborted) return;
-            timer = setTimeout(startNext, HEAD_START_MS);
+            // In a busy process, timers run before the connections that have opened meanwhile.
+            timer = setTimeout(() => setImmediate(startNext), HEAD_START_MS);
             open(route, cancel.signal).then(
                 (stream) => {
                     if (cancel.signal.aborted) return void stream.on("error", () => undefined).destroy();

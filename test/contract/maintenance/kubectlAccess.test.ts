@@ -6,13 +6,16 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
+import { execFileSync } from "node:child_process";
 import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 import { readJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readReadiness } from "../../../maintenance/adapters/kubernetes/apiServer";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../model/duration";
+import { shellQuote } from "../../../steps/shellQuote";
 import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
 import { testAuthority } from "../../fakes/testCertificates";
+import { TYPESCRIPT } from "../../runner/typescript";
 import { freePort } from "../steps/freePort";
 
 const timeout = Duration.seconds(60);
@@ -122,6 +125,20 @@ describe("a kubeconfig that works with kubectl", function () {
             plugin({ command: "echo", args: ["s3cret"] })(),
             ({ message }) => /no ExecCredential/.test(message) && !/s3cret/.test(message),
         ));
+
+    it("lets its plugin prompt at a terminal", function () {
+        if (process.platform !== "linux") return this.skip();
+        const prompt = `echo Code: >&2; read code; printf '{"status":{"token":"%s"}}' "$code"`;
+        const exec = { command: "sh", args: ["-c", prompt], interactiveMode: "Always" };
+        const source = require.resolve("../../../maintenance/adapters/kubernetes/credentialPlugin");
+        const program = `const plugin = require(${JSON.stringify(source)}).credentialPlugin(${JSON.stringify(exec)}, {});
+            const options = {}; plugin.login(); plugin.apply(options).then(() => console.log(options.headers.Authorization));`;
+        const command = [process.execPath, ...TYPESCRIPT, "--eval", program].map(shellQuote).join(" ");
+        assert.match(
+            execFileSync("script", ["-qec", command, "/dev/null"], { input: "1234\n" }).toString(),
+            /Code:\s+Bearer 1234/,
+        );
+    });
 
     it("says that a plugin needs a terminal", async function () {
         if (process.stdin.isTTY) return this.skip();
