@@ -11,6 +11,7 @@ import { parseProbeReport } from "../probe/reportShape";
 import { availabilityDetails } from "../report/availabilityTable";
 import { noColours } from "../report/paint";
 import { runVerdict } from "../report/runVerdict";
+import { entryArguments } from "./installation";
 import type { RunOptions } from "./options/runOptions";
 
 /**
@@ -88,7 +89,6 @@ function availabilityFolder(folder: string): string {
 
 /** Arguments of the child, its program first. */
 export function commandLine(folder: string, out: string, options: RunOptions): string[] {
-    const main = join(__dirname, __filename.endsWith(".ts") ? "main.ts" : "main.js");
     const given: readonly (readonly [string, string | number | Duration | undefined])[] = [
         ["--cluster", options.cluster],
         ["--outputs", options.outputs],
@@ -112,7 +112,7 @@ export function commandLine(folder: string, out: string, options: RunOptions): s
         ["--out", out],
     ];
     return [
-        main,
+        ...entryArguments(),
         "probe",
         "--until-input-ends",
         ...given.flatMap(([name, value]) => (value === undefined ? [] : [name, String(value)])),

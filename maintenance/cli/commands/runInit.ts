@@ -19,7 +19,7 @@ import { RefusedError } from "../../base/refusedError";
 import { replaceFile } from "../../base/replaceFile";
 import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
 import type { InitOptions } from "./initCommand";
-import { PACKAGE_FOLDER } from "../packageFolder";
+import { packageDirectory } from "../installation";
 
 const SCAN_TIMEOUT = Duration.seconds(10);
 const STACK_FILE = { source: "stack file", maxMiB: 16 };
@@ -44,7 +44,7 @@ export async function runInit(
     sources: KeySources = usualSources(),
 ): Promise<void> {
     const ask = yes ? undefined : io.ask;
-    const projectFiles = missingProject(cwd, PACKAGE_FOLDER);
+    const projectFiles = missingProject(cwd, packageDirectory(cwd));
     const project = readProject(cwd);
     if (project.warning !== undefined) io.stderr.write(`quorate: warning: ${project.warning}\n`);
     const { answers, hosts } = await rightAnswers(given, io, ask, sources);
@@ -68,7 +68,7 @@ export async function runInit(
 
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
     const { endpoint } = parseClusterConfig(cluster, fileName);
-    const schema = relative(dirname(path), join(PACKAGE_FOLDER, "docs/reference/stack.schema.json"));
+    const schema = relative(dirname(path), join(packageDirectory(cwd), "docs/reference/stack.schema.json"));
     const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema)) };
     mkdirSync(dirname(path), { recursive: true });
     for (const [name, text] of Object.entries(files)) replaceFile(join(cwd, name), text);
