@@ -2,6 +2,8 @@
  * What programs of others import as `quorate/components`. The package has no main entry: Pulumi would run that in a checkout,
  * in place of stacks/index.ts.
  */
+import "../model/checkPlatform";
+
 export { HaCluster, type HaClusterArgs, type HaClusterSettings } from "../components/cluster/haCluster";
 export { HaIngress, type HaIngressArgs } from "../components/workload/haIngress";
 export { HaStatefulWorkload, type HaStatefulWorkloadArgs } from "../components/workload/haStatefulWorkload";

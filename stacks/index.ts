@@ -1,3 +1,4 @@
+import "../model/checkPlatform";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterStack } from "./cluster";
 import { programError } from "../components/programError";
