@@ -12,7 +12,7 @@ candidate() {
     local version options=(-o "Dir::State::Lists=$2" -o "Dir::Cache=$2")
     if ! command -v apt-get >/dev/null; then
         query_packages 120 dnf -q -y --setopt='*.skip_if_unavailable=True' --setopt="cachedir=$2" --setopt="logdir=$2" \
-            repoquery --disableexcludes=main --latest-limit 1 --queryformat '%{version}\n' --whatprovides "$1" | sed '/^$/d' | sort -V | tail -n 1
+            repoquery --setopt=disable_excludes=main --latest-limit 1 --queryformat '%{version}\n' --whatprovides "$1" | sed '/^$/d' | sort -V | tail -n 1
         return
     fi
     version=$(apt_candidate "$1" -o "Dir::Cache=$2") || return

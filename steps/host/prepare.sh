@@ -13,7 +13,7 @@ install() {
     elif command -v dnf >/dev/null; then
         # A package may bring a newer OpenSSL, which needs a matching OpenSSH.
         ! is_installed openssh-server || set -- "$@" openssh-server
-        timeout --kill-after=10 1800 dnf -q -y --setopt='*.skip_if_unavailable=True' --best --disableexcludes=main install "$@"
+        timeout --kill-after=10 1800 dnf -q -y --setopt='*.skip_if_unavailable=True' --best --setopt=disable_excludes=main install "$@"
     else
         echo "neither apt-get nor dnf is here"
     fi

@@ -62,7 +62,7 @@ dnf_updates() {
 
 # quorate holds a package by excluding it in dnf.conf.
 list_dnf() {
-    { dnf_updates && { [ ${#held[@]} = 0 ] || dnf_updates --disableexcludes=main "${held[@]}"; }; } | awk '!seen[$0]++'
+    { dnf_updates && { [ ${#held[@]} = 0 ] || dnf_updates --setopt=disable_excludes=main "${held[@]}"; }; } | awk '!seen[$0]++'
     # Advisories for other packages may come from EPEL alone.
     [ "$scope" = all ] || timeout 120 dnf updateinfo -q list --all | grep -E ' (kernel|glibc|openssl|systemd)-' >/dev/null ||
         echo "warning its repositories have no advisories (updateinfo) for the operating system, so its security updates are never found; use --packages all"
@@ -70,7 +70,7 @@ list_dnf() {
 
 install_dnf() {
     timeout 2700 dnf upgrade "${dnf_options[@]}" >/dev/null
-    [ ${#held[@]} = 0 ] || timeout 600 dnf upgrade "${dnf_options[@]}" --disableexcludes=main "${held[@]}" >/dev/null
+    [ ${#held[@]} = 0 ] || timeout 600 dnf upgrade "${dnf_options[@]}" --setopt=disable_excludes=main "${held[@]}" >/dev/null
     ensure_sshd >&2
 }
 

@@ -247,8 +247,8 @@ describe("package updates with dnf", () => {
     it("ignore the exclusions of dnf.conf only for the packages that quorate holds", () => {
         run(script("install", "all"), "");
         const [others, held] = dnfCalls();
-        assert.doesNotMatch(others, /disableexcludes/);
-        assert.match(held, / --disableexcludes=main haproxy keepalived$/);
+        assert.doesNotMatch(others, /disable_excludes/);
+        assert.match(held, / --setopt=disable_excludes=main haproxy keepalived$/);
     });
 
     it("exclude the packages of another installer's kubelet and runtime, and lift no exclusion", () => {
