@@ -10,7 +10,7 @@ const ARROWS = {
     maintenance: ["model", "steps"],
     policies: ["model", "steps"],
     lab: ["model", "steps"],
-    tools: ["model", "steps"],
+    tools: ["model", "steps", "maintenance"],
     docs: ["model", "steps", "components", "maintenance", "policies"],
 };
 
@@ -49,6 +49,7 @@ const INNER_ARROWS = {
     probe: ["base", "cluster", "adapters"],
     init: ["base"],
     bundle: ["base", "init"],
+    versions: ["base", "init", "bundle"],
     objects: ["base", "adapters"],
     discover: ["base", "cluster", "adapters"],
     report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
@@ -86,7 +87,7 @@ const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => 
 });
 
 export default defineConfig(
-    globalIgnores(["dist/", "node_modules/", "test/fixtures/"]),
+    globalIgnores(["dist/", "out/", "node_modules/", "test/fixtures/"]),
     {
         files: ["**/*.ts"],
         extends: [tseslint.configs.strict, tseslint.configs.stylistic],

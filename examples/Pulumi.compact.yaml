@@ -10,7 +10,10 @@ config:
     name: shop
 
     versions:
-      kubernetes: v1.36.3
+      kubernetes: v1.36.5
+      etcd: v3.6.13
+      containerd: v2.3.5
+      runc: v1.5.2
 
     hosts:
       # The host's public key, without the address in front: ssh-keyscan -t ed25519 192.0.2.21

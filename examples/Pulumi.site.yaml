@@ -10,7 +10,10 @@ config:
     name: plant-7
 
     versions:
-      kubernetes: v1.36.3
+      kubernetes: v1.36.5
+      etcd: v3.6.13
+      containerd: v2.3.5
+      runc: v1.5.2
 
     ssh:
       # A user other than root needs sudo without a password on every host.

@@ -11,8 +11,11 @@ config:
     name: shop
 
     versions:
-      # The only required version. To change it later, see docs/guide/upgrade.md.
-      kubernetes: v1.36.3
+      # Only kubernetes is required. `quorate versions --pin` sets the newest patch releases.
+      kubernetes: v1.36.5
+      etcd: v3.6.13
+      containerd: v2.3.5
+      runc: v1.5.2
 
     hosts:
       # The host's public key is pinned: a host that shows another one is not talked to. Read it in a network you trust,

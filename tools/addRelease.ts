@@ -2,17 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Argument, Command } from "commander";
 import * as semver from "semver";
+import { checkedArtifacts } from "../maintenance/versions/releases";
+import { fetchChecksum, fetchDigest } from "../maintenance/versions/upstream";
 import { versionsSchema } from "../model/cluster/programs";
-import { minimumVersions } from "../model/clusterRules";
-import {
-    type ChecksumTable,
-    type ComponentArtifacts,
-    type DigestTable,
-    artifactsOf,
-    repositoryAndTag,
-} from "../steps/artifacts/catalogue";
+import { type ChecksumTable, type DigestTable, repositoryAndTag } from "../steps/artifacts/catalogue";
 import type { Component } from "../steps/artifacts/downloads";
-import { fetchChecksum, fetchDigest } from "./upstream";
 
 /** Where `addRelease` reads and writes. */
 export interface AddOptions {
@@ -47,30 +41,17 @@ export async function addRelease(component: Component, version: string, options:
             title: file.url,
             row: ((checksums[file.name] ??= {})[file.version] ??= {}),
             key: file.architecture,
-            fetched: fetchChecksum(file, mirror),
+            fetched: fetchChecksum(file, { mirror }),
         })),
         ...images.map(({ reference }) => {
             const [repository, tag] = repositoryAndTag(reference);
             const row = (digests[repository] ??= {});
-            return { title: reference, row, key: tag, fetched: fetchDigest(reference, mirror) };
+            return { title: reference, row, key: tag, fetched: fetchDigest(reference, { mirror }) };
         }),
     ]);
     writeTable(checksumFile, checksums);
     writeTable(digestFile, digests);
     return lines;
-}
-
-function checkedArtifacts(component: Component, version: string): ComponentArtifacts {
-    const isRelease = component === "pause" ? /^\d+\.\d+(\.\d+)?$/.test(version) : /^v?[\d.]+$/.test(version);
-    if (!isRelease || !versionsSchema.shape[component].safeParse(version).success) {
-        const example = component === "pause" ? "3.10.2" : "v1.36.3";
-        throw new Error(`${JSON.stringify(version)} is not the version of a final release; write it like ${example}`);
-    }
-    const needed = artifactsOf(component, version);
-    const problems = minimumVersions({ versions: needed.versions, artifacts: { source: "release", digests: {} } });
-    const tooOld = problems.find((problem) => problem.path === `versions.${component}`);
-    if (tooOld !== undefined) throw new Error(tooOld.message);
-    return needed;
 }
 
 async function fill(entries: readonly Entry[]): Promise<string[]> {

@@ -61,15 +61,20 @@ export function readBundleSpec(project: string, stack: string): BundleSpec {
     const file = join(project, readProject(project).stackFile(stack));
     const kind = { source: "stack file", maxMiB: 16, remedy: "check --stack and --cwd" };
     const cluster = new StackFile(file, readTextFile(file, kind)).cluster;
+    const spec = parseBundleSpec(cluster, file);
+    const problems = [...releaseProblems(spec), ...digestProblems(spec), ...spec.images.flatMap(referenceProblems)];
+    if (problems.length > 0) throw new ConfigError(file, problems);
+    return spec;
+}
+
+/** The keys of `quorate:cluster` that select files and images; checksums and digests may be missing. @throws ConfigError */
+export function parseBundleSpec(cluster: unknown, file: string): BundleSpec {
     const { artifacts: given, ...keys } = parseConfig(stackSchema, cluster, file);
     const { images, source, checksums, digests, url, imageRegistry } = given;
     const origin = source === "mirror" ? { source, url, imageRegistry } : { source: "release" };
     const schema = z.object({ artifacts: artifactsSchema });
     const parsed = parseConfig(schema, { artifacts: { ...origin, checksums, digests } }, file);
-    const spec = { ...keys, images, artifacts: parsed.artifacts as BundleSpec["artifacts"] };
-    const problems = [...releaseProblems(spec), ...digestProblems(spec), ...images.flatMap(referenceProblems)];
-    if (problems.length > 0) throw new ConfigError(file, problems);
-    return spec;
+    return { ...keys, images, artifacts: parsed.artifacts as BundleSpec["artifacts"] };
 }
 
 /** An archive keeps the reference as it is written, but kubelet looks for the complete one. */

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import "../../model/checkPlatform";
 import { Command } from "commander";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
@@ -27,6 +28,7 @@ import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
+import { versionsCommand } from "./commands/versionsCommand";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 
@@ -43,7 +45,7 @@ export function program(io: Io): Command {
         .enablePositionalOptions()
         .addCommand(leaveCommand(io), { hidden: true });
     for (const [heading, commands] of [
-        ["Create a cluster:", [initCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
+        ["Create a cluster:", [initCommand(io), versionsCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
         ["Use an existing cluster:", [discoverCommand(io)]],
         [
             "Inspect a cluster:",

@@ -1,10 +1,8 @@
 import * as ipaddr from "ipaddr.js";
 import type { ClusterConfigInput, Role } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
+import { newClusterVersions } from "../../steps/artifacts/newestVersions";
 import { networksBeside } from "./networks";
-
-/** The version that the lab tests. */
-export const KUBERNETES = "v1.36.3";
 
 /** Said of load balancers instead of hosts: they run on the control planes. */
 export const ON_CONTROL_PLANES = "control-planes";
@@ -74,7 +72,7 @@ export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => stri
     const has = (role: Role) => hosts.some((host) => host.role === role);
     return {
         name: answers.name,
-        versions: { kubernetes: KUBERNETES },
+        versions: newClusterVersions(),
         hosts: hosts.map((host) => ({ ...host, hostKey: hostKeyOf(host) })),
         ssh: { user: answers.sshUser, port: Number(answers.sshPort) },
         endpoint: { address: answers.endpoint, ...balancersOf(answers, has("load-balancer")) },

@@ -1,4 +1,5 @@
 import { folderBackend } from "../../model/stateBackend";
+import { CATALOGUE_DATE } from "../../steps/artifacts/catalogue";
 
 const STATE = "/srv/pulumi-state";
 const KEY = "~/.ssh/id_ed25519";
@@ -13,6 +14,10 @@ const INGRESS =
  */
 export function nextSteps(stack: string, files: readonly string[], hasAgent: boolean): string {
     const steps = [
+        [
+            `quorate versions --stack ${stack} --pin`,
+            `recommended: pins the patch releases since quorate's catalogue of ${CATALOGUE_DATE}`,
+        ],
         [
             `mkdir -p ${STATE} && pulumi login '${folderBackend(STATE)}'`,
             "unless you are logged in: where Pulumi stores its state; or use s3://... or another backend",

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../model/configError";
+import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { PROJECT_FILES, stackFilePath } from "../../model/stackFilePath";
 import { readTextFile } from "../base/textFile";
 
@@ -9,8 +10,8 @@ import { readTextFile } from "../base/textFile";
 export interface Project {
     /** The file that Pulumi reads for a stack, from the project's directory. */
     stackFile(stack: string): string;
-    /** Why the project's program cannot use what init writes. */
-    readonly warning?: string;
+    /** Why the project's program may not accept what the CLI writes. */
+    readonly warning: string | undefined;
 }
 
 /** The project in a directory; without a project file, the one that {@link missingProject} creates. @throws ConfigError */
@@ -24,8 +25,16 @@ export function readProject(folder: string): Project {
     const warning = `${name} has runtime ${runtime}, but quorate's components need a Node.js program, so \`pulumi up\` here will not create the cluster; install quorate in an empty directory and run init there`;
     return {
         stackFile: (stack) => stackFilePath(document, stack, name),
-        ...(runtime !== "nodejs" && { warning }),
+        warning: runtime === "nodejs" ? otherPackage(folder) : warning,
     };
+}
+
+/** A CLI on the PATH is updated separately from the package that `pulumi up` runs, and each has its own catalogue. */
+function otherPackage(directory: string): string | undefined {
+    const manifest = join(directory, "node_modules/quorate/package.json");
+    const version = existsSync(manifest) ? parseDocument(readFileSync(manifest, "utf8")).get("version") : undefined;
+    if (typeof version !== "string" || version === QUORATE_VERSION) return undefined;
+    return `this is quorate ${QUORATE_VERSION}, but the project has ${version}, which may know other component versions; install the same version in both places`;
 }
 
 /**

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Document, isMap, isScalar, parseDocument } from "yaml";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import { ConfigError } from "../../model/configError";
-import { withYamlValue } from "./yamlEdit";
+import { withYamlEdit, withYamlValue, type YamlEdit } from "./yamlEdit";
 
 const KEY = "quorate:cluster";
 
@@ -12,7 +12,7 @@ const APART =
 
 /** What stands above keys of a new cluster, for whoever edits it later. */
 const COMMENTS: readonly (readonly [path: readonly string[], comment: string])[] = [
-    [["versions"], "To upgrade: change these, then run `pulumi up` and `quorate upgrade`."],
+    [["versions"], "To upgrade: run `quorate versions --pin` or change these, then `pulumi up` and `quorate upgrade`."],
     [
         ["hosts"],
         "You can add and remove workers here. quorate does not connect to a host whose key differs from its hostKey.",
@@ -79,6 +79,30 @@ export class StackFile {
         }
         return isJson || /^\s*#/.test(before) ? after : `# yaml-language-server: $schema=${schema}\n\n${after}`;
     }
+
+    /**
+     * The text after these edits of `quorate:cluster`; comments and everything else stay as they were written.
+     * @throws ConfigError when that would change another value
+     */
+    withEdits(edits: readonly YamlEdit[]): string {
+        const after = edits.reduce(
+            (text, edit) => withYamlEdit(text, { ...edit, path: ["config", KEY, ...edit.path] }),
+            this.text,
+        );
+        if (holdsOnlyThisChange(this.text, after, edits.reduce(edited, this.cluster))) return after;
+        const message =
+            "cannot be edited without changing other values; write versions and artifacts as plain maps, without YAML anchors";
+        throw new ConfigError(this.name, [{ path: KEY, message }]);
+    }
+}
+
+/** A copy of plain data with one edit. */
+export function edited(data: unknown, edit: YamlEdit): unknown {
+    const [key, ...path] = edit.path;
+    if (key === undefined) return edit.value;
+    const { [key]: before, ...others } = (data ?? {}) as Record<string, unknown>;
+    const after = edited(before, { ...edit, path });
+    return after === undefined ? others : { ...others, [key]: after };
 }
 
 /** Pulumi reads some plain words as YAML 1.1 does, so those are quoted. */
@@ -94,12 +118,12 @@ function commented(cluster: ClusterConfigInput): Document {
     return document;
 }
 
-function holdsOnlyThisChange(before: string, after: string, cluster: ClusterConfigInput): boolean {
-    const edited = parseDocument(after);
+function holdsOnlyThisChange(before: string, after: string, cluster: unknown): boolean {
+    const result = parseDocument(after);
     try {
         const old = (parseDocument(before).toJS() ?? {}) as { readonly config?: object };
         const expected = { ...old, config: { ...old.config, [KEY]: cluster } };
-        return edited.errors.length === 0 && isDeepStrictEqual(edited.toJS(), expected);
+        return result.errors.length === 0 && isDeepStrictEqual(result.toJS(), expected);
     } catch {
         // An alias has lost its anchor.
         return false;

@@ -5,6 +5,7 @@ import {
     isPair,
     isScalar,
     parseDocument,
+    stringify,
     type Document,
     type Pair,
     type YAMLMap,
@@ -27,14 +28,56 @@ export function withYamlValue(source: string, section: string, key: string, valu
     const map = pair?.value;
     if (isMap(map) && (top.flow || map.items.length > 0)) return withEntry(text, map, key, block, json(value));
     if (pair === undefined || top.flow) return withEntry(text, top, section, inSection, json({ [key]: value }));
-    // `config:`, `config: ~` or `config: {}`; a comment on that line stays.
+    return withFirstEntry(text, top, pair, block);
+}
+
+/** A change of one text value; without a value, its key is removed. */
+export interface YamlEdit {
+    readonly path: readonly string[];
+    readonly value?: string;
+}
+
+/**
+ * Applies an edit by splicing the text, and creates the maps above a new key. As for {@link withYamlValue}, the caller checks the result.
+ * @param source valid YAML or JSON with LF line endings, whose top level is a map
+ */
+export function withYamlEdit(source: string, edit: YamlEdit): string {
+    const text = source.endsWith("\n") ? source : `${source}\n`;
+    return editedIn(text, parseDocument(text).contents as YAMLMap, edit);
+}
+
+function editedIn(text: string, map: YAMLMap, edit: YamlEdit): string {
+    const [key = "", ...rest] = edit.path;
+    const pair = pairIn(map, key);
+    const node = pair?.value;
+    if (rest.length > 0 && isMap(node) && node.items.length > 0) return editedIn(text, node, { ...edit, path: rest });
+    if (edit.value === undefined) return pair === undefined || rest.length > 0 ? text : withoutEntry(text, map, pair);
+    const value = rest.reduceRight<unknown>((inner, name) => ({ [name]: inner }), edit.value);
+    const block = (data: unknown): string => stringify(data, { lineWidth: 0 });
+    if (rest.length === 0 && endOf(node) > startOf(node)) {
+        const isQuoted = /["']/.test(text.charAt(startOf(node)));
+        const scalar = isQuoted ? JSON.stringify(value) : block(value).trimEnd();
+        return text.slice(0, startOf(node)) + scalar + text.slice(endOf(node));
+    }
+    if (pair !== undefined && !map.flow) return withFirstEntry(text, map, pair, block(value));
+    return withEntry(text, map, key, block({ [key]: value }), JSON.stringify(value));
+}
+
+/** Fills `key:`, `key: ~` or `key: {}` of a map in block style; a comment on that line stays. */
+function withFirstEntry(text: string, parent: YAMLMap, pair: Pair, block: string): string {
     const end = endOf(pair);
     const line = lineEnd(text, end);
     const head =
         end === endOf(pair.key)
             ? text.slice(0, line)
-            : text.slice(0, startOf(map)).replace(/ +$/, "") + text.slice(end, line);
-    return head + indented(block, columnOf(text, top) + 2) + text.slice(line);
+            : text.slice(0, startOf(pair.value)).replace(/ +$/, "") + text.slice(end, line);
+    return head + indented(block, columnOf(text, parent) + 2) + text.slice(line);
+}
+
+function withoutEntry(text: string, map: YAMLMap, pair: Pair): string {
+    const [before, after] = [text.slice(0, startOf(pair.key)), text.slice(endOf(pair))];
+    if (!map.flow) return before.replace(/ *$/, "") + text.slice(lineEnd(text, endOf(pair)));
+    return /^\s*,/.test(after) ? before + after.replace(/^\s*,\s*/, "") : before.replace(/,\s*$/, "") + after;
 }
 
 /** Adds or replaces one entry. @param block the entry in block style @param json its value in flow style */

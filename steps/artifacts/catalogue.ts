@@ -2,6 +2,7 @@ import { versionsSchema } from "../../model/cluster/programs";
 import type { ClusterConfig, Role } from "../../model/clusterConfig";
 import type { ConfigProblem } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
+import catalogue from "./catalogueDate.json";
 import {
     type Architecture,
     type Component,
@@ -53,6 +54,9 @@ export const KNOWN_DIGESTS: ReadonlyMap<string, string> = new Map(
         Object.entries(tags).map(([tag, digest]) => [`${repository}:${tag}`, digest] as const),
     ),
 );
+
+/** The catalogue has no release that was published after this day, such as `2026-09-25`. */
+export const CATALOGUE_DATE: string = catalogue.date;
 
 /** For lookups whose result does not depend on the version. */
 export const ANY_VERSION = "1.0.0";
@@ -206,6 +210,11 @@ export function withoutPackageSuffix(versions: Versions, component: Component): 
     return /^([^-]+)-(?!alpha|beta|rc)/.exec(String(versions[component]))?.[1];
 }
 
+/** The command that pins a version, quoted for a message. @param choice `KEY` or `KEY=VERSION` */
+export function pinCommand(choice: string, stack = "STACK"): string {
+    return `\`quorate versions --stack ${stack} --pin ${choice}\``;
+}
+
 /** A version's missing values, after a problem that offers the newest complete release of each minor version. */
 export function incompleteVersion(
     versions: Versions,
@@ -219,7 +228,8 @@ export function incompleteVersion(
     const byMinor = groupBy(completeVersions(component), (version) => version.split(".", 2).join("."));
     const offered = [...byMinor.values()].map(([newest]) => newest);
     const message =
-        `quorate's catalogue lacks checksums or digests for ${version}; set the keys below, ` +
+        `quorate's catalogue (${CATALOGUE_DATE}) lacks checksums or digests for ${version}; ` +
+        `set the keys below with ${pinCommand(`${component}=${version}`)}, ` +
         `write a version that needs none (${offered.join(", ")}), or use artifacts.source: bundle`;
     return [{ path, message }, ...missing];
 }

@@ -63,7 +63,8 @@ export function digestProblems(config: Settings): ConfigProblem[] {
     ];
 }
 
-function neededImages(config: Settings, role: NodeRole): readonly Image[] {
+/** The images that a node of this role runs, with those of the enabled add-ons. */
+export function neededImages(config: Settings, role: NodeRole): readonly Image[] {
     const isEnabled = (image: Image) =>
         optionalAddons(config).some((addon) => addon.name === image.name && addon.isEnabled);
     return [...images(config.versions, role), ...addonImages(config.versions).filter(isEnabled)];

@@ -7,7 +7,7 @@ import { ConfigError } from "../../../model/configError";
 import { hostsWithRole, isInService } from "../../../model/hosts";
 import type { StackInventory } from "../../../model/inventory";
 import type { SnapshotSecrets } from "../../../model/snapshotSecrets";
-import { securityWarnings } from "../../../steps/artifacts/securityFixes";
+import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { formedCluster } from "../../../steps/machines";
 import type { ClusterAccess } from "../../command/hostCommand";
 import { canRender } from "../../command/rendered";
@@ -114,7 +114,9 @@ export async function announced(args: HaClusterArgs): Promise<HaClusterArgs> {
     const { config, access, recorded } = args;
     if (!canRender(access)) return args;
     const lines = [
-        ...[...clusterWarnings(config), ...securityWarnings(config)].map(({ path, message }) => `${path}: ${message}`),
+        ...[...clusterWarnings(config), ...versionWarnings(config, pulumi.getStack())].map(
+            ({ path, message }) => `${path}: ${message}`,
+        ),
         ...[stagingNotice(config, recorded) ?? []].flat(),
         ...serviceNotices(config, recorded),
         ...removedIssuerNotices(config, recorded),

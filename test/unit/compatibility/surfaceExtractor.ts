@@ -43,6 +43,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "snapshot verify": ["runSnapshotVerify.ts", "dataText"],
     status: ["runStatus.ts", "dataText"],
     "upgrade --dry-run": "UpgradePlan",
+    versions: ["runVersions.ts", "dataText", 2],
     version: ["versionCommand.ts", "dataText"],
 };
 

@@ -20,7 +20,7 @@ describe("the guide to one's own hosts", () => {
     it("shows the refusal of a version that is not in the catalogue", () => {
         const problems = releaseProblems(configWith((input) => (input.versions.runc = "1.4.99")));
         // The offered versions change with every release.
-        const stable = (text: string) => text.replace(/\(v.*\)/, "").trimEnd();
+        const stable = (text: string) => text.replace(/\(v?\d.*?\)/g, "").trimEnd();
         assert.equal(
             stable(new ConfigError("quorate:cluster", problems).message),
             stable(fenced("docs/guide/own-hosts.md", "unlisted")),

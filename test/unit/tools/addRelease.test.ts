@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { completeVersions } from "../../../steps/artifacts/catalogue";
 import type { Component } from "../../../steps/artifacts/downloads";
 import { addRelease } from "../../../tools/addRelease";
+import { refreshCatalogue } from "../../../tools/refreshCatalogue";
 
 const CATALOGUE = path.resolve(__dirname, "../../../steps/artifacts");
 const FILES = ["releases.json", "imageDigests.json"];
@@ -100,6 +102,21 @@ describe("npm run catalogue:add", () => {
             /unchanged:\n.*HTTP 404\n.*has 0 checksums for kubelet.*\n.*not a multi-architecture.*\n.*linux on arm64$/,
         );
         assert.deepEqual(textsIn(directory), textsIn(CATALOGUE));
+    });
+
+    it("is run for each newer patch release by a refresh, which only then sets the date", async () => {
+        const refresh = () => refreshCatalogue({ directory, mirror }, ["flannel"]);
+        const publish = (tag) => served.set(`/ghcr.io/v2/flannel-io/flannel/manifests/${tag}`, indexOf(tag));
+        const dateFile = path.join(directory, "catalogueDate.json");
+        await assert.rejects(refresh(), /the source lacks/);
+        completeVersions("flannel").forEach(publish);
+        assert.deepEqual([await refresh(), existsSync(dateFile)], [[], false]);
+
+        const next = completeVersions("flannel")[0].replace(/\d+$/, (patch) => String(Number(patch) + 2));
+        publish(next);
+        await refresh();
+        assert.equal(tables()[1]["ghcr.io/flannel-io/flannel"][next], `sha256:${sha256(indexOf(next))}`);
+        assert.match(JSON.parse(readFileSync(dateFile, "utf8")).date, /^\d{4}-\d\d-\d\d$/);
     });
 
     it("never replaces a value", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { releaseProblems } from "../../../../steps/artifacts/catalogue";
+import { completeVersions, releaseProblems } from "../../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../../steps/artifacts/digests";
-import { commonNetwork, hostsOf, KUBERNETES } from "../../../../maintenance/init/answers";
+import { clusterOf, commonNetwork, hostsOf } from "../../../../maintenance/init/answers";
 import { read } from "../../docs/manualText";
 import { configWith } from "../../model/sampleConfig";
 
@@ -39,11 +39,22 @@ describe("the network that hosts have in common", () => {
     }
 });
 
-describe("the version of Kubernetes in a new stack file", () => {
-    it("is the tested one, and a preview accepts it", () => {
-        const [, tested] = /^\| Kubernetes +\| (\S+)/m.exec(read("docs/supported.md")) ?? [];
-        assert.equal(KUBERNETES, `v${tested}`);
-        const config = configWith((input) => (input.versions.kubernetes = KUBERNETES));
+describe("the versions in a new stack file", () => {
+    const answers = { loadBalancers: "", controlPlanes: "192.0.2.21", workers: "", network: "192.0.2.0/24" };
+    const { versions, artifacts } = clusterOf(answers, () => "");
+
+    it("are the catalogue's newest patch releases of the tested minor versions", () => {
+        for (const name of ["kubernetes", "etcd", "containerd"] as const) {
+            const [, tested] = new RegExp(`^\\| ${name} +\\| (\\d+\\.\\d+\\.)`, "mi").exec(read("docs/supported.md"));
+            assert.equal(
+                versions[name],
+                completeVersions(name).find((version) => version.startsWith(`v${tested}`)),
+            );
+        }
+    });
+
+    it("need no checksum in the file", () => {
+        const config = configWith((input) => Object.assign(input, { versions, artifacts }));
         assert.deepEqual([...releaseProblems(config), ...digestProblems(config)], []);
     });
 });

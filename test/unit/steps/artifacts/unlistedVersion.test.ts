@@ -38,7 +38,7 @@ describe("a version that is not in the catalogue (H10)", () => {
             const version = component === "kubernetes" ? "1.99.0" : "99.0.0";
             const [problem] = problemsOf({ [component]: version });
             assert.equal(problem?.path, `versions.${component}`);
-            const offered = problem.message.replace(/^[^;]*;/, "").match(/v?\d+\.\d+(\.\d+)?/g) ?? [];
+            const offered = problem.message.replace(/^.*needs none/, "").match(/v?\d+\.\d+(\.\d+)?/g) ?? [];
             assert.notDeepEqual(offered, []);
             for (const other of offered) assert.deepEqual(problemsOf({ [component]: other }), [], other);
         });
