@@ -31,6 +31,8 @@ function imageOn(nodeName: string): proxmox.download.File {
             datastoreId: "local",
             contentType: "import",
             url: imageUrl,
+            // The provider refuses a file that another stack has downloaded.
+            fileName: `${pulumi.getProject()}-${pulumi.getStack()}-debian-13.qcow2`,
             overwrite: false,
         });
     images.set(nodeName, image);
@@ -83,8 +85,9 @@ function createHost({ name, role, node, address }: (typeof machines)[number]) {
             // Otherwise a change of the hardware reboots all VMs simultaneously.
             rebootAfterUpdate: false,
         },
-        // The replacement has the same address. Without ignoreChanges, an edit of the cloud-config would replace every VM.
-        { deleteBeforeReplace: true, ignoreChanges: ["initialization.userDataFileId"] },
+        // The replacement has the same address. Without ignoreChanges, an edit of the cloud-config would replace every VM,
+        // and the provider would report a changed disk speed in every preview.
+        { deleteBeforeReplace: true, ignoreChanges: ["initialization.userDataFileId", "disks[0].speed"] },
     );
     return {
         name,
@@ -98,7 +101,7 @@ function createHost({ name, role, node, address }: (typeof machines)[number]) {
 }
 
 const cluster = new HaCluster("prod", {
-    versions: { kubernetes: "v1.36.3" },
+    versions: { kubernetes: "v1.36.5", etcd: "v3.6.13", containerd: "v2.3.5", runc: "v1.5.2" },
     hosts: machines.map(createHost),
     ssh: { user },
     // The load balancers run on the control planes. See Pulumi.compact.yaml for an ingress frontend.
