@@ -1,0 +1,57 @@
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The executable includes this Node.js.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          check-latest: true
+      - run: npm ci
+      - run: node_modules/.bin/mocha --exit test/integration/singleFile.test.ts
+      - run: npm run build:cli -- --executable
+      - name: Check that the tag is the version
+        run: test "v$(out/quorate.cjs version)" = "$GITHUB_REF_NAME"
+      - name: Add the package and the license of Node.js
+        if: runner.arch == 'X64'
+        run: |
+          npm pack --pack-destination out
+          cp "$(dirname "$(command -v node)")/../LICENSE" out/LICENSE.nodejs
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: ${{ runner.arch == 'X64' && 'out/*' || 'out/quorate-linux-*' }}
+          if-no-files-found: error
+
+  # Separate, so that no dependency's code runs with permission to write.
+  draft:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      - run: sha256sum quorate* > SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
