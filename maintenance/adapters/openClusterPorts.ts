@@ -6,8 +6,8 @@ import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
 import { openHostControl } from "./host/hostControl";
 import { openKubeletControl } from "./host/kubeletControl";
-import { openReleaseControl } from "./host/releaseControl";
-import { openSnapshots } from "./host/snapshotProgram";
+import { openPackageControl } from "./host/packageControl";
+import { openAddonControl, openReleaseControl } from "./host/releaseControl";
 import { readReadiness } from "./kubernetes/apiServer";
 import { freshReads } from "./kubernetes/clusterReads";
 import { openComponents } from "./kubernetes/components";
@@ -42,7 +42,6 @@ export function openClusterPorts(
 ): ClusterPorts {
     const { inventory, route, clock, timeout, warn = () => undefined } = options;
     const hosts = openHostControl(remote, { inventory, route, api, timeout });
-    const snapshots = openSnapshots(remote, { inventory, clock, timeout });
     return {
         ...endpointPorts({ remote, inventory, clock, api, warn }),
         nodes: openNodeControl(api),
@@ -60,7 +59,9 @@ export function openClusterPorts(
         hosts,
         kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
-        releases: openReleaseControl(remote, { inventory, api, snapshots }),
+        packages: openPackageControl(remote, inventory),
+        addons: openAddonControl(remote, inventory),
+        releases: openReleaseControl(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
         faultRecord: openFaultStore(api),

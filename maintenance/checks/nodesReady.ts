@@ -73,18 +73,17 @@ const unfitNodes = lastResult(
     (inventory: SharedFacts["inventory"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
         inventoryNodes(inventory).flatMap(({ name }) => {
             const node = nodesByName(live).get(name)?.[0];
-            if (node === undefined)
-                return [{ finding: missing(name, remediesFor(inventory).registerNode), cordoned: false }];
+            if (node === undefined) return [{ finding: missing(name, inventory), cordoned: false }];
             return notReady(node, live, bootIds[name]).map((finding) => ({ finding, cordoned: node.cordoned }));
         }),
 );
 
-function missing(name: string, remedy: string): Finding {
+function missing(name: string, inventory: SharedFacts["inventory"]): Finding {
     return problem({
         subject: name,
         found: "the cluster has no such node",
         expected: "the node that the inventory declares",
-        next: `if its Node was deleted, ${remedy}`,
+        next: `if its Node was deleted, ${remediesFor(inventory).registerNode}`,
     });
 }
 

@@ -68,10 +68,7 @@ const CAUSES: readonly Cause[] = [
     {
         matches: ({ found }) => found === "etcd alarm CORRUPT",
         explains: (other, _, view) => other.check === "leases" || isApiOutage(other, view),
-        blocks: [
-            /`(quorate (certs|etcd (defrag|repair))|pulumi up|etcdctl (defrag|alarm))/,
-            "the alarm CORRUPT is cleared",
-        ],
+        blocks: [/`(quorate (certs|etcd (defrag|repair))|pulumi up|etcdctl)/, "the alarm CORRUPT is cleared"],
     },
     {
         matches: ({ found }) => found === "etcd alarm NOSPACE",

@@ -56,7 +56,7 @@ export async function withCluster<T>(
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             nodeEvents: () => openNodeEvents(access(), inventory),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
-            ownCertificates: () => ownCertificates(access(), inventory.installer),
+            ownCertificates: () => ownCertificates(access(), inventory),
         });
     } finally {
         ssh.close();

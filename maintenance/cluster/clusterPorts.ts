@@ -13,7 +13,7 @@ import type { KubeletControl } from "./kubelets";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
-import type { ReleaseControl } from "./releases";
+import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
 import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
 import type { ServiceReadings } from "./services";
@@ -38,7 +38,9 @@ export interface ClusterPorts {
     readonly hosts: HostControl;
     readonly kubelets: KubeletControl;
     readonly certificates: CertificateControl;
+    readonly packages: PackageControl;
     readonly releases: ReleaseControl;
+    readonly addons: AddonControl;
     readonly lease: RunLease;
     readonly mirror: RunMirror;
     readonly faultRecord: FaultStore;

@@ -72,12 +72,10 @@ function refuseUnreadable(
 
 /** What a snapshot that opens has in it, compared with what it says of itself. */
 export function whatIsWrong(
-    { databaseSha256, caHash, hostsLackingKeys = [], encryptionProblems = [] }: OpenedSnapshot,
+    { databaseSha256, caHash, encryptionProblems = [] }: OpenedSnapshot,
     snapshot: Pick<SnapshotManifest, "databaseSha256" | "caHash">,
 ): readonly string[] {
-    const missingKey = `its Secrets are encrypted with a key that is missing from /etc/kubernetes/quorate/encryption.yaml on ${hostsLackingKeys.join(", ")}; add that key there, or use a later snapshot`;
     return [
-        ...(hostsLackingKeys.length === 0 ? [] : [missingKey]),
         ...encryptionProblems,
         ...(databaseSha256 === snapshot.databaseSha256 ? [] : ["its database is not the one that was taken"]),
         ...(caHash === snapshot.caHash ? [] : ["its CA key does not match its manifest"]),

@@ -53,19 +53,25 @@ export interface PackageUpdates {
     readonly warnings: readonly string[];
 }
 
-/** What an upgrade reads. */
+/** The operating system's packages. */
+export interface PackageControl {
+    /** Refreshes the host's package lists. @param report told who holds the package manager's lock */
+    updates(host: string, scope: PackageScope, report: Report): Promise<PackageUpdates>;
+    install(host: string, scope: PackageScope, report: Report): Promise<void>;
+    /** Holds quorate's packages again after an interrupted installation. */
+    hold(host: string): Promise<void>;
+}
+
+/** What an upgrade reads before it changes a node. */
 export interface ReleaseReadings {
     inspect(host: string, to: Release): Promise<HostReleases>;
     running(host: string): Promise<RunningComponents>;
-    cluster(controlPlane: string): Promise<ClusterRelease>;
-    /** Refreshes the host's package lists. @param report told who holds the package manager's lock */
-    updates(host: string, scope: PackageScope, report: Report): Promise<PackageUpdates>;
     /** Why workloads would break: webhooks without a backend and, before a new minor version, removed APIs in use. */
     apiObstacles(newMinor: string | undefined): Promise<readonly string[]>;
 }
 
-/** What an upgrade changes. */
-export interface ReleaseChanges {
+/** The release of a node or an etcd host. */
+export interface ReleaseControl extends ReleaseReadings {
     /** Takes a snapshot, compares each stored copy with its checksum, and returns its name. */
     snapshot(label: string, report: Report): Promise<string>;
     prepare(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
@@ -83,19 +89,18 @@ export interface ReleaseChanges {
     canary(controlPlane: string): Promise<void>;
     /** Makes the host's controller manager and scheduler lead, once for each release. @throws RemoteError if one fails as the leader */
     verifyLeaders(controlPlane: string, reporter: Reporter): Promise<void>;
-    installUpdates(host: string, scope: PackageScope, report: Report): Promise<void>;
-    /** Holds quorate's packages again after an interrupted installation. */
-    holdPackages(host: string): Promise<void>;
+}
+
+/** The add-ons, and kubeadm's objects. */
+export interface AddonControl {
+    cluster(controlPlane: string): Promise<ClusterRelease>;
     /** Writes kubeadm's configuration and RBAC rules. */
     configureCluster(controlPlane: string, report: Report): Promise<void>;
     setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
     /** Runs an image in a DaemonSet's pod on this control plane only. Returns what is lacking; empty once it works. Idempotent. */
-    addonCanary(controlPlane: string, addon: Addon, image: string): Promise<string>;
-    /** Restores the pods that {@link addonCanary} has changed. */
-    endAddonCanary(controlPlane: string): Promise<void>;
+    canary(controlPlane: string, addon: Addon, image: string): Promise<string>;
+    /** Restores the pods that {@link canary} has changed. */
+    endCanary(controlPlane: string): Promise<void>;
     /** The progress of an add-on's rollout; empty when it is complete. Replaces outdated pods if a node that is down stalls it. */
     rollout(controlPlane: string, addon: Addon): Promise<string>;
 }
-
-/** Releases and OS packages. */
-export interface ReleaseControl extends ReleaseReadings, ReleaseChanges {}

@@ -161,9 +161,7 @@ export interface OpenedSnapshot {
     readonly objects: Readonly<Record<string, number>>;
     /** UIDs of namespaces by their names, of a hundred at most; empty unless asked for. */
     readonly uids: Readonly<Record<string, string>>;
-    /** Control planes whose encryption configuration lacks one of the snapshot's keys; none for another cluster's snapshot. */
-    readonly hostsLackingKeys?: readonly string[];
-    /** The same for another installer's control planes, as messages that say what to add. */
+    /** Which control planes lack one of the snapshot's encryption keys, and what to add. */
     readonly encryptionProblems?: readonly string[];
 }
 

@@ -20,6 +20,8 @@ export interface Distribution {
     readonly hasAvailabilityGaps: boolean;
     /** kured and the like cause a warning instead of a refusal. */
     readonly toleratesRebooters: boolean;
+    /** Its configuration has no priority that quorate can lower, so it is stopped to move the VIP. */
+    readonly stopsVipDaemon: boolean;
     readonly defaultsToNodeProxies: boolean;
     /** The name or address that nodes use for the endpoint, and a second name that must work from anywhere. */
     endpointNames(endpoint: ClusterInventory["endpoint"]): readonly [string, (string | undefined)?];

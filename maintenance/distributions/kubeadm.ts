@@ -20,6 +20,7 @@ export const KUBEADM: Distribution = {
     declaresVersions: false,
     hasAvailabilityGaps: true,
     toleratesRebooters: false,
+    stopsVipDaemon: true,
     defaultsToNodeProxies: false,
     // The certificate may have only the endpoint's name, which may resolve only on the nodes.
     endpointNames: ({ address, name }) => [name ?? address],

@@ -14,6 +14,7 @@ export const QUORATE: Distribution = {
     declaresVersions: true,
     hasAvailabilityGaps: false,
     toleratesRebooters: true,
+    stopsVipDaemon: false,
     defaultsToNodeProxies: false,
     endpointNames: ({ address, name }) => [address, name],
     snapshots: {

@@ -9,38 +9,26 @@ import type { HostReadings } from "../cluster/hosts";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
-import type { ReleaseReadings } from "../cluster/releases";
+import type { AddonControl, PackageControl, ReleaseReadings } from "../cluster/releases";
 import type { ReplacementPodReadings } from "../cluster/replacementPods";
 import type { RolloutReadings } from "../cluster/rollouts";
 import type { RunMirror } from "../cluster/runStore";
 import type { ServiceReadings } from "../cluster/services";
 import type { Guard } from "./action";
 
-/** Every reading of each port. The compiler asks for each of them; whatever else a port can do changes something. */
-interface Readings {
-    readonly balancers: Names<BalancerReadings>;
-    readonly virtualAddress: Names<AddressReadings>;
-    readonly nodes: Names<NodeReadings>;
-    readonly pods: Names<PodReadings>;
-    readonly replacementPods: Names<ReplacementPodReadings>;
-    readonly rollouts: Names<RolloutReadings>;
-    readonly services: Names<ServiceReadings>;
-    readonly health: Names<HealthReadings>;
-    readonly leaders: Names<LeaderReadings>;
-    readonly etcd: Names<EtcdReadings>;
-    readonly hosts: Names<HostReadings>;
-    readonly kubelets: Names<object>;
-    readonly certificates: Names<CertificateReadings>;
-    readonly releases: Names<ReleaseReadings>;
-    readonly faultRecord: Names<Pick<FaultStore, "read">>;
-    readonly mirror: Names<Pick<RunMirror, "read">>;
-}
+/** Every reading of a port. The compiler asks for each of them; whatever else a port can do changes something. */
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
 /** A new port does not compile until it has its line. */
-const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components" | "clock" | "at" | "survey">> = {
-    balancers: { servers: true, unserved: true, gaps: true, observe: true, ingressServers: true },
-    virtualAddress: { addresses: true, owners: true },
+const READINGS: Record<Exclude<keyof ClusterPorts, "lease" | "components" | "clock" | "at" | "survey">, object> = {
+    balancers: {
+        servers: true,
+        unserved: true,
+        gaps: true,
+        observe: true,
+        ingressServers: true,
+    } satisfies Names<BalancerReadings>,
+    virtualAddress: { addresses: true, owners: true } satisfies Names<AddressReadings>,
     nodes: {
         list: true,
         node: true,
@@ -49,7 +37,7 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components
         unreadyWork: true,
         absentWork: true,
         rebooters: true,
-    },
+    } satisfies Names<NodeReadings>,
     pods: {
         evictable: true,
         budgets: true,
@@ -63,13 +51,13 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components
         replicas: true,
         lacking: true,
         unsettled: true,
-    },
-    replacementPods: { unscheduled: true, unschedulable: true, evidence: true },
-    rollouts: { singles: true, unfinished: true },
-    services: { movableIngress: true, loadBalanced: true },
-    health: { results: true },
-    leaders: { leases: true },
-    etcd: { view: true, members: true, status: true, health: true, alarms: true },
+    } satisfies Names<PodReadings>,
+    replacementPods: { unscheduled: true, unschedulable: true, evidence: true } satisfies Names<ReplacementPodReadings>,
+    rollouts: { singles: true, unfinished: true } satisfies Names<RolloutReadings>,
+    services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
+    health: { results: true } satisfies Names<HealthReadings>,
+    leaders: { leases: true } satisfies Names<LeaderReadings>,
+    etcd: { view: true, members: true, status: true, health: true, alarms: true } satisfies Names<EtcdReadings>,
     hosts: {
         services: true,
         etcdDisk: true,
@@ -88,12 +76,14 @@ const READINGS: Pick<Readings, Exclude<keyof ClusterPorts, "lease" | "components
         reachable: true,
         ingressProof: true,
         ingressDoubt: true,
-    },
+    } satisfies Names<HostReadings>,
     kubelets: {},
-    certificates: { onHost: true },
-    releases: { inspect: true, running: true, cluster: true, updates: true, apiObstacles: true },
-    faultRecord: { read: true },
-    mirror: { read: true },
+    certificates: { onHost: true } satisfies Names<CertificateReadings>,
+    packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
+    addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
+    releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
+    faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
+    mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
 };
 
 type Method = (...args: unknown[]) => Promise<unknown>;
@@ -106,8 +96,8 @@ export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
 }
 
 function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
-    const fenced = Object.entries(READINGS).flatMap(([name, readings]: [string, Readonly<Record<string, true>>]) => {
-        const port = ports[name as keyof Readings] as unknown as Readonly<Record<string, Method>> | undefined;
+    const fenced = Object.entries(READINGS).flatMap(([name, readings]) => {
+        const port = ports[name as keyof typeof READINGS] as unknown as Readonly<Record<string, Method>> | undefined;
         if (port === undefined) return [];
         const methods = Object.entries(port).map(([method, work]) => {
             const change: Method = (...args) => guard(() => work.apply(port, args));

@@ -11,6 +11,7 @@ import { StoredFormatError } from "../../model/storedFormat";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { EtcdReadings } from "../cluster/etcd";
 import type { Clock } from "../base/clock";
+import { distributionOf } from "../distributions/distribution";
 import { answered, ask, valueOf, type Answer } from "./answer";
 import {
     whyUnready,
@@ -167,10 +168,8 @@ async function apiServerFacts(
     timeout: Duration,
 ): Promise<ApiServerFacts> {
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    const { address: endpointAddress, name, port } = inventory.endpoint;
-    // Another installer's certificate may have only the endpoint's name, which may resolve only on the nodes.
-    const isOwn = inventory.installer === undefined;
-    const [identity, endpointName] = isOwn ? [endpointAddress, name] : [name ?? endpointAddress, undefined];
+    const { address: endpointAddress, port } = inventory.endpoint;
+    const [identity, endpointName] = distributionOf(inventory).endpointNames(inventory.endpoint);
     const through = (address: string, identity: string) =>
         ask(() => components.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([

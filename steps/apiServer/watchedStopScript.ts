@@ -12,15 +12,18 @@ export interface EndpointWatch {
     readonly failoverSeconds: number;
 }
 
-/** Another installer's nodes use the endpoint's name, which may have several addresses. */
-export function endpointWatch({ endpoint, installer, loadBalancers, balancerHook }: ClusterInventory): EndpointWatch {
-    const { address, name = address, port } = endpoint;
+/** @param name what the nodes connect to; a DNS name may have several addresses. */
+export function endpointWatch(
+    { endpoint, loadBalancers, balancerHook }: ClusterInventory,
+    name = endpoint.address,
+): EndpointWatch {
+    const { address, port } = endpoint;
     const { min, max, margin } = FAILOVER_SECONDS;
     const healthChecks = [...loadBalancers.flatMap(({ backends }) => backends), ...(balancerHook?.backends ?? [])]
         .filter(({ purpose }) => purpose === "api")
         .map(({ noticesWithinMs }) => Math.ceil(noticesWithinMs / 1000) + margin);
     return {
-        url: `https://${installer === undefined ? address : name}:${port}`,
+        url: `https://${name}:${port}`,
         address,
         failoverSeconds: Math.min(max, Math.max(min, ...healthChecks)),
     };

@@ -1,9 +1,12 @@
 import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
 import type { InventoryMember } from "../../model/inventory";
+import { profileOf } from "../host/hostProfile";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { ETCD_BINARY, type EtcdTopology, MEMBER, type MemberHost, memberProcess } from "../members/memberProcess";
+import { shellQuote } from "../shellQuote";
 
 const load = (name: string) => loadScript(__dirname, name);
 
@@ -18,6 +21,12 @@ export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {})
     const { settings, functions } = memberProcess(topology, host);
     const texts = host.layout?.etcdUnit === undefined ? functions : ["has_member() { :; }"];
     return maintenanceScript("look-for-data", { ...MEMBER, ...settings }, ...texts, load("look.sh"));
+}
+
+/** Prints a line that starts with `data` if the member has data. An operator may have moved its manifest anywhere. */
+export function hasDataScript(topology: EtcdTopology, host: MemberHost): string {
+    if (profileOf(host).hasManagedMember) return lookForDataScript(topology);
+    return `[ ! -e ${shellQuote(layoutOf(host).etcdDataDirectory)}/member/snap/db ] || echo data exists`;
 }
 
 /** How long {@link showLastEntryScript} may take with etcd's longest election timeout, 50 s. */

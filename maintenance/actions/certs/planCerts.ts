@@ -5,6 +5,7 @@ import { reasons } from "../../checks/judge";
 import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../checks/takeOut/faults";
 import { endsBy, type HostCertificates } from "../../cluster/certificates";
+import { remediesFor } from "../../distributions/distribution";
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -80,7 +81,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
     return {
         kind: "plan",
         plan: { steps, skipped },
-        warnings: [...known, ...warnings, ...etcdWarnings(facts.inventory, meant, facts.certificates)],
+        warnings: [...known, ...warnings, ...etcdWarnings(remediesFor(facts.inventory), meant, facts.certificates)],
     };
 }
 

@@ -1,4 +1,5 @@
-import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
+import type { InventoryHost } from "../../../model/inventory";
+import type { Remedies } from "../../../model/remedies";
 import { profileOf } from "../../../steps/host/hostProfile";
 import {
     type CertificateFacts,
@@ -8,20 +9,15 @@ import {
     renewerOf,
     SHOWN_BY_API,
 } from "../../cluster/certificates";
-import { remediesFor } from "../../distributions/distribution";
 
 /** What a renewal leaves to the operator on another installer's hosts, and how the operator does it. */
 
 /** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
 function having(hosts: readonly InventoryHost[], found: HostCertificates, isMeant: (path: string) => boolean): string {
     const matches = ({ path, isUnmanaged }: CertificateFacts) => isUnmanaged === true && isMeant(path);
-    return hosts
-        .filter(({ name }) => {
-            const certificates = found[name];
-            return typeof certificates === "object" && certificates.some(matches);
-        })
-        .map(({ name }) => name)
-        .join(", ");
+    const has = (certificates: HostCertificates[string] = []) =>
+        Array.isArray(certificates) && certificates.some(matches);
+    return hosts.flatMap(({ name }) => (has(found[name]) ? name : [])).join(", ");
 }
 
 /** Why no renewal starts if a control plane lacks the key of a CA. */
@@ -42,12 +38,7 @@ export function isAllUnmanaged(host: InventoryHost, found: HostCertificates): bo
 }
 
 /** Says which hosts keep the certificates of etcd. */
-export function etcdWarnings(
-    inventory: ClusterInventory,
-    hosts: readonly InventoryHost[],
-    found: HostCertificates,
-): string[] {
+export function etcdWarnings(remedies: Remedies, hosts: readonly InventoryHost[], found: HostCertificates): string[] {
     const names = having(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
-    if (names === "") return [];
-    return [`etcd's certificates on ${names} are not renewed; ${remediesFor(inventory).renewEtcdCertificates}`];
+    return names === "" ? [] : [`etcd's certificates on ${names} are not renewed; ${remedies.renewEtcdCertificates}`];
 }

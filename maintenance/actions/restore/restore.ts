@@ -235,11 +235,9 @@ export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings, 
     const view = await etcd.view().catch((): Pick<EtcdView, "members"> => ({ members: [] }));
     const unknown = view.members.filter(({ host }) => host === "").map(({ id }) => id);
     if (unknown[0] === undefined) return;
-    throw new RefusedError(
-        subject,
-        unknown.map((id) => `etcd member ${id} is on no host of the inventory, and would keep the old data`),
-        `nothing was changed; ${remedies.finishJoin} if it was interrupted, or remove a dead member: ${remedies.removeMember(unknown[0])}`,
-    );
+    const seen = unknown.map((id) => `etcd member ${id} is on no host of the inventory, and would keep the old data`);
+    const next = `${remedies.finishJoin}, or remove a dead member: ${remedies.removeMember(unknown[0])}`;
+    throw new RefusedError(subject, seen, `nothing was changed; ${next}`);
 }
 
 function missingKey(isResumed: boolean): ConfigError {

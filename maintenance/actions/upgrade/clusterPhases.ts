@@ -34,7 +34,7 @@ export const configureCluster: Phase<Scope> = {
     purpose: "change",
     title: () => "update kubeadm's configuration and RBAC rules",
     run: (scope) =>
-        scope.ports.releases.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line)),
+        scope.ports.addons.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line)),
 };
 
 /** In the notes: an add-on's image before the run, written before anything changes. */
@@ -53,7 +53,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
             const { ports, settings, progress, notes } = scope;
             if (notes.read(verified(addon))) return;
             const own = { ...scope, host: controlPlane(scope) };
-            const current = (await ports.releases.cluster(own.host.name)).images[addon];
+            const current = (await ports.addons.cluster(own.host.name)).images[addon];
             // Some pod networks replace kube-proxy.
             if (current === undefined) return progress.report(`the cluster has no ${addon}`);
             const image = addonImage(targetRelease(settings), addon);
@@ -74,7 +74,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
             const previous = scope.notes.read(previousImage(addon));
             if (previous === undefined || scope.notes.read(verified(addon))) return;
             const own = { ...scope, host: controlPlane(scope) };
-            await scope.ports.releases.endAddonCanary(own.host.name);
+            await scope.ports.addons.endCanary(own.host.name);
             // The image may not have been the cause, and there is nothing else to restore.
             await setImage(own, addon, previous).catch((error: unknown) => {
                 if (!(error instanceof DeadlineError)) throw error;
@@ -87,7 +87,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
 function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
     const { host, ports } = scope;
     return awaitProof(scope, `${image} to work on ${host.name}, before any other node gets it`, async () => {
-        const lacking = await ports.releases.addonCanary(host.name, addon, image);
+        const lacking = await ports.addons.canary(host.name, addon, image);
         return lacking === "" ? networkProof(scope) : { passed: false, seen: lacking };
     });
 }
@@ -95,7 +95,7 @@ function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: stri
 /** Waits for the rollout, and checks the pod network and DNS. @throws DeadlineError */
 async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
     const { host, ports, settings, progress } = scope;
-    await ports.releases.setImage(host.name, addon, image);
+    await ports.addons.setImage(host.name, addon, image);
     // A DaemonSet's rollout takes as long as the cluster is large, so the deadline is for each new state.
     const seen = new Set<string>();
     while (!seen.has("")) {
@@ -104,7 +104,7 @@ async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: s
             deadline: settings.deadlines.ready,
             clock: ports.clock,
             observe: () =>
-                ports.releases.rollout(host.name, addon).catch((error: unknown) => {
+                ports.addons.rollout(host.name, addon).catch((error: unknown) => {
                     if (error instanceof LockLostError) throw error;
                     return new Error(errorLine(error));
                 }),

@@ -9,6 +9,7 @@ import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
+import { distributionOf } from "../../distributions/distribution";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { awaitNothingLeft } from "../../phases/awaitNothingLeft";
@@ -125,9 +126,8 @@ export const installPackages: Phase<Scope> = {
     title: ({ host }) => `install package updates on ${host.name}`,
     // Once the host is restarting, newer updates wait for the next upgrade.
     shouldRun: (scope) => workOf(scope).packages !== undefined && restartOf(scope) === undefined,
-    run: (scope) =>
-        scope.ports.releases.installUpdates(scope.host.name, workOf(scope).packages ?? "all", reportTo(scope)),
-    undo: ({ host, ports }) => ports.releases.holdPackages(host.name),
+    run: (scope) => scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", reportTo(scope)),
+    undo: ({ host, ports }) => ports.packages.hold(host.name),
 };
 
 /** Since the restart, the member may have become the leader, and the API server may have returned to rotation. */
@@ -219,8 +219,8 @@ export const restartHost: Phase<Scope> = {
         if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
-        // Another installer's keepalived was stopped to move the VIP, and no boot starts it again.
-        if (scope.inventory.installer !== undefined && releaseAddress.shouldRun?.(scope))
+        // No boot starts the daemon again.
+        if (distributionOf(scope.inventory).stopsVipDaemon && releaseAddress.shouldRun?.(scope))
             await releaseAddress.run(scope);
         // Without a boot, containers that are still there are not stale.
         const ownWork = notedOwnWork(scope);

@@ -82,7 +82,7 @@ export async function gatherUpgradeFacts(
     const limit = pLimit(PARALLEL);
     const [controlPlane] = inventoryHosts(inventory, "control-plane");
     const [cluster, ...answers] = await Promise.all([
-        ports.releases.cluster(controlPlane?.name ?? "").catch(noted),
+        ports.addons.cluster(controlPlane?.name ?? "").catch(noted),
         ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports, report).catch(noted))),
     ]);
     const hosts = answers.filter((answer) => answer !== undefined);
@@ -105,7 +105,7 @@ async function askPackages(
     const isSelected = selected.includes(host.name);
     const { names: updates, warnings: updateWarnings } =
         isSelected && packages
-            ? await ports.releases.updates(host.name, packages, report)
+            ? await ports.packages.updates(host.name, packages, report)
             : { names: [], warnings: [] };
     const needsReboot =
         isSelected &&

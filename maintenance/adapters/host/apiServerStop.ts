@@ -10,6 +10,7 @@ import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watch
 import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
 import { EndpointDownError, type StopOptions } from "../../cluster/hosts";
+import { distributionOf } from "../../distributions/distribution";
 import { describedBy } from "./described";
 import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
@@ -28,7 +29,7 @@ export async function stopApiServer(
     ingressPods: readonly string[],
     { report, warn, preparedBy, acceptDowntime, keepsServing }: StopOptions,
 ): Promise<void> {
-    const watch = endpointWatch(inventory);
+    const watch = endpointWatch(inventory, distributionOf(inventory).endpointNames(inventory.endpoint)[0]);
     const stop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
@@ -51,6 +52,6 @@ async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: I
     if (inventory.endpoint.address !== host.address) return true;
     if (inventory.endpoint.localBalancerPort !== undefined) return false;
     const [worker] = inventoryHosts(inventory, "worker");
-    if (worker === undefined) return inventory.installer !== "kubespray";
+    if (worker === undefined) return !distributionOf(inventory).defaultsToNodeProxies;
     return !(await describedBy(remote, worker, SHOW_NODE, "inspecting the node")).has("local-proxy");
 }

@@ -16,10 +16,9 @@ import {
     rebootScript,
     restartObstaclesScript,
 } from "../../../steps/reboot/rebootScripts";
-import { lookForDataScript } from "../../../steps/recover/recoverScripts";
+import { hasDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
-import { shellQuote } from "../../../steps/shellQuote";
 import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
 import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
@@ -139,9 +138,7 @@ function mayHaveRebooted(error: unknown): boolean {
 }
 
 async function hasEtcdData(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
-    const script = host.layout
-        ? `[ ! -e ${shellQuote(host.layout.etcdDataDirectory)}/member/snap/db ] || echo data exists`
-        : lookForDataScript(inventory);
+    const script = hasDataScript(inventory, host);
     try {
         return /^data /m.test(await execOk(remote, host, script, { what: "checking etcd's data" }));
     } catch (error) {

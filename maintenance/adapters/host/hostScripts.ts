@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
+import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
 import type { Report } from "../../cluster/report";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -14,10 +14,10 @@ export interface HostScripts {
 }
 
 /** Over SSH. @param short how long a script may take when nothing is said */
-export function openHostScripts(remote: Remote, inventory: ClusterInventory, short: Duration): HostScripts {
-    return {
-        run: (host, script, what, timeout = short) =>
-            execOk(remote, inventoryHost(inventory, host), script, { timeout, what }),
-        change: (host, step, report) => runDetached(remote, inventoryHost(inventory, host), step, { report }),
-    };
+export function openHostScripts(remote: Remote, inventory: ClusterInventory, short: Duration) {
+    const at = (name: string): InventoryHost => inventoryHost(inventory, name);
+    const run: HostScripts["run"] = (host, script, what, timeout = short) =>
+        execOk(remote, at(host), script, { timeout, what });
+    const change: HostScripts["change"] = (host, step, report) => runDetached(remote, at(host), step, { report });
+    return { run, change, at };
 }

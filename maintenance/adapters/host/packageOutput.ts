@@ -1,11 +1,5 @@
 import type { PackageState } from "../../cluster/hosts";
-import type { PackageUpdates } from "../../cluster/releases";
 import { linesOf } from "./releaseOutput";
-
-/** Reads the list of packages.sh. */
-export function parseUpdates(output: string): PackageUpdates {
-    return { names: output.split("\n").filter((line) => /^\S+$/.test(line)), warnings: linesOf(output, "warning") };
-}
 
 /** Reads showState.sh. */
 export function parsePackageState(output: string): PackageState {

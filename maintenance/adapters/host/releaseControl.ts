@@ -1,59 +1,47 @@
 import { Duration } from "../../../model/duration";
-import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { Version } from "../../../model/version";
 import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kubelet/stagedSettings";
-import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import * as scripts from "../../../steps/release/releaseScripts";
 import { findSnapshot } from "../../cluster/findSnapshot";
 import { isOnlyControlPlane } from "../../cluster/outages";
-import type { ReleaseControl } from "../../cluster/releases";
+import type { AddonControl, ReleaseControl } from "../../cluster/releases";
 import type { Report, Reporter } from "../../cluster/report";
-import type { Snapshots } from "../../cluster/snapshots";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { removedApisInUse } from "../kubernetes/upgradeObstacles";
 import { webhooksWithoutBackend } from "../kubernetes/webhookBackends";
-import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
-import { parseUpdates } from "./packageOutput";
 import { parseClusterRelease, parseReleases, parseRunning } from "./releaseOutput";
+import type { SnapshotCallerOptions } from "./snapshotCaller";
+import { openSnapshots } from "./snapshotProgram";
 
 const SHORT = Duration.seconds(90);
 /** For scripts that read or copy a release's binaries. */
 const LONG = Duration.parse("10m");
-/** For scripts that wait for the package manager's lock, and refresh package lists. */
-const PACKAGES = Duration.parse("15m");
-const INSTALLATION = Duration.parse("1h");
 
-/** What it needs besides SSH. */
-export interface ReleaseControlOptions {
-    readonly inventory: ClusterInventory;
-    readonly api: ApiCaller;
-    readonly snapshots: Snapshots;
-}
+/** What each detached step does, by its unit's name after `quorate-`. */
+const STEPS = {
+    "prepare-release": "preparing the release",
+    "activate-release": "activating the release",
+    "activate-kubelet-settings": "activating kubelet's settings",
+    "roll-back-kubelet-settings": "rolling kubelet's settings back",
+    "restart-services": "restarting services",
+    "use-local-balancer": "restarting kubelet",
+    "roll-back-release": "rolling the release back",
+    "verify-leaders": "verifying the controller manager and the scheduler as leaders",
+};
 
-/** Releases and OS packages, over SSH. */
-export function openReleaseControl(remote: Remote, options: ReleaseControlOptions): ReleaseControl {
-    const { inventory, api, snapshots } = options;
-    const { run, change } = openHostScripts(remote, inventory, SHORT);
-    const at = (name: string): InventoryHost => inventoryHost(inventory, name);
+/** The release that `pulumi up` has staged on each host, over SSH. */
+export function openReleaseControl(remote: Remote, context: SnapshotCallerOptions, api: ApiCaller): ReleaseControl {
+    const { inventory } = context;
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     /** A script that replaces files warns of the edits in them; only a `Reporter` receives those warnings. */
-    const detached = async (
-        host: string,
-        unit: string,
-        what: string,
-        script: string,
-        to: Report | Reporter,
-        deadline = LONG,
-    ) => {
+    const detached = async (host: string, unit: keyof typeof STEPS, script: string, to: Report | Reporter) => {
         const reporter: Reporter = typeof to === "function" ? { report: to, warn: () => undefined } : to;
-        const step = { unit: `quorate-${unit}`, what, script, deadline };
+        const step = { unit: `quorate-${unit}`, what: STEPS[unit], script, deadline: LONG };
         const output = await change(host, step, (line) => reporter.report(line));
         for (const warning of output.match(/(?<=^\S*: warning: ).+/gm) ?? []) reporter.warn(warning);
-    };
-    const reportLockHolder = async (host: string, report: Report): Promise<void> => {
-        const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
-        if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);
     };
     // Over SSH: the operator's machine may reach only the endpoint, and each API server counts for itself.
     const metrics = (): Promise<string[]> =>
@@ -69,112 +57,58 @@ export function openReleaseControl(remote: Remote, options: ReleaseControlOption
         },
         running: async (host) =>
             parseRunning(await run(host, scripts.showRunningScript(inventory, at(host)), "checking its components")),
-        cluster: async (host) =>
-            parseClusterRelease(await run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions")),
-        async updates(host, scope, report) {
-            await reportLockHolder(host, report);
-            const script = packageScript("list", scope, inventory, at(host));
-            return parseUpdates(await run(host, script, "listing package updates", PACKAGES));
-        },
         apiObstacles: async (newMinor) => [
             ...(newMinor === undefined ? [] : await removedApisInUse(api, await metrics(), Version.parse(newMinor))),
             ...(await webhooksWithoutBackend(api)),
         ],
+        snapshot: (label, report) => verifiedSnapshot(remote, context, label, report),
+        prepare: (host, release, to) =>
+            detached(host, "prepare-release", scripts.prepareScript(inventory, at(host), release), to),
+        activate: (host, release, to) =>
+            detached(host, "activate-release", scripts.activateScript(inventory, at(host), release), to),
+        activateKubelet: (host, edit, to) =>
+            detached(host, "activate-kubelet-settings", activateKubeletScript(edit), to),
+        rollBackKubelet: (host, edit, to) =>
+            detached(host, "roll-back-kubelet-settings", rollBackKubeletScript(edit), to),
+        restart: (host, services, to) =>
+            detached(
+                host,
+                "restart-services",
+                scripts.restartScript(services, isOnlyControlPlane(inventory, host)),
+                to,
+            ),
+        useLocalBalancer: (host, to) =>
+            detached(host, "use-local-balancer", scripts.useLocalBalancerScript(inventory), to),
+        rollBack: (host, id, units, to) => detached(host, "roll-back-release", scripts.rollBackScript(id, units), to),
+        canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
+        verifyLeaders: (host, to) => detached(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), to),
+    };
+}
+
+/** The add-ons of that release, through kubectl on a control plane. */
+export function openAddonControl(remote: Remote, inventory: ClusterInventory): AddonControl {
+    const { run, change } = openHostScripts(remote, inventory, SHORT);
+    const step = { unit: "quorate-configure-cluster", what: "updating kubeadm's objects", deadline: LONG };
+    return {
+        cluster: (host) => run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions").then(parseClusterRelease),
+        configureCluster: async (host, report) =>
+            void (await change(host, { ...step, script: scripts.CONFIGURE_CLUSTER }, report)),
+        setImage: async (host, addon, image) =>
+            void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
+        canary: async (host, addon, image) =>
+            (await run(host, scripts.addonCanaryScript(addon, image, host), `verifying the new ${addon}`)).trim(),
+        endCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
         async rollout(host, addon) {
             const script = scripts.rolloutScript(addon, inventory.outOfService);
             return (await run(host, script, `checking the rollout of ${addon}`)).trim();
         },
-        snapshot: (label, report) => verifiedSnapshot(snapshots, inventory, label, report),
-        prepare: (host, release, reporter) =>
-            detached(
-                host,
-                "prepare-release",
-                "preparing the release",
-                scripts.prepareScript(inventory, at(host), release),
-                reporter,
-            ),
-        activate: (host, release, reporter) =>
-            detached(
-                host,
-                "activate-release",
-                "activating the release",
-                scripts.activateScript(inventory, at(host), release),
-                reporter,
-            ),
-        activateKubelet: (host, settings, reporter) =>
-            detached(
-                host,
-                "activate-kubelet-settings",
-                "activating kubelet's settings",
-                activateKubeletScript(settings),
-                reporter,
-            ),
-        rollBackKubelet: (host, settings, reporter) =>
-            detached(
-                host,
-                "roll-back-kubelet-settings",
-                "rolling kubelet's settings back",
-                rollBackKubeletScript(settings),
-                reporter,
-            ),
-        restart: (host, services, report) =>
-            detached(
-                host,
-                "restart-services",
-                "restarting services",
-                scripts.restartScript(services, isOnlyControlPlane(inventory, host)),
-                report,
-            ),
-        useLocalBalancer: (host, report) =>
-            detached(
-                host,
-                "use-local-balancer",
-                "restarting kubelet",
-                scripts.useLocalBalancerScript(inventory),
-                report,
-            ),
-        rollBack: (host, runId, services, reporter) =>
-            detached(
-                host,
-                "roll-back-release",
-                "rolling the release back",
-                scripts.rollBackScript(runId, services),
-                reporter,
-            ),
-        canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
-        verifyLeaders: (host, reporter) =>
-            detached(
-                host,
-                "verify-leaders",
-                "verifying the controller manager and the scheduler as leaders",
-                scripts.verifyLeadersScript(at(host)),
-                reporter,
-            ),
-        async installUpdates(host, scope, report) {
-            await reportLockHolder(host, report);
-            const script = packageScript("install", scope, inventory, at(host));
-            await detached(host, "install-packages", "installing packages", script, report, INSTALLATION);
-        },
-        holdPackages: async (host) =>
-            void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages", PACKAGES)),
-        configureCluster: (host, report) =>
-            detached(host, "configure-cluster", "updating kubeadm's objects", scripts.CONFIGURE_CLUSTER, report),
-        setImage: async (host, addon, image) =>
-            void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
-        addonCanary: async (host, addon, image) =>
-            (await run(host, scripts.addonCanaryScript(addon, image, host), `verifying the new ${addon}`)).trim(),
-        endAddonCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
     };
 }
 
-async function verifiedSnapshot(
-    snapshots: Snapshots,
-    inventory: ClusterInventory,
-    label: string,
-    report: Report,
-): Promise<string> {
+async function verifiedSnapshot(remote: Remote, context: SnapshotCallerOptions, label: string, report: Report) {
+    const snapshots = openSnapshots(remote, context);
     const name = await snapshots.create(undefined, report, label);
-    const { snapshot, places } = findSnapshot(await snapshots.contents(), inventory, name);
+    const { snapshot, places } = findSnapshot(await snapshots.contents(), context.inventory, name);
     for (const place of places) {
         const found = await snapshots.checksum(place, snapshot, report);
         if (found !== snapshot.sha256)

@@ -104,7 +104,6 @@ export class SnapshotCaller {
         throw new Error(`no control plane can be reached: ${failures.join("; ")}`);
     }
 
-    /** @throws ConfigError for a new snapshot that nobody could decrypt */
     private call(host: string, words: readonly string[]): string {
         const { inventory } = this.options;
         return distributionOf(inventory).snapshots.call(words, inventory, this.host(host));

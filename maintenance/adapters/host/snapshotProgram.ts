@@ -39,11 +39,14 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         ]);
     /** A host that does not respond is skipped: a restore needs it, and checks again there. */
     const lacking = async (needed: readonly string[]) => {
+        if (needed.length === 0) return [];
         const ask = (host: RemoteHost) => execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
         const found = await Promise.all(hosts.map((host) => ask(host).catch(() => undefined)));
-        return hosts
-            .filter((_, at) => needed.some((key) => found[at]?.includes(key) === false))
-            .map(({ name }) => name);
+        const names = hosts.flatMap(({ name }, at) =>
+            needed.every((key) => found[at]?.includes(key) ?? true) ? [] : name,
+        );
+        const problem = `its Secrets are encrypted with a key that is missing from /etc/kubernetes/quorate/encryption.yaml on ${names.join(", ")}; add that key there, or use a later snapshot`;
+        return names.length === 0 ? [] : [problem];
     };
 
     return {
@@ -76,14 +79,12 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             });
             if (!distributionOf(options.inventory).snapshots.areInstalled) {
                 const taken = Buffer.from(/^encryption (\S*)$/m.exec(output)?.[1] ?? "", "base64").toString();
-                return {
-                    ...parseOpened(output),
-                    encryptionProblems: await encryptionProblems(remote, options.inventory, taken),
-                };
+                const problems = await encryptionProblems(remote, options.inventory, taken);
+                return { ...parseOpened(output), encryptionProblems: problems };
             }
             // A restore of another cluster's snapshot brings its keys along.
             const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
-            return { ...parseOpened(output), hostsLackingKeys: needed.length === 0 ? [] : await lacking(needed) };
+            return { ...parseOpened(output), encryptionProblems: await lacking(needed) };
         },
         slice({ host, store }, snapshot, { offset, bytes }) {
             return caller.bytes(host, ["slice", store, bundleOf(snapshot), String(offset), String(bytes)]);

@@ -8,11 +8,11 @@ import type { ClusterAccess } from "./kubeconfig";
 /** The certificate that a kubeconfig shows to the cluster; none where it has a token or the like. */
 export function ownCertificates(
     { clientCertificate }: Pick<ClusterAccess, "clientCertificate">,
-    installer?: ClusterInventory["installer"],
+    inventory: Pick<ClusterInventory, "installer"> = {},
 ): readonly CertificateFacts[] {
     if (clientCertificate === undefined) return [];
     const { validTo, serialNumber: serial } = new X509Certificate(clientCertificate);
-    const path = distributionOf({ installer }).hasStack ? CLIENT_CERTIFICATE : USER_CERTIFICATE;
+    const path = distributionOf(inventory).hasStack ? CLIENT_CERTIFICATE : USER_CERTIFICATE;
     return [{ path, notAfter: new Date(Date.parse(validTo)), serial }];
 }
 

@@ -62,7 +62,7 @@ export async function withStatus<T>(
         const facts = { ...gathered, fileDifferences: differences };
         const certificates = {
             ...facts.certificates,
-            [KUBECONFIG]: answered(ownCertificates(access, inventory.installer)),
+            [KUBECONFIG]: answered(ownCertificates(access, inventory)),
         };
         return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access);
     } finally {

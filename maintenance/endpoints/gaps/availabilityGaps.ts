@@ -5,6 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Remote } from "../../adapters/ssh/remote";
+import { distributionOf } from "../../distributions/distribution";
 import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
 import { describedBy } from "../../adapters/host/described";
 import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
@@ -19,8 +20,8 @@ const unresolved: Resolver = (name) => name;
  * cannot be inspected is a gap, too. Empty for quorate's own clusters.
  */
 export async function availabilityGaps(remote: Remote, inventory: ClusterInventory): Promise<AvailabilityGap[]> {
-    const { installer } = inventory;
-    if (installer === undefined) return [];
+    const { hasAvailabilityGaps, remedies } = distributionOf(inventory);
+    if (!hasAvailabilityGaps) return [];
     const { address, port } = inventory.endpoint;
     const unknown: AvailabilityGap[] = [];
     const inspect = <T>(host: InventoryHost, read: () => Promise<T>): Promise<T[]> =>
@@ -64,7 +65,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...others,
         ...balancerGaps(balancers),
         ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
-        ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, installer)),
+        ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, remedies)),
         ...unknown,
     ]);
 }

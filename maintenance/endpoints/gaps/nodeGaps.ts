@@ -1,4 +1,4 @@
-import type { Installer } from "../../../model/installers";
+import type { Remedies } from "../../../model/remedies";
 import { MANIFESTS } from "../../../steps/handWritten/handWrittenScripts";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
 import type { Described } from "../../adapters/host/described";
@@ -14,16 +14,6 @@ const DEFAULT_GRACE_SECONDS = 30;
 const REQUEST_SECONDS = 60;
 const UNITS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
-/** Each installer rewrites the API server's manifest. */
-const TO_KEEP: Readonly<Record<Installer, string>> = {
-    kubeadm:
-        "`kubeadm upgrade` rewrites the file, so also add the flags to apiServer.extraArgs in the ConfigMap " +
-        "kubeadm-config, and the grace period to a kubeadm patch",
-    kubespray:
-        "Kubespray rewrites the file, so also add the flags to kube_kubeadm_apiserver_extra_args in its " +
-        "inventory, and the grace period to kubeadm_patches",
-};
-
 function flagOf(node: Described, name: string): string | undefined {
     return node.values("flag").findLast((flag) => flag.split("=")[0] === `--${name}`);
 }
@@ -36,7 +26,7 @@ export function shutdownGaps(
     host: string,
     node: Described,
     noticeSeconds: number,
-    installer: Installer,
+    remedies: Remedies,
 ): AvailabilityGap[] {
     if (!node.has("api-server")) return [];
     const file = `${MANIFESTS}/kube-apiserver.yaml`;
@@ -81,7 +71,7 @@ export function shutdownGaps(
             edits,
             next:
                 "saving the file restarts the API server, so edit one host at a time, wait until " +
-                `\`quorate status --cluster FILE\` is healthy, and keep no backup in that directory; ${TO_KEEP[installer]}`,
+                `\`quorate status --cluster FILE\` is healthy, and keep no backup in that directory; ${remedies.keepShutdownDelay}`,
         },
     ];
 }

@@ -8,9 +8,6 @@ export function refuseMissingHook(command: string, inventory: ClusterInventory):
     const { balancerHook } = inventory;
     const why = balancerHook && whyNotRunnable(balancerHook);
     if (!why) return;
-    throw new RefusedError(
-        command,
-        [`the balancer hook ${balancerHook.program} ${why} on this machine`],
-        `install an executable there, or ${remediesFor(inventory).removeHook}`,
-    );
+    const next = `install an executable there, or ${remediesFor(inventory).removeHook}`;
+    throw new RefusedError(command, [`the balancer hook ${balancerHook.program} ${why} on this machine`], next);
 }

@@ -248,10 +248,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 ...{ damaged: [], missingImages: [], binaries: [], manifestDiff: [] },
             })),
             running: script((_own, name) => components(world, name)),
-            cluster: script(() => ({ recorded: releases.recorded, images: { ...releases.images } })),
-            updates: script((own) => ({ names: own.updates, warnings: [] })),
             apiObstacles: request(() => []),
-            rollout: script(() => ""),
             snapshot: request(() => `snapshot-${++releases.snapshots}`),
             prepare: script((own) => {
                 own.backup ??= own.files;
@@ -305,7 +302,10 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             verifyLeaders: script((_own, name) => {
                 if (hasFault(world, name, "leader")) throw failed(name, "verifying the leaders");
             }),
-            installUpdates: script((own, name) => {
+        },
+        packages: {
+            updates: script((own) => ({ names: own.updates, warnings: [] })),
+            install: script((own, name) => {
                 if (own.updates.length === 0) return;
                 const host = world.hosts.get(name)!;
                 if (world.addressOwner === name) broken(`packages installed on ${name} while it has the address`);
@@ -317,7 +317,11 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 own.updates = [];
                 own.needsReboot ||= own.hasKernelUpdate;
             }),
-            holdPackages: script(() => undefined),
+            hold: script(() => undefined),
+        },
+        addons: {
+            cluster: script(() => ({ recorded: releases.recorded, images: { ...releases.images } })),
+            rollout: script(() => ""),
             configureCluster: script(({ files }) => {
                 for (const [name, { running }] of Object.entries(releases.hosts))
                     if ((running["control-plane"] ?? files).kubernetes !== files.kubernetes)
@@ -331,11 +335,11 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if (releases.images[addon] !== image) delete releases.canaries[addon];
                 releases.images[addon] = image;
             }),
-            addonCanary: script((_own, _name, addon: Addon, image: string) => {
+            canary: script((_own, _name, addon: Addon, image: string) => {
                 releases.canaries[addon] = image;
                 return releases.brokenImage?.image === image && releases.brokenImage.isStale ? "no new rules" : "";
             }),
-            endAddonCanary: script(() => {
+            endCanary: script(() => {
                 for (const addon of Object.keys(ADDONS)) delete releases.canaries[addon as Addon];
             }),
         },
