@@ -24,7 +24,7 @@ import { parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { parseProbeReport } from "../../../maintenance/probe/reportShape";
 import { sampleSchema } from "../../../maintenance/probe/sample";
 import { availabilityPage } from "../../../maintenance/report/availabilityPage";
-import { parseClusterFile } from "../../../model/clusterFile";
+import { clusterFileInventory, parseClusterFile } from "../../../model/clusterFile";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { parseLeaveRequest } from "../../../model/leaveRequest";
@@ -86,6 +86,15 @@ describe("what the released version stored", () => {
                 const { inventory } = readClusterFile(path.join(RELEASED, "cluster-file", name));
                 assert.equal(inventory.hosts.length, stored.hosts.length);
                 assert.deepEqual(lostFields(stored, parseClusterFile(stored, name)), []);
+            });
+
+            it(`describes the same cluster as in its release: ${name}`, () => {
+                const released = releasedJson(`cluster-file-inventory/${path.basename(name, ".yaml")}.json`);
+                const file = parseClusterFile(parse(releasedText(`cluster-file/${name}`)), name);
+                const inventory = clusterFileInventory(file, name);
+                assert.deepEqual(lostFields(released, inventory), []);
+                assert.equal(inventory.etcd.members.length, released.etcd.members.length);
+                assert.equal(inventory.loadBalancers.length, released.loadBalancers.length);
             });
         }
     });
