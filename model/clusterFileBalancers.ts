@@ -13,6 +13,10 @@ const backend = z.strictObject({
     probe: z.enum(["http", "https"]).optional(),
     /** The port of each node's server, by the node's name. */
     servers: z.record(storedName, storedPort),
+    addresses: z
+        .record(storedName, z.array(z.union([z.ipv4(), z.ipv6()])))
+        .optional()
+        .describe("By node, the addresses of its servers. By default, the node's `address`."),
 });
 
 const haproxy = z.strictObject({
@@ -116,7 +120,7 @@ function apiBackend(hosts: readonly Host[]): FileBackend {
 }
 
 function inventoryBackend(
-    { name, purpose, probe, servers }: FileBackend,
+    { name, purpose, probe, servers, addresses }: FileBackend,
     hosts: readonly Host[],
 ): InventoryLoadBalancer["backends"][number] {
     return {
@@ -124,11 +128,17 @@ function inventoryBackend(
         purpose,
         protocol: probe === "http" ? "http" : "tcp",
         ...(purpose === "ingress" && probe === undefined && { unprobed: true }),
-        servers: Object.entries(servers).map(([name, port]) => ({
-            name,
-            address: hostNamed(name, hosts).address,
-            port,
-        })),
+        servers: Object.entries(servers).map(([name, port]) => {
+            const { address } = hostNamed(name, hosts);
+            const own = new Map(Object.entries(addresses ?? {})).get(name);
+            // Verifications connect to it from other hosts, over IPv4.
+            return {
+                name,
+                address: own?.find((each) => !/^127\.0\.|:/.test(each)) ?? address,
+                port,
+                ...(own && { addresses: own }),
+            };
+        }),
         noticesWithinMs: NOTICES_WITHIN_MS,
     };
 }
@@ -136,6 +146,6 @@ function inventoryBackend(
 function hostNamed(name: string, hosts: readonly Host[]): Host {
     const found = hosts.find((host) => host.name === name);
     if (found !== undefined) return found;
-    const message = `names ${name}, which is not among the hosts; correct it, or run \`quorate discover\` again`;
+    const message = `names ${name}, which is not among the hosts; correct it, or run \`quorate discover --save FILE\``;
     throw new ConfigError("cluster file", [{ path: "balancers", message }]);
 }

@@ -55,7 +55,13 @@ const host = z.object({
     layout: hostLayoutSchema.optional(),
 });
 
-const server = z.object({ name: storedName, address: storedAddress, port: storedPort });
+const server = z.object({
+    name: storedName,
+    address: storedAddress,
+    port: storedPort,
+    /** Every address at which a hand-written HAProxy reaches the node, unless that is only its node address. */
+    addresses: z.array(z.union([z.ipv4(), z.ipv6()])).optional(),
+});
 
 /** Keys with a default came later than the first inventories, which must stay readable. */
 const backend = z.object({

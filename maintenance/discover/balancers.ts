@@ -12,16 +12,18 @@ import type { Supervisor } from "../adapters/host/described";
 import {
     backendsOf,
     bindsOf,
+    configuredServers,
+    type EnabledServer,
     enabledServers,
     frontendsOf,
     type HaproxySetup,
     leadsTo,
     readHaproxy,
     readsHttp,
-    type Resolver,
     resolverOn,
     type Section,
 } from "../endpoints/haproxy/haproxySetup";
+import { nodeFinder, type NodeFinder } from "../endpoints/haproxy/serverNodes";
 import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
 
@@ -57,8 +59,9 @@ export async function discoverBalancers(
 ): Promise<FileBalancers> {
     const limit = pLimit(PARALLEL);
     const nodes = hosts.filter(({ role }) => role !== "load-balancer" && role !== "etcd");
+    const findNodes = nodeFinder(remote, nodes, endpoint.address);
     const found = await Promise.all(
-        hosts.map((host) => limit(() => discoverOn(remote, host, { nodes, controlPlanes, endpoint }))),
+        hosts.map((host) => limit(() => discoverOn(remote, host, { nodes, findNodes, controlPlanes, endpoint }))),
     );
     const alike = groupBy(found.flat(), (each) => JSON.stringify({ ...each, hosts: [] }));
     const haproxy = [...alike.values()].map((group) => ({ ...group[0], hosts: group.flatMap(({ hosts }) => hosts) }));
@@ -69,6 +72,7 @@ export async function discoverBalancers(
 }
 
 interface Cluster {
+    readonly findNodes: NodeFinder;
     readonly nodes: readonly RemoteHost[];
     readonly controlPlanes: readonly ControlPlane[];
     readonly endpoint: Endpoint;
@@ -78,12 +82,10 @@ async function discoverOn(remote: Remote, host: RemoteHost, cluster: Cluster): P
     const { address, port } = cluster.endpoint;
     const haproxy = await readHaproxy(remote, host, port);
     if (haproxy === undefined) return [];
-    const resolve = await resolverOn(remote, host, haproxy);
-    const binds = frontendsOf(haproxy).flatMap(bindsOf);
-    const addresses = binds.filter((bind) => bind.port === port).map((bind) => resolve(bind.host));
-    const backends = backendsOf(haproxy).flatMap((backend) => fileBackend(backend, haproxy, resolve, cluster));
+    const addresses = haproxy.listeners.filter((each) => each.port === port).map((each) => each.host);
     // A node-local proxy listens on loopback only.
     if (!addresses.some((bound) => bound === "" || bound === address)) return [];
+    const backends = await fileBackends(remote, host, haproxy, cluster);
     if (!backends.some(({ purpose, ports }) => purpose === "api" && ports.includes(port))) return [];
     const keepalived = await readKeepalived(remote, host, address);
     const unitOf = (supervisor: Supervisor) => (supervisor.kind === "unit" ? { unit: supervisor.unit } : {});
@@ -100,34 +102,54 @@ async function discoverOn(remote: Remote, host: RemoteHost, cluster: Cluster): P
     ];
 }
 
-/** Nothing for a backend that has no node among its servers. */
-function fileBackend(
-    backend: Section,
+type NodeServer = EnabledServer & { readonly node: string; readonly port: number };
+
+/** The backends that have a node among their servers. */
+async function fileBackends(
+    remote: Remote,
+    host: RemoteHost,
     haproxy: HaproxySetup,
-    resolve: Resolver,
-    { nodes, controlPlanes }: Cluster,
-): FileBackend[] {
-    const frontends = frontendsOf(haproxy).filter((frontend) => leadsTo(frontend, backend));
-    const ports = [...new Set(frontends.flatMap(bindsOf).map(({ port }) => port))];
-    const servers = enabledServers(backend, resolve).flatMap(({ address, port = ports[0], options }) => {
-        const node = nodes.find((each) => each.address === address);
-        if (node === undefined || port === undefined) return [];
-        return [{ name: node.name, port, options }];
+    cluster: Cluster,
+): Promise<FileBackend[]> {
+    const resolve = await resolverOn(remote, host, haproxy);
+    const all = backendsOf(haproxy).map((section) => {
+        const frontends = frontendsOf(haproxy).filter((frontend) => leadsTo(frontend, section));
+        const ports = [...new Set(frontends.flatMap(bindsOf).map(({ port }) => port))].sort((a, b) => a - b);
+        return { section, ports, servers: enabledServers(section, resolve) };
     });
-    if (servers.length === 0) return [];
-    const isApi = servers.every(({ name, port }) =>
-        controlPlanes.some((each) => each.name === name && layoutOf(each).apiPort === port),
-    );
-    const probe = isApi ? undefined : probeOf(backend, ports, servers[0]?.options ?? []);
-    return [
-        {
-            name: backend.name,
-            purpose: isApi ? "api" : "ingress",
-            ports,
-            ...(probe && { probe }),
-            servers: Object.fromEntries(servers.map(({ name, port }) => [name, port])),
-        },
-    ];
+    const nodes = await cluster.findNodes(all.flatMap(({ servers }) => servers.map(({ address }) => address)));
+    // Without a socket, a variable can hide which frontend has the endpoint's port.
+    const hidden = all.some(({ ports }) => ports.includes(cluster.endpoint.port)) ? [] : [cluster.endpoint.port];
+    return all.flatMap(({ section, ports, servers }): FileBackend[] => {
+        const own = servers.flatMap(({ port = ports[0], ...server }): NodeServer[] => {
+            const isLocal = /^(127\.0\.|::1$)/.test(server.address) && isApiServer(cluster, host.name, port);
+            const node = nodes.get(server.address) ?? (isLocal ? host.name : undefined);
+            return node === undefined || port === undefined ? [] : [{ ...server, node, port }];
+        });
+        const apiPorts = ports.length === 0 ? hidden : ports;
+        // Its servers are known once the gap admin-socket is closed.
+        const isUnread = section.servers === undefined && servers.length < configuredServers(section).length;
+        if (own.length === 0 && !(isUnread && apiPorts.includes(cluster.endpoint.port))) return [];
+        const [{ name }, listed] = [section, serverEntries(own, cluster)];
+        if (own.every(({ node, port }) => isApiServer(cluster, node, port)))
+            return [{ name, purpose: "api", ports: apiPorts, ...listed }];
+        const probe = probeOf(section, ports, own[0]?.options ?? []);
+        return [{ name, purpose: "ingress", ports, ...(probe && { probe }), ...listed }];
+    });
+}
+
+function isApiServer({ controlPlanes }: Cluster, node: string, port: number | undefined): boolean {
+    return controlPlanes.some((each) => each.name === node && layoutOf(each).apiPort === port);
+}
+
+function serverEntries(servers: readonly NodeServer[], { nodes }: Cluster): Pick<FileBackend, "servers" | "addresses"> {
+    const others = [...groupBy(servers, ({ node }) => node)]
+        .map(([node, own]): [string, string[]] => [node, [...new Set(own.map(({ address }) => address))]])
+        .filter(([node, addresses]) => addresses.join() !== nodes.find(({ name }) => name === node)?.address);
+    return {
+        servers: Object.fromEntries(servers.map(({ node, port }) => [node, port])),
+        ...(others.length > 0 && { addresses: Object.fromEntries(others) }),
+    };
 }
 
 /** On other ports than those of the web, a backend may lead to anything, such as a database. */

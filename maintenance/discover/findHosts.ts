@@ -3,9 +3,10 @@ import type { HostInput } from "../../model/clusterFile";
 import { Duration } from "../../model/duration";
 import { RefusedError } from "../base/refusedError";
 import { staggered } from "../base/staggered";
+import { keepalivedAddresses } from "../endpoints/keepalived/keepalivedSetup";
 import { type ListedNode, ownClusterError } from "./clusterObjects";
 import { type HostDescription, observedLayout } from "./hostDescription";
-import { type Login, reach, type Reached } from "./reachHosts";
+import { hostAt, type Login, reach, type Reached } from "./reachHosts";
 
 /** A host of the cluster, and what SSH found there. */
 export interface FoundHost extends Reached {
@@ -89,7 +90,7 @@ export async function findBalancerHosts(
         names.map(async (name): Promise<FoundHost | string> => {
             const result = await reach(login, { name, peer });
             if (typeof result === "string") return `SSH does not reach load balancer ${name} (${result})`;
-            const address = result.found["source"];
+            const address = await ownAddress(login, result);
             if (address === undefined) return `load balancer ${name} has no route to ${peer}`;
             const listed = login.known?.find((host) => host.name === name || host.address === address);
             return { ...result, entry: { name: listed?.name ?? hostname(result), role: "load-balancer", address } };
@@ -112,4 +113,15 @@ function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): Fou
         next,
     );
     return results.filter((result) => typeof result !== "string");
+}
+
+/** The source of its route to the nodes. A VIP with a longer prefix takes that place; the host's nearest address is then its own. */
+async function ownAddress(login: Login, reached: Reached): Promise<string | undefined> {
+    const { source, addresses = "" } = reached.found;
+    if (source === undefined) return undefined;
+    const vips = await keepalivedAddresses(login.remote, hostAt(login, reached));
+    const bits = (address: string): number => address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+    const shared = (address: string): number => Math.clz32(bits(address) ^ bits(source));
+    const others = addresses.split(" ").filter((address) => isIPv4(address) && !address.startsWith("127."));
+    return [source, ...others.sort((a, b) => shared(b) - shared(a))].find((address) => !vips.includes(address));
 }

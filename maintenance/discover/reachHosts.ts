@@ -69,7 +69,7 @@ export async function reach(login: Login, { name, address, mismatch, ...query }:
 }
 
 /** Named after its destination: connections are kept by name, and the next attempt must not reuse this one's. */
-function hostAt(login: Login, { destination, ssh: own }: Omit<Reached, "found">): RemoteHost {
+export function hostAt(login: Login, { destination, ssh: own }: Omit<Reached, "found">): RemoteHost {
     const { user = login.ssh.user, port = login.ssh.port } = own ?? {};
     const name = own?.port === undefined ? destination : `${destination}:${port}`;
     return { name, address: destination, ssh: { user, port: port && Number(port) } };

@@ -9,7 +9,8 @@ export function serverViews(
     return backends.flatMap(({ name: backend, purpose }) =>
         serversOf(backend, servers).map((server) => {
             const { name: host, label, administrative, operational, lastCheck, sessions, path } = server;
-            const up = operational === "up";
+            // During its `slowstart`, a server has passed its checks and gets requests.
+            const up = operational === "up" || operational === "starting";
             const names = { ...(label && { label }), ...(path && { path }) };
             return { balancer, purpose, backend, host, administrative, up, lastCheck, sessions, ...names };
         }),

@@ -2,7 +2,7 @@ import { ADMIN, atPorts, END_QUIETLY } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
-/** Scripts for load balancers that others have configured. None writes a file. */
+/** Scripts for load balancers that others have configured. None leaves a file. */
 
 const load = (name: string) => loadScript(__dirname, name);
 /** Functions that inspect a daemon. */
@@ -20,7 +20,7 @@ export const MANIFESTS = "/etc/kubernetes/manifests";
 
 /** Describes the HAProxy that listens on a port. */
 export function showHaproxyScript(port: number): string {
-    return maintenanceScript("show-haproxy", { port }, PROCESS, load("showHaproxy.sh"));
+    return maintenanceScript("show-haproxy", { port }, PROCESS, ADMIN, load("showHaproxy.sh"));
 }
 
 /** Describes keepalived, without its password. */
@@ -29,9 +29,16 @@ export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS,
 /** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
 export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
 
-/** Prints the status of /readyz at each `ADDRESS:PORT`. */
-export function tryReadyzScript(servers: readonly string[]): string {
-    return maintenanceScript("try-readyz", { servers }, load("tryReadyz.sh"));
+/** Prints every IPv4 and IPv6 address at which other hosts can reach this one. */
+export const SHOW_ADDRESSES = maintenanceScript(
+    "show-addresses",
+    {},
+    `timeout 10 ip -o address show scope global | awk '{ sub("/.*", "", $4); print "address\\t" $4 }'`,
+);
+
+/** Tries health checks; see tryReadyz.sh. @param config continues the `global` section */
+export function tryReadyzScript(pid: number, config: string, count: number): string {
+    return maintenanceScript("try-readyz", { pid, config, count }, load("tryReadyz.sh"));
 }
 
 /** Stops keepalived, which returns by itself within seconds. @param unit undefined for a pod */

@@ -23,9 +23,35 @@ show() {
     done < <(awk '$1 == "include" { gsub(/"/, ""); print $2 }' "$1")
 }
 
+# On SIGUSR1, keepalived writes its effective settings to /tmp. The files hold its password, so those that are new are removed.
+show_running() (
+    blocked=$(awk '$1 == "SigBlk:" { print substr($2, 13) }' "/proc/$pid/status")
+    # It reads signals from a descriptor. Until it has blocked this one for that purpose, the signal would terminate it.
+    ((0x${blocked:-0} >> ($(kill -l USR1) - 1) & 1)) || exit 0
+    flock -w 8 9 && cd "/proc/$pid/root/tmp" || exit 0
+    dumps() { find . -maxdepth 1 -type f -name 'keepalived*.data' -uid "$(stat -c %u "/proc/$pid")" -printf '%f %T@\n'; }
+    before=$(dumps) settings=
+    kill -USR1 "$pid"
+    for _ in {1..40}; do
+        sleep 0.1
+        while read -r name _; do
+            # The next heading shows that the instances are complete.
+            settings+=$(awk '/^-+</ && inside { printf "%s", text; exit } inside && !/Password/ { text = text "running\t" $0 "\n" }
+                /< VRRP Topology >/ { inside = 1 }' "./$name")
+        done < <(dumps | grep -vxFe "$before")
+        [ -z "$settings" ] || break
+    done
+    dumps | while read -r name _; do [[ $before == *"$name "* ]] || rm -f "./$name"; done
+    echo "$settings"
+) 9<"/proc/$pid/cmdline"
+
 # A container's own files come first: the host may have one at the other default path.
+lines=
 for file in "${candidates[@]/#//proc/$pid/root}"; do
     [ -f "$file" ] || continue
-    show "$(seen_by "$pid" "${file#/proc/"$pid"/root}")" 0
+    lines=$(show "$(seen_by "$pid" "${file#/proc/"$pid"/root}")" 0)
     break
 done
+echo "$lines"
+# Only keepalived knows what its variables, conditions, sequences and other includes yield.
+if [[ $lines != *virtual_ipaddress* ]] || grep -qE '^line. *([@~]|[^#!"]*\$|include[a-z])' <<<"$lines"; then show_running; fi

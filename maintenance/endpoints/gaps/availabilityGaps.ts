@@ -11,6 +11,7 @@ import { describedBy } from "../../adapters/host/described";
 import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
 import { readKeepalived } from "../keepalived/keepalivedSetup";
 import { otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+import { nodeFinder } from "../haproxy/serverNodes";
 import { tryReadyz } from "../haproxy/readyzCheck";
 
 const unresolved: Resolver = (name) => name;
@@ -47,12 +48,22 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
                 const haproxy = await readHaproxy(remote, host, port);
                 // Slow DNS must not hide the other gaps.
                 const resolve = haproxy ? await resolverOn(remote, host, haproxy).catch(() => unresolved) : unresolved;
-                const readyz = await tryReadyz(remote, host, haproxy ? withoutReadyz(balancer, haproxy) : [], resolve);
+                const readyz = await tryReadyz(
+                    remote,
+                    host,
+                    haproxy,
+                    haproxy ? withoutReadyz(balancer, haproxy) : [],
+                    resolve,
+                );
                 return { balancer, haproxy, resolve, readyz, keepalived: await readKeepalived(remote, host, address) };
             });
         });
     const nodes = (await Promise.all(readingNodes)).flat();
     const balancers = (await Promise.all(readingBalancers)).flat();
+    const findNodes = nodeFinder(remote, inventoryNodes(inventory), address, () => []);
+    const unlisted = await Promise.all(
+        balancers.map((setup) => unlistedServers(setup, inventoryNodes(inventory), findNodes)),
+    );
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
     const hasLocalProxy = nodes.some(({ node }) => node.has("local-proxy"));
     const names = controlPlanes.map(({ name }) => name);
@@ -64,7 +75,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names, hasLocalProxy)),
         ...others,
         ...balancerGaps(balancers),
-        ...balancers.flatMap((setup) => unlistedServers(setup, inventoryNodes(inventory))),
+        ...unlisted.flat(),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, remedies)),
         ...unknown,
     ]);

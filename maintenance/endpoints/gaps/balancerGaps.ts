@@ -20,8 +20,11 @@ import {
     type KeepalivedSetup,
     named,
     OWNER_PRIORITY,
+    settingLines,
     takesVipBack,
 } from "../keepalived/keepalivedSetup";
+import { hasServerAddress } from "../haproxy/handWrittenServers";
+import type { NodeFinder } from "../haproxy/serverNodes";
 import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
 
 /** A hand-written load balancer as it runs now. */
@@ -47,21 +50,30 @@ export function balancerGaps(setups: readonly BalancerSetup[]): AvailabilityGap[
     ]);
 }
 
-/** Servers that HAProxy has on these nodes, by address, DNS name or node name, and that the cluster file lacks. Pure. */
-export function unlistedServers(
+/** Servers that HAProxy has on these nodes, by any address or by name, and that the cluster file lacks. */
+export async function unlistedServers(
     { balancer, haproxy, resolve }: BalancerSetup,
     nodes: readonly Pick<InventoryHost, "name" | "address">[],
-): AvailabilityGap[] {
-    return (haproxy ? backendsOf(haproxy) : []).flatMap((backend) => {
+    findNodes: NodeFinder,
+): Promise<AvailabilityGap[]> {
+    const backends = (haproxy ? backendsOf(haproxy) : []).map((backend) => {
         const listed = balancer.backends.find(({ name }) => name === backend.name)?.servers ?? [];
-        const enabled = enabledServers(backend, resolve);
-        const affects = nodes
-            .filter(({ name, address }) => enabled.some((server) => server.address === address || server.host === name))
-            .map(({ name }) => name)
-            .filter((name) => !listed.some((server) => server.name === name));
+        const isListed = (address: string) =>
+            listed.some((each) => each.name === address || hasServerAddress(each, address));
+        return {
+            name: backend.name,
+            unlisted: enabledServers(backend, resolve)
+                .map(({ address }) => address)
+                .filter((each) => !isListed(each)),
+        };
+    });
+    const owners = await findNodes(backends.flatMap(({ unlisted }) => unlisted));
+    return backends.flatMap((backend) => {
+        const found = backend.unlisted.map((address) => owners.get(address) ?? address);
+        const affects = nodes.map(({ name }) => name).filter((name) => found.includes(name));
         if (affects.length === 0) return [];
         const problem = `the cluster file lacks servers of HAProxy's backend ${backend.name}, so quorate does not drain them`;
-        const next = "run `quorate discover` again";
+        const next = "run `quorate discover --save FILE`";
         return [{ id: "unlisted-server", hosts: [balancer.host], affects, problem, edits: [], next }];
     });
 }
@@ -190,7 +202,7 @@ function preemption(
 ): AvailabilityGap[] {
     if (!takesVipBack(keepalived, all)) return [];
     const { instance, state, priority, hasWeights, supervisor } = keepalived;
-    const own = (keyword: string) => named(instance.children, keyword);
+    const own = (keyword: string) => settingLines(instance, keyword);
     const wanted = hasWeights ? commonPriority(all) : Math.min(priority, OWNER_PRIORITY - 1);
     const remove = [
         ...(state === "MASTER" ? own("state") : []),
@@ -200,7 +212,7 @@ function preemption(
     const add = [
         ...(state === "MASTER" ? ["state BACKUP"] : []),
         ...(priority === wanted ? [] : [`priority ${wanted}`]),
-        ...(hasWeights || own("nopreempt").length > 0 ? [] : ["nopreempt"]),
+        ...(hasWeights || named(instance.children, "nopreempt").length > 0 ? [] : ["nopreempt"]),
     ];
     const why = hasWeights
         ? "; every host needs the same priority, because with nopreempt a weighted check cannot move the VIP"
@@ -232,7 +244,7 @@ function forwarding({ host }: InventoryHandWritten, keepalived: KeepalivedSetup)
             ...here,
             id: "keepalived-supervisor",
             problem: "neither systemd nor kubelet runs keepalived, so quorate cannot move the VIP before a reboot",
-            next: "run keepalived as a systemd unit, then run `quorate discover` again",
+            next: "run keepalived as a systemd unit, then run `quorate discover --save FILE`",
         },
         otherAddresses.length > 0 && {
             ...here,

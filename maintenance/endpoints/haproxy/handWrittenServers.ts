@@ -19,7 +19,10 @@ export function openHandWrittenServers(remote: Remote): ListServers {
     const ask = async (host: RemoteHost, balancer: InventoryHandWritten, adminSocket: string) => {
         const servers = nodeServers(await haproxyServers(remote, { host, adminSocket }), balancer);
         if (servers.length === 0)
-            throw new RemoteError(host.name, "HAProxy has no server of the cluster file; run `quorate discover` again");
+            throw new RemoteError(
+                host.name,
+                "HAProxy has no server of the cluster file; run `quorate discover --save FILE`",
+            );
         sockets.set(host.name, adminSocket);
         return { adminSocket, servers };
     };
@@ -36,14 +39,21 @@ export function openHandWrittenServers(remote: Remote): ListServers {
     };
 }
 
-/** The servers that the inventory declares, matched by address and port, and named after their nodes. Pure. */
+/** The servers that the inventory declares, matched by any of their addresses, and named after their nodes. Pure. */
 export function nodeServers(servers: readonly BalancerServer[], { backends }: InventoryHandWritten): BalancerServer[] {
     return servers.flatMap((server) => {
         const declared = backends.find(({ name }) => name === server.backend)?.servers ?? [];
-        // Port 0 stands for the frontend's.
-        const node = declared.find(
-            ({ address, port }) => address === server.address && [port, 0].includes(server.port),
-        );
-        return node === undefined ? [] : [{ ...server, ...node, label: server.name }];
+        const node = declared.find((each) => hasServerAddress(each, server.address));
+        return node === undefined
+            ? []
+            : [{ ...server, name: node.name, address: node.address, port: node.port, label: server.name }];
     });
+}
+
+/** Whether HAProxy reaches a server of the inventory at this address. */
+export function hasServerAddress(
+    server: InventoryHandWritten["backends"][number]["servers"][number],
+    address: string,
+): boolean {
+    return server.address === address || server.addresses?.includes(address) === true;
 }

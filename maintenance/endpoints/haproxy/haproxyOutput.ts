@@ -2,8 +2,10 @@ import type { BalancerServer } from "../../cluster/balancers";
 
 /** `srv_op_state` of the server state file, format 1. */
 const OPERATIONAL = ["down", "starting", "up", "stopping"] as const;
-/** Bits of `srv_admin_state`: forced, inherited, configured, resolution and host name maintenance. */
-const MAINTENANCE_BITS = 0x01 | 0x02 | 0x04 | 0x20 | 0x40;
+/** Bits of `srv_admin_state`: forced, inherited, resolution and host name maintenance. */
+const MAINTENANCE_BITS = 0x01 | 0x02 | 0x20 | 0x40;
+/** `disabled` sets both. The second stays set when the server is enabled at runtime. */
+const DISABLED_BITS = 0x01 | 0x04;
 /** Forced and inherited drain. */
 const DRAIN_BITS = 0x08 | 0x10;
 
@@ -28,6 +30,23 @@ export function parseServers(serversState: string, stat: string): BalancerServer
             lastCheck: statistic?.check_status ?? "",
         };
     });
+}
+
+/** A server that has an address, and that the configuration does not keep `disabled`. */
+export type RunningServer = Pick<BalancerServer, "backend" | "name" | "address" | "port">;
+
+/** Reads `show servers state` alone. @throws Error when the output is not HAProxy's */
+export function parseRunningServers(serversState: string): RunningServer[] {
+    return parseServersState(serversState)
+        .filter(
+            (row) => field(row, "srv_addr") !== "-" && (Number(row.srv_admin_state) & DISABLED_BITS) !== DISABLED_BITS,
+        )
+        .map((row) => ({
+            backend: field(row, "be_name"),
+            name: field(row, "srv_name"),
+            address: field(row, "srv_addr"),
+            port: Number(field(row, "srv_port")),
+        }));
 }
 
 type Row = Readonly<Record<string, string>>;

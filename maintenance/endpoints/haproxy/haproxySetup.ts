@@ -10,6 +10,7 @@ import {
     type Supervisor,
     supervisorOf,
 } from "../../adapters/host/described";
+import { parseRunningServers, type RunningServer } from "./haproxyOutput";
 
 /** A line of HAProxy's configuration. */
 export interface Directive extends ConfigLine {
@@ -24,10 +25,16 @@ export interface Section {
     readonly own: readonly Directive[];
     /** Those of its `defaults` section, then its own. */
     readonly effective: readonly Directive[];
+    /** What the running HAProxy reports; each is undefined without a socket that tells. */
+    readonly servers?: readonly RunningServer[] | undefined;
+    readonly listeners?: readonly Socket[] | undefined;
 }
 
 /** A running HAProxy, with its configuration as it is on disk. */
 export interface HaproxySetup {
+    readonly pid: number;
+    /** Of all frontends, as the kernel lists them. */
+    readonly listeners: readonly Socket[];
     readonly supervisor: Supervisor;
     /** The process that reloads it; undefined without master-worker mode. */
     readonly master: number | undefined;
@@ -66,10 +73,25 @@ export async function runningHaproxy(
 export function parseHaproxy(described: Described): HaproxySetup | undefined {
     const [pid] = described.values("pid");
     if (pid === undefined) return undefined;
-    const sections = sectionsOf(described.lines);
+    const state = described.values("state");
+    const servers = state[0] === "1" ? parseRunningServers(state.join("\n")) : undefined;
+    const frontends = described.values("frontend");
+    const listeners = described.values("listens").map((line) => {
+        const [descriptor, address = ""] = line.split(" ");
+        return { descriptor, ...parseSocket(address.replace(/%[^:]*/, "")) };
+    });
+    const listenersOf = (name: string) =>
+        listeners.filter(({ descriptor }) => frontends.includes(`${descriptor} ${name}`));
+    const sections = sectionsOf(described.lines).map((section) => ({
+        ...section,
+        servers: servers?.filter(({ backend }) => backend === section.name),
+        listeners: frontends.length === 0 ? undefined : listenersOf(section.name),
+    }));
     const hasMaster = described.has("master") || sections.some(({ own }) => find(own, "master-worker").length > 0);
     const sockets = described.values("socket").filter((path) => /^(\/[\w.@+-]+)+$/.test(path));
     return {
+        pid: Number(pid),
+        listeners,
         supervisor: supervisorOf(described),
         master: hasMaster ? Number(pid) : undefined,
         adminSocket: described.has("client") ? sockets[0] : undefined,
@@ -138,31 +160,44 @@ export interface Socket {
     readonly port: number | undefined;
 }
 
-/** Where a frontend listens for TCP, port ranges aside. */
-export function bindsOf({ own }: Section): { readonly host: string; readonly port: number }[] {
-    return find(own, "bind")
-        .flatMap(({ words }) => (words[1] ?? "").split(",").map(parseSocket))
-        .flatMap(({ host, port }) => (port === undefined ? [] : [{ host, port }]));
+/** The TCP ports of a frontend. Without a socket, only those that its configuration spells out. */
+export function bindsOf({ own, listeners }: Section): { readonly port: number }[] {
+    const sockets = listeners ?? find(own, "bind").flatMap(({ words }) => (words[1] ?? "").split(",").map(parseSocket));
+    return sockets.flatMap(({ port }) => (port === undefined ? [] : [{ port }]));
 }
 
-/** The servers of a backend, each with its options after those of `default-server`. */
-export function configuredServers({ own, effective }: Section): (Socket & { readonly options: readonly string[] })[] {
-    return find(own, "server").map((server) => {
+/** A `server` or `server-template` line. */
+export interface ConfiguredServer extends Socket {
+    /** For a template, the prefix of its servers' names. */
+    readonly name: string;
+    readonly isTemplate: boolean;
+    /** Those of `default-server`, then its own. */
+    readonly options: readonly string[];
+}
+
+/** The server lines of a backend. */
+export function configuredServers({ own, effective }: Section): ConfiguredServer[] {
+    return [...find(own, "server"), ...find(own, "server-template")].map((server) => {
+        const [keyword, name = "", ...rest] = server.words;
+        const isTemplate = keyword !== "server";
+        const [socket = "", ...ownOptions] = rest.slice(isTemplate ? 1 : 0);
         const defaults = find(
             effective.slice(0, effective.length - own.length + own.indexOf(server)),
             "default-server",
         );
-        const options = [...defaults.flatMap(({ words }) => words.slice(1)), ...server.words.slice(3)];
-        return { ...parseSocket(server.words[2] ?? ""), options };
+        const options = [...defaults.flatMap(({ words }) => words.slice(1)), ...ownOptions];
+        return { ...parseSocket(socket), name, isTemplate, options };
     });
 }
 
 /** The IPv4 address of a name; the name itself if it has none. */
 export type Resolver = (name: string) => string;
 
-/** Resolves the names in a configuration as its host does. */
+/** Resolves server names as the host does, unless HAProxy has reported their addresses. */
 export async function resolverOn(remote: Remote, host: RemoteHost, haproxy: HaproxySetup): Promise<Resolver> {
-    const sockets = [...frontendsOf(haproxy).flatMap(bindsOf), ...backendsOf(haproxy).flatMap(configuredServers)];
+    const sockets = backendsOf(haproxy)
+        .filter(({ servers }) => servers === undefined)
+        .flatMap(configuredServers);
     const names = [...new Set(sockets.map((socket) => socket.host))].filter(
         (name) => /^\w[\w.-]*$/.test(name) && !isIPv4(name),
     );
@@ -171,15 +206,34 @@ export async function resolverOn(remote: Remote, host: RemoteHost, haproxy: Hapr
     return (name) => resolved.values(name)[0] ?? name;
 }
 
-/** The servers of a backend that are not `disabled`, each with the address of its host. */
-export function enabledServers(backend: Section, resolve: Resolver) {
-    return configuredServers(backend)
-        .filter(({ options }) => !options.includes("disabled"))
-        .map((server) => ({ ...server, address: resolve(server.host) }));
+/** A server that is not `disabled`. */
+export interface EnabledServer extends Pick<ConfiguredServer, "name" | "port" | "options"> {
+    readonly address: string;
+}
+
+/** Whether a line of the configuration defines this server. */
+export function defines({ name, isTemplate }: ConfiguredServer, server: { readonly name: string }): boolean {
+    return server.name.startsWith(name) && (isTemplate ? /^\d+$/ : /^$/).test(server.name.slice(name.length));
+}
+
+/** The servers that a backend runs. Without a socket, only those that its configuration spells out. */
+export function enabledServers(backend: Section, resolve: Resolver): EnabledServer[] {
+    const lines = configuredServers(backend);
+    if (backend.servers === undefined)
+        return lines
+            .filter(
+                ({ host, isTemplate, options }) => !isTemplate && !host.includes("$") && !options.includes("disabled"),
+            )
+            .map((server) => ({ ...server, address: resolve(server.host) }));
+    return backend.servers.map((server) => ({
+        ...server,
+        port: server.port || undefined,
+        options: lines.find((line) => defines(line, server))?.options ?? [],
+    }));
 }
 
 function parseSocket(text: string): Socket {
     const [, host = text, port] = /^(?:(?:ipv[46]|tcp[46]?)@)?([^@]*):(\d+)$/.exec(text) ?? [];
     const isAny = ["*", "0.0.0.0", "::", "[::]"].includes(host);
-    return { host: isAny ? "" : host, port: port === undefined ? undefined : Number(port) };
+    return { host: isAny ? "" : host.replace(/^\[(.*)\]$/, "$1"), port: port === undefined ? undefined : Number(port) };
 }

@@ -1,19 +1,22 @@
 import { tryReadyzScript } from "../../../steps/handWritten/handWrittenScripts";
+import { printable } from "../../base/textWidth";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
 import { type Described, describedBy, parseDescribed } from "../../adapters/host/described";
 import {
     configuredServers,
+    defines,
     type Directive,
     enabledServers,
     find,
+    type HaproxySetup,
     type Resolver,
     type Section,
     valueAfter,
 } from "./haproxySetup";
 
-/** Server options with which HAProxy's check differs from the request that quorate tries. */
-const CUSTOM = /^(port|addr|no-check(-ssl)?|check-(alpn|proto|send-proxy|via-socks4)|send-proxy.*)$/;
+/** With these, a check goes elsewhere than to the API server, or has credentials that stay on the host. */
+const CUSTOM = /^(port|addr|track|no-check|\(hidden\))$/;
 const RETRY = "run `quorate doctor` for the lines to add";
 
 /** Those that select or define a health check. */
@@ -36,12 +39,11 @@ export function checksReadyz(backend: Section): boolean {
 /** The lines that make a backend check /readyz, and verify certificates as it does now; none if they could break or weaken its check. */
 export function readyzLines(backend: Section): string[] {
     const checks = checkDirectives(backend.effective);
-    const connects = checks.filter(({ words }) => words[1] === "connect").flatMap(({ words }) => words.slice(2));
+    const connect = checks.filter(({ words }) => words[1] === "connect").at(-1);
+    const connects = connect?.words.slice(2) ?? [];
     const servers = configuredServers(backend);
-    const isCustom =
-        connects.some((word) => word !== "ssl") ||
-        servers.some(({ port, options }) => port === undefined || options.some((word) => CUSTOM.test(word)));
-    if (isCustom || servers.length === 0) return [];
+    const words = [...checks.flatMap((check) => check.words), ...servers.flatMap(({ options }) => options)];
+    if (servers.length === 0 || words.some((word) => CUSTOM.test(word))) return [];
     const all = servers.map(({ options }) => options);
     const hasTls = (options: readonly string[]) =>
         connects.includes("ssl") || options.includes("ssl") || options.includes("check-ssl");
@@ -49,32 +51,75 @@ export function readyzLines(backend: Section): string[] {
         options.includes("verify")
             ? valueAfter(options, "verify") !== "none"
             : hasTls(options) || options.includes("ca-file");
-    const request = ["option httpchk GET /readyz", "http-check expect status 200"];
-    if (!all.some(verifies)) return [...request, "default-server check check-ssl verify none"];
-    // Only a verification that the present check performs is known to succeed.
-    const isVerifiedNow = all.every((options) => options.includes("check") && hasTls(options));
-    return isVerifiedNow ? [...request, "default-server check check-ssl"] : [];
+    const request = connects.some((word) => word !== "ssl")
+        ? ["option httpchk", `http-check connect ${connects.join(" ")}`, "http-check send meth GET uri /readyz"]
+        : ["option httpchk GET /readyz"];
+    const tls = `default-server check check-ssl${all.some(verifies) ? "" : " verify none"}`;
+    return [...request, "http-check expect status 200", tls];
 }
 
-function socketsOf(backends: readonly Section[], resolve: Resolver): string[] {
-    const servers = backends.flatMap((backend) => enabledServers(backend, resolve));
-    return [...new Set(servers.map(({ address, port }) => `${address}:${port}`))];
+/** A backend as it would be with {@link readyzLines}, reduced to what affects its checks. */
+function trialSections(backend: Section, resolve: Resolver): string[] {
+    const added = readyzLines(backend).map((text) => ({ file: "", text, words: text.split(" ") }));
+    const inherited = backend.effective.slice(0, backend.effective.length - backend.own.length);
+    const own = [...added, ...backend.own.filter((line) => checkDirectives([line]).length === 0)];
+    const relevant = (lines: readonly Directive[]): string[] =>
+        [
+            ...checkDirectives(lines),
+            ...lines.filter(({ text }) => /^ *(mode|source|timeout +(connect|check)) /.test(text)),
+        ].map(({ text }) => text);
+    const servers = enabledServers({ ...backend, own, effective: [...inherited, ...own] }, resolve).map(
+        ({ name, address, port = "", options }) =>
+            `server ${name} ${address}:${port} ${options.join(" ").replace(/\bresolvers \S+/g, "")}`,
+    );
+    return [
+        "defaults",
+        ...relevant(inherited),
+        `backend ${backend.name}`,
+        "option log-health-checks",
+        ...relevant(own),
+        ...servers,
+    ];
 }
 
-/** Requests /readyz of these backends' servers from their load balancer. Never throws: a failed attempt has no statuses. */
+function serverNames(backends: readonly Section[], resolve: Resolver): string[] {
+    return backends.flatMap((backend) => enabledServers(backend, resolve).map(({ name }) => `${backend.name}/${name}`));
+}
+
+/** Has the load balancer's own HAProxy binary perform the check of {@link readyzLines}. Never throws: a failed trial has no results. */
 export async function tryReadyz(
     remote: Remote,
     host: RemoteHost,
+    haproxy: HaproxySetup | undefined,
     backends: readonly Section[],
     resolve: Resolver,
 ): Promise<Described> {
-    const sockets = socketsOf(
-        backends.filter((backend) => readyzLines(backend).length > 0),
-        resolve,
-    );
     const nothing = parseDescribed("");
-    if (sockets.length === 0) return nothing;
-    return describedBy(remote, host, tryReadyzScript(sockets), "requesting /readyz").catch(() => nothing);
+    const count = serverNames(backends, resolve).length;
+    if (haproxy === undefined || count === 0 || backends.some((each) => readyzLines(each).length === 0)) return nothing;
+    const tls = haproxy.sections
+        .flatMap(({ kind, own }) => (kind === "global" ? own.map(({ text }) => text) : []))
+        .filter((text) => /^ *(ssl-|ca-base|crt-base)/.test(text));
+    const config = [
+        "maxconn 10",
+        "nbthread 1",
+        "max-spread-checks 1",
+        ...tls,
+        ...backends.flatMap((each) => trialSections(each, resolve)),
+    ];
+    const script = tryReadyzScript(haproxy.pid, config.join("\n"), count);
+    return describedBy(remote, host, script, "trying a check of /readyz").catch(() => nothing);
+}
+
+/** Whether the configuration has a server whose address is unknown. */
+function hasUnknownServer(backend: Section, resolve: Resolver): boolean {
+    const known = enabledServers(backend, resolve);
+    return (
+        known.length === 0 ||
+        configuredServers(backend).some(
+            (line) => !line.options.includes("disabled") && !known.some((each) => defines(line, each)),
+        )
+    );
 }
 
 /** What to do instead of adding {@link readyzLines}; undefined if every server has passed that check. Pure. */
@@ -82,22 +127,24 @@ export function readyzObstacle(
     backends: readonly Section[],
     resolve: Resolver,
     tried: Described,
-): Pick<AvailabilityGap, "next" | "install"> | undefined {
-    if (backends.some((backend) => readyzLines(backend).length === 0)) {
-        const custom = "the check has connection or TLS settings that quorate cannot try";
-        return { next: `${custom}; keep them, and test a check of /readyz on a load balancer without the VIP first` };
-    }
-    if (tried.has("missing"))
-        return { install: "curl", next: `quorate tries the check with curl; afterwards, ${RETRY}` };
-    const failed = socketsOf(backends, resolve)
-        .map((socket) => ({ socket, status: Number(tried.values(socket)[0] ?? 0) }))
-        .filter(({ status }) => status !== 200);
+): Pick<AvailabilityGap, "next"> | undefined {
+    const untried = (why: string) => ({
+        next: `quorate cannot try a check of /readyz (${why}); keep the check's other settings, and test that path on a load balancer without the VIP first`,
+    });
+    if (backends.some((backend) => readyzLines(backend).length === 0))
+        return untried("the check has credentials or its own target");
+    if (backends.some((backend) => hasUnknownServer(backend, resolve)))
+        return untried("HAProxy has not reported the address of every server");
+    const results = serverNames(backends, resolve).map((name) => ({ name, result: tried.values(name)[0] }));
+    if (results.every(({ result }) => result === undefined))
+        return untried(printable(tried.values("error")[0] ?? "no result"));
+    const failed = results.filter(({ result = "" }) => !/^succeeded: .*code: 200\b/.test(result));
     if (failed.length === 0) return undefined;
-    const seen = failed.map(({ socket, status }) => `${socket}: ${status ? `HTTP ${status}` : "no response"}`);
-    const remedy = failed.some(({ status }) => status === 401 || status === 403)
+    const seen = printable(failed.map(({ name, result = "has no result" }) => `${name} ${result}`).join("; "));
+    const remedy = /code: 40[13]/.test(seen)
         ? "allow anonymous requests to /readyz only: an AuthenticationConfiguration with `anonymous.conditions` must replace the flag --anonymous-auth"
-        : "wait until every API server is ready";
+        : "fix that, or wait until every API server is ready";
     return {
-        next: `keep the present check, because a check of /readyz would fail (${seen.join(", ")}); ${remedy}, then ${RETRY}`,
+        next: `keep the present check, because a check of /readyz would fail (${seen}); ${remedy}, then ${RETRY}`,
     };
 }

@@ -14,7 +14,7 @@ export interface Block extends ConfigLine {
     readonly children: Block[];
 }
 
-/** A running keepalived that manages the VIP, with its configuration as it is on disk. */
+/** A running keepalived that manages the VIP. */
 export interface KeepalivedSetup {
     readonly supervisor: Supervisor;
     readonly hasNft: boolean;
@@ -43,27 +43,81 @@ export async function readKeepalived(
     return parseKeepalived(await describedBy(remote, host, SHOW_KEEPALIVED, "inspecting keepalived"), address);
 }
 
+/** Every VIP of the host's keepalived, whether the host has it now or not. */
+export async function keepalivedAddresses(remote: Remote, host: RemoteHost): Promise<string[]> {
+    const described = await describedBy(remote, host, SHOW_KEEPALIVED, "inspecting keepalived");
+    return instancesOf(described).flatMap(({ addresses }) => addresses);
+}
+
 /** See {@link readKeepalived}. Pure. */
 export function parseKeepalived(described: Described, address: string): KeepalivedSetup | undefined {
     const blocks = blocksOf(described.lines);
-    const instances = named(blocks, "vrrp_instance");
-    const instance = instances.find((each) => addressesOf(each).includes(address));
-    if (instance === undefined) return undefined;
-    const value = (keyword: string) => named(instance.children, keyword).at(-1)?.words[1];
-    const state = value("state")?.toUpperCase() ?? "BACKUP";
-    const priority = Number(value("priority") ?? 100);
+    const instances = instancesOf(described);
+    const found = instances.find(({ addresses }) => addresses.includes(address));
+    if (found === undefined) return undefined;
+    const { addresses: _, ...settings } = found;
     return {
+        ...settings,
         supervisor: supervisorOf(described),
         hasNft: described.has("nft"),
+        hasWeights:
+            blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted) ||
+            described.values("running").some((line) => / weight -?[1-9]/.test(line)),
+        otherAddresses: instances.flatMap(({ addresses }) => addresses).filter((other) => other !== address),
+    };
+}
+
+type Instance = Pick<KeepalivedSetup, "instance" | "state" | "priority" | "nopreempt" | "advertIntervalMs"> & {
+    readonly addresses: readonly string[];
+};
+
+/** As keepalived reports them; it is queried unless its files are plain. */
+function instancesOf(described: Described): Instance[] {
+    const blocks = named(blocksOf(described.lines), "vrrp_instance");
+    const reports = described
+        .values("running")
+        .join("\n")
+        .split(/^ VRRP Instance = /m)
+        .slice(1);
+    if (reports.length === 0) return blocks.map(configuredInstance);
+    return reports.map((report) => {
+        const [name = ""] = report.split("\n");
+        const value = (key: string): string => new RegExp(`^ {3}${key} = (.*)`, "m").exec(report)?.[1] ?? "";
+        const unseen = { file: "keepalived.conf", text: `vrrp_instance ${name} {`, words: [], children: [] };
+        const instance =
+            blocks.find(({ words }) => words[1] === name) ?? blocks.find(() => blocks.length === 1) ?? unseen;
+        const lists = report.match(/^ {3}Virtual IP.*(\n {5}.*)+/gm) ?? [];
+        return {
+            instance,
+            // The report lacks the initial state, so any line that could yield MASTER counts.
+            state: settingLines(instance, "state").every(({ words }) => words.includes("BACKUP")) ? "BACKUP" : "MASTER",
+            priority: Number(value("Priority")),
+            nopreempt: value("Preempt") === "disabled",
+            advertIntervalMs:
+                parseFloat(value("Advert interval")) * (value("Advert interval").includes("milli") ? 1 : 1000) || 1000,
+            addresses: lists.flatMap((list) => list.match(/(?<=^ {5})[\da-f.:]+/gm) ?? []),
+        };
+    });
+}
+
+function configuredInstance(instance: Block): Instance {
+    const value = (keyword: string) => named(instance.children, keyword).at(-1)?.words[1];
+    const state = value("state")?.toUpperCase() ?? "BACKUP";
+    const priority = Number(value("priority")) || 100;
+    return {
         instance,
         state,
         priority,
         nopreempt:
             named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
         advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
-        hasWeights: blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted),
-        otherAddresses: instances.flatMap(addressesOf).filter((other) => other !== address),
+        addresses: addressesOf(instance),
     };
+}
+
+/** The lines of an instance that set a keyword, also behind a condition. */
+export function settingLines({ children }: Block, keyword: string): Block[] {
+    return children.filter(({ words }) => words.slice(0, 2).includes(keyword));
 }
 
 /** Whether it can take the VIP from a healthy owner when it starts. A backup preempts only a lower priority (RFC 9568, 6.4.2). */

@@ -30,7 +30,7 @@ import { openBalancerControl } from "../../fakes/endpoint";
 const NETWORK = "127.90.45.";
 const VIP = `${NETWORK}10`;
 const [ENDPOINT_PORT, API_PORT, WEB_PORT, NODE_PORT] = [18451, 18452, 80, 18453];
-const TOOLS = "bash awk cat curl cut date grep sed sleep ss timeout tr wc readlink".split(" ");
+const TOOLS = "bash awk cat chmod cut date grep sed sleep ss timeout tr wc readlink".split(" ");
 
 const STOCK = `global
     maxconn 500
@@ -202,6 +202,7 @@ describe("a hand-written HAProxy", function () {
         writeFileSync(file("haproxy"), `#!/bin/sh\nexec ${loader} --argv0 "$0" ${words.join(" ")} "$@"\n`, {
             mode: 0o755,
         });
+        symlinkSync(file("haproxy"), file("bin/haproxy"));
         writeFileSync(file("haproxy.cfg"), STOCK);
         const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -keyout - -out -";
         const { stdout: pem } = await promisify(execFile)("openssl", request.split(" "));
@@ -265,10 +266,11 @@ describe("a hand-written HAProxy", function () {
         const gap = async () => (await availabilityGaps(remote, inventory)).find(({ id }) => id === "readyz-check")!;
         unready.push("cp2");
         assert.deepEqual((await gap()).edits, []);
-        assert.match((await gap()).next, /\.22:18452: HTTP 500/);
+        assert.match((await gap()).next, /Master_B failed: .*code: 500/);
         unready.pop();
-        rmSync(file("bin/curl"));
-        assert.deepEqual([(await gap()).edits, (await gap()).install], [[], "curl"]);
+        rmSync(file("bin/timeout"));
+        assert.deepEqual((await gap()).edits, []);
+        assert.match((await gap()).next, /cannot try/);
     });
 
     it("is drained through Perl or Python, and asks for socat where there is neither", async () => {

@@ -70,11 +70,21 @@ function cluster(more: Record<string, string> = {}, readyz: Record<string, strin
         }
         if (!host.startsWith("lb")) return [];
         if (script === "try-readyz")
-            return CONTROL_PLANES.map(({ name, address }) => `${address}:6443\t${readyz[name] ?? 200}`);
+            return CONTROL_PLANES.map(
+                ({ name }) =>
+                    `api/${name}_x\t${readyz[name] ? `failed: ${readyz[name]}` : "succeeded: Layer7 check passed, code: 200"}`,
+            );
         const keepalived = lines(`${host}:${KEEPALIVED}` in files ? `${host}:${KEEPALIVED}` : KEEPALIVED);
         if (script === "show-keepalived") return ["supervisor\tunit keepalived", "nft\tyes", ...keepalived];
         const socket = files[HAPROXY]!.includes("stats socket") ? ["socket\t/run/haproxy.sock"] : [];
-        return ["pid\t7", "supervisor\tpod", "client\tyes", ...socket, ...lines(HAPROXY)];
+        return [
+            "pid\t7",
+            `listens\t5 ${/bind (\S+)/.exec(files[HAPROXY])[1]}`,
+            "supervisor\tpod",
+            "client\tyes",
+            ...socket,
+            ...lines(HAPROXY),
+        ];
     };
     const remote = {
         close() {},
@@ -222,9 +232,9 @@ describe("availability gaps", () => {
     });
 
     for (const [status, next] of Object.entries({
-        401: /allow anonymous/,
-        403: /allow anonymous/,
-        "000": /no response/,
+        "code: 401": /allow anonymous/,
+        "code: 403": /allow anonymous/,
+        "Layer4 timeout": /cp2_x failed: Layer4 timeout/,
     })) {
         it(`print no health check that an API server fails with ${status}`, async () => {
             const gap = (await cluster({}, { cp2: status }).gaps()).find(({ id }) => id === "readyz-check")!;
@@ -244,10 +254,11 @@ describe("availability gaps", () => {
     for (const [line, printed] of Object.entries({
         "default-server check-ssl ca-file /ca.crt": "default-server check check-ssl",
         "default-server ca-file /ca.crt\n http-check connect ssl\n option httpchk": "default-server check check-ssl",
-        "default-server ca-file /ca.crt": undefined,
-        "default-server ca-file /ca.crt\n http-check connect ssl sni api\n option httpchk": undefined,
+        "default-server ca-file /ca.crt": "default-server check check-ssl",
+        "default-server ca-file /ca.crt\n http-check connect ssl sni api\n option httpchk":
+            "default-server check check-ssl",
         "default-server port 8080": undefined,
-        "default-server send-proxy-v2": undefined,
+        "default-server track other/a": undefined,
     })) {
         it(`neither weaken nor break a check with ${JSON.stringify(line)}`, async () => {
             const { files, gaps } = cluster();

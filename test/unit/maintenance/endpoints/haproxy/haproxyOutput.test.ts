@@ -45,7 +45,8 @@ describe("HAProxy's output", () => {
     for (const [bits, expected] of [
         [0x00, "ready"],
         [0x02, "maint"],
-        [0x04, "maint"],
+        [0x04, "ready"],
+        [5, "maint"],
         [0x10, "drain"],
         [0x20, "maint"],
         [0x40, "maint"],

@@ -1,0 +1,332 @@
+import assert from "node:assert/strict";
+import { execFile, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync } from "node:fs";
+import { until } from "../../../lab/wait";
+import { execOk } from "../../../maintenance/adapters/ssh/remote";
+import { systemClock } from "../../../maintenance/base/clock";
+import { discoverBalancers } from "../../../maintenance/discover/balancers";
+import { findBalancerHosts } from "../../../maintenance/discover/findHosts";
+import { endpointPorts } from "../../../maintenance/endpoints/endpoint";
+import { haproxyServers } from "../../../maintenance/endpoints/haproxy/runtimeSocket";
+import { readKeepalived } from "../../../maintenance/endpoints/keepalived/keepalivedSetup";
+import { balancerInventory } from "../../../model/clusterFileBalancers";
+import { Duration } from "../../../model/duration";
+import { parseInventory } from "../../../model/inventory";
+import { edited } from "../../fakes/printedGaps";
+import { sampleInventory } from "../../fakes/sampleCluster";
+import { testAuthority } from "../../fakes/testCertificates";
+import { BashHost } from "../../unit/steps/bashHost";
+import { debianProgram } from "../steps/balancerPrograms";
+import { servicePrograms } from "../steps/servicePrograms";
+import { skipWithoutRoot } from "../steps/startedForEachTest";
+
+const SAMPLE = sampleInventory();
+const ENDPOINT = { address: "192.0.2.10", port: 8443 };
+const NAMES = ["lb1", "cp1", "cp2", "w1", "w2"];
+/** Each node is on 127.1.0.0/24 and, with the same last number, on 127.2.0.0/24. */
+const HOSTS = NAMES.map((name, at) => ({
+    ...SAMPLE.hosts.find((host) => host.name === name),
+    address: `127.1.0.${at || 9}`,
+}));
+const SOCKET = "stats socket /run/admin.sock level admin";
+const API_SERVERS = "server a 127.1.0.1:6443 check\nserver b 127.1.0.2:6443 check";
+
+/** Rejects anonymous requests while /run/closed exists. Only w1 has an ingress controller. */
+const SERVERS = `const { existsSync, readFileSync } = require("fs"), pem = readFileSync("/etc/server.pem");
+const status = (request) => existsSync("/run/closed") && !request.socket.getPeerCertificate().subject ? 401 : 200;
+require("http").createServer((_, response) => response.end()).listen(30080, "127.1.0.3");
+require("https").createServer({ key: pem, cert: pem, requestCert: true, rejectUnauthorized: false },
+    (request, response) => response.writeHead(status(request)).end()).listen(6443, () => console.log("ready"));`;
+
+const KEEPALIVED = `$VIP=${ENDPOINT.address}/24
+vrrp_instance api {
+    @lb1 state MASTER
+    @lb1 priority 150
+    @lb2 priority 90
+    interface e0
+    virtual_router_id 5
+    authentication {
+        auth_type PASS
+        auth_pass hunter2
+    }
+    virtual_ipaddress {
+        $VIP
+        @lb2 192.0.2.9
+    }
+}
+`;
+
+describe("real HAProxy and keepalived, as others configure them", function () {
+    this.timeout(180_000);
+    let files: BashHost, namespaces, outputs: string[];
+
+    /** lb1 has its own network, processes, /etc, /run and /tmp. The nodes only list their addresses. */
+    const remote = {
+        async exec({ name }, command, { stdin = "" } = {}) {
+            if (name !== "lb1") {
+                const addresses = ["172.17.0.1", `127.2.0.${NAMES.indexOf(name)}`, `2001:db8::${NAMES.indexOf(name)}`];
+                const lines = command.startsWith("# quorate: show-addresses") ? addresses : [];
+                return { code: 0, stdout: lines.map((address) => `address\t${address}\n`).join(""), stderr: "" };
+            }
+            const enter = [
+                `-t${namespaces.pid}`,
+                "-m",
+                "-n",
+                "-u",
+                `--pid=/proc/${namespaces.pid}/ns/pid_for_children`,
+            ];
+            const env = { PATH: "/etc/bin:/usr/sbin:/usr/bin:/sbin:/bin" };
+            return new Promise((resolve) => {
+                const child = execFile(
+                    "nsenter",
+                    [...enter, "bash", "--norc", "-c", command],
+                    { env },
+                    (error, stdout, stderr) => {
+                        outputs.push(stdout);
+                        resolve({ code: error?.code ?? 0, stdout, stderr });
+                    },
+                );
+                child.stdin.on("error", () => undefined).end(stdin);
+            });
+        },
+    };
+    const on = (command) => execOk(remote, HOSTS[0], command);
+    const eventually = (what, observe, satisfied) =>
+        until({ what, deadlineMs: 60_000, observe, satisfied, describe: (seen) => JSON.stringify(seen) });
+
+    before(async function () {
+        skipWithoutRoot(this);
+        const root = await servicePrograms();
+        files = new BashHost();
+        const authority = testAuthority();
+        const { cert, key } = authority.issue("127.1.0.1", new Date(Date.now() + 3600_000));
+        const texts = { "server.pem": cert + key, "ca.pem": authority.pem, "other.pem": testAuthority().pem };
+        for (const [name, text] of Object.entries({
+            ...texts,
+            passwd: "root:x:0:0::/:\n",
+            hosts: "127.1.0.3 workers\n",
+        }))
+            files.write(name, text);
+        cpSync(`${root}/etc/keepalived`, files.at("keepalived"), { recursive: true });
+        execFileSync("cp", ["-a", "/etc/alternatives", files.at("/")]);
+        for (const name of ["haproxy", "keepalived"]) {
+            // The copy of the loader gives the process the program's name.
+            const [loader, ...words] = debianProgram(root, `usr/sbin/${name}`);
+            cpSync(loader, files.at(`loaders/${name}`), { dereference: true });
+            files.write(`bin/${name}`, `#!/bin/sh\nexec /etc/loaders/${name} ${words.join(" ")} "$@"\n`, 0o755);
+        }
+    });
+    after(() => files?.remove());
+    beforeEach(async () => {
+        outputs = [];
+        const setUp = `mount --bind ${files.at("/")} /etc; mount -t tmpfs run /run; mount -t tmpfs tmp /tmp; hostname lb1
+            ip link add e0 type veth peer name e1; for link in lo e0 e1; do ip link set $link up; done
+            ip address add 192.0.2.11/23 dev e0; "$@" & wait`;
+        const words = [
+            "-mnpu",
+            "--mount-proc",
+            "--kill-child",
+            "sh",
+            "-ec",
+            setUp,
+            "sh",
+            process.execPath,
+            "-e",
+            SERVERS,
+        ];
+        namespaces = spawn("unshare", words, {
+            cwd: "/",
+            env: { PATH: process.env.PATH },
+            stdio: ["ignore", "pipe", "inherit"],
+        });
+        await once(namespaces.stdout, "data");
+    });
+    afterEach(() => namespaces.kill("SIGKILL") && once(namespaces, "exit"));
+
+    async function haproxy({ global = SOCKET, bind = ":8443", api = API_SERVERS, more = "" }) {
+        const sections = `global\n${global}\ndefaults\ntimeout connect 5s\nfrontend k8s\nbind ${bind}\ndefault_backend api`;
+        files.write("haproxy.cfg", `${sections}\nbackend api\n${api}\n${more}\n`);
+        await reload();
+    }
+    const reload = () =>
+        on("PORT=8443 WEB=80 DIR=/run haproxy -D -f /etc/haproxy.cfg -p /run/pid -st $(cat /run/pid 2>/dev/null)");
+    const discovered = () => discoverBalancers(remote, HOSTS, HOSTS.slice(1, 3), ENDPOINT);
+
+    async function balancers() {
+        const { loadBalancers, endpoint } = balancerInventory(await discovered(), HOSTS);
+        const parts = { installer: "kubeadm", hosts: HOSTS, loadBalancers, endpoint: { ...endpoint, ...ENDPOINT } };
+        const inventory = parseInventory({
+            ...SAMPLE,
+            ...parts,
+            etcd: { ...SAMPLE.etcd, members: SAMPLE.etcd.members.slice(0, 2) },
+        });
+        return endpointPorts({ remote, inventory, clock: systemClock, warn() {} }).balancers;
+    }
+    const servers = async (control) => (await control.observe())[0].servers;
+    const gap = async (control, wanted) => (await control.gaps()).find(({ id }) => id === wanted);
+
+    it("drains servers on a second network, on IPv6 and from a template, but none at a shared address", async () => {
+        await haproxy({
+            api: API_SERVERS.replaceAll("127.1.", "127.2."),
+            more: `listen web\nbind :80\nserver-template t 1 workers:30080\nserver-template free 2 none:30080 init-addr none
+                server second 127.2.0.3:30081\nserver six [2001:db8::3]:30080\nserver bridge 172.17.0.1:30080`,
+        });
+        const control = await balancers();
+        await control.setApi("cp2", "drain");
+        await control.setIngress("w1", "maint");
+        assert.deepEqual(
+            (await servers(control)).map(({ label, host, administrative }) => `${label} ${host} ${administrative}`),
+            ["a cp1 ready", "b cp2 drain", "t1 w1 maint", "second w1 maint", "six w1 maint"],
+        );
+        assert.equal(await gap(control, "unlisted-server"), undefined);
+    });
+
+    it("reports a server that was added on the second network after discovery", async () => {
+        await haproxy({});
+        const control = await balancers();
+        await haproxy({ api: `${API_SERVERS}\nserver c 127.2.0.2:6443` });
+        assert.deepEqual((await gap(control, "unlisted-server"))?.affects, ["cp2"]);
+    });
+
+    it("finds ports and a socket that variables name", async () => {
+        const more = 'listen web\nbind ":${WEB}"\nserver a 127.1.0.3:30080';
+        await haproxy({ global: 'stats socket "${DIR}/admin.sock" level admin', bind: '":${PORT}"', more });
+        assert.deepEqual(
+            (await discovered()).haproxy[0]?.backends.map(({ ports }) => ports),
+            [[8443], [80]],
+        );
+        assert.equal((await servers(await balancers())).length, 3);
+    });
+
+    for (const api of [API_SERVERS, "server-template cp 2 workers:6443"])
+        it(`asks for a socket if there is none, with a variable port and ${api.split(" ")[0]} lines`, async () => {
+            await haproxy({ global: "", bind: '":${PORT}"', api });
+            assert.match((await gap(await balancers(), "admin-socket")).edits[0].add[0], /stats socket/);
+        });
+
+    it("drains a disabled server that was enabled at runtime", async () => {
+        await haproxy({ api: `${API_SERVERS} disabled` });
+        assert.deepEqual((await discovered()).haproxy[0].backends[0].servers, { cp1: 6443 });
+        await haproxyServers(remote, { host: HOSTS[0], adminSocket: "/run/admin.sock" }, ["enable server api/b"]);
+        const control = await balancers();
+        await control.setApi("cp2", "drain");
+        assert.equal((await servers(control))[1].administrative, "drain");
+    });
+
+    it("counts a server in its slow start as up", async () => {
+        await haproxy({ more: "listen web\nbind :80\nserver a 127.1.0.3:30080 check slowstart 1h" });
+        const control = await balancers();
+        await control.setIngress("w1", "maint");
+        await control.setIngress("w1", "ready");
+        assert.equal((await control.ingressServers("w1"))[0].up, true);
+    });
+
+    describe("the printed check of /readyz", () => {
+        for (const [what, lines, global = ""] of [
+            ["its CA", "default-server check-ssl ca-file /etc/ca.pem"],
+            ["a CA below ca-base that no check has used", "default-server ca-file ca.pem", "ca-base /etc"],
+            ["its SNI", "option httpchk\nhttp-check connect ssl sni api\ndefault-server verify none"],
+        ])
+            it(`keeps ${what}, and passes`, async () => {
+                await haproxy({ global: `${SOCKET}\n${global}`, api: `${lines}\n${API_SERVERS}` });
+                const control = await balancers();
+                const { edits, next } = await gap(control, "readyz-check");
+                assert.equal(edits.length, 1, next);
+                const config = edited(files.read("haproxy.cfg"), edits[0]);
+                const results = async (text, wanted) => {
+                    files.write("haproxy.cfg", text);
+                    await reload();
+                    await eventually(
+                        wanted,
+                        () => servers(control),
+                        (all) => all.filter(({ lastCheck }) => lastCheck === wanted).length === 2,
+                    );
+                };
+                await results(config, "L7OK");
+                assert.equal(await gap(control, "readyz-check"), undefined);
+                if (what.includes("CA")) await results(config.replace("ca.pem", "other.pem"), "L6RSP");
+                else assert.match(config, /connect ssl sni api/);
+            });
+
+        it("is tried inside the container of an unprivileged HAProxy", async () => {
+            await haproxy({ global: "", api: `default-server ca-file /etc/ca.pem\n${API_SERVERS}` });
+            const control = await balancers();
+            const image = `mount -t tmpfs image /tmp; cd /tmp; mkdir usr dev proc etc old; ln -s usr/lib usr/lib64 .
+                cp /etc/ca.pem /etc/haproxy.cfg etc; mount --rbind /dev dev; mount -t proc proc proc
+                mount --bind ${await servicePrograms()}/usr usr; cp /usr/sbin/chroot .; pivot_root . old
+                exec /chroot --userspec=99:99 / /usr/sbin/haproxy -db -f /etc/haproxy.cfg`;
+            await on(`kill -KILL $(cat /run/pid); unshare -mpf sh -ec '${image}' &>/run/log </dev/null &`);
+            await eventually(
+                "the container",
+                () => on("cat /run/log; ss -lte"),
+                (seen) => seen.includes("uid:99"),
+            );
+            const { edits, next } = await gap(control, "readyz-check");
+            assert.equal(edits.length, 1, next);
+        });
+
+        it("is withheld without anonymous access, unless HAProxy has a client certificate", async () => {
+            await on("touch /run/closed");
+            await haproxy({});
+            const control = await balancers();
+            const { edits, next } = await gap(control, "readyz-check");
+            assert.deepEqual([edits, /401.*allow anonymous/.test(next)], [[], true]);
+            await haproxy({ api: `default-server crt /etc/server.pem\n${API_SERVERS}` });
+            assert.equal((await gap(control, "readyz-check")).edits.length, 1);
+        });
+
+        for (const [what, global, lines] of [
+            [
+                "a global TLS setting fails it",
+                "ssl-default-server-options ssl-max-ver TLSv1.2\nssl-default-server-ciphers AES128-SHA",
+                "",
+            ],
+            ["a server's option fails it", "", "default-server ssl-max-ver TLSv1.2 ciphers AES128-SHA"],
+            ["the check has credentials", "", "option httpchk\nhttp-check send uri /healthz hdr Authorization hunter2"],
+        ])
+            it(`is withheld if ${what}`, async () => {
+                await haproxy({ global: `${SOCKET}\n${global}`, api: `${lines}\n${API_SERVERS}` });
+                assert.deepEqual((await gap(await balancers(), "readyz-check")).edits, []);
+                assert.doesNotMatch(outputs.join(), /hunter2/);
+            });
+    });
+
+    describe("keepalived with variables and conditions", () => {
+        const read = () => readKeepalived(remote, HOSTS[0], ENDPOINT.address);
+        beforeEach(async () => {
+            files.write("keepalived/keepalived.conf", KEEPALIVED);
+            await on("keepalived");
+            await eventually(
+                "the VIP",
+                () => on("ip address"),
+                (text) => text.includes(`${ENDPOINT.address}/`),
+            );
+        });
+
+        it("reports its own settings, and leaves neither a file nor its password", async () => {
+            for (const found of await Promise.all([read(), read()]))
+                assert.deepEqual([found?.priority, found?.nopreempt, found?.otherAddresses], [150, false, []]);
+            assert.equal(await on("ls -A /tmp"), "");
+            assert.doesNotMatch(outputs.join(), /hunter2/);
+        });
+
+        it("stops preempting with the printed lines", async () => {
+            await haproxy({});
+            const { edits } = await gap(await balancers(), "nopreempt");
+            files.write("keepalived/keepalived.conf", edits.reduce(edited, KEEPALIVED));
+            await on("kill -HUP $(cat /run/keepalived.pid)");
+            await eventually("nopreempt", read, (found) => found?.nopreempt);
+        });
+
+        it("does not lend its host a VIP with a longer prefix", async () => {
+            const login = { remote, ssh: {}, destinations: {}, timeout: Duration.seconds(60) };
+            const [{ entry, found }] = await findBalancerHosts(
+                login,
+                ["lb1"],
+                [{ entry: { address: "192.0.2.21" }, found: {} }],
+            );
+            assert.deepEqual([found.source, entry.address], [ENDPOINT.address, "192.0.2.11"]);
+        });
+    });
+});
