@@ -19,7 +19,12 @@ import type { RunOptions } from "./options/runOptions";
  * requests.
  * @throws Error when it ends before that
  */
-export function startProber(folder: string, options: RunOptions, write: (text: string) => unknown): Promise<Prober> {
+export function startProber(
+    folder: string,
+    options: RunOptions,
+    write: (text: string) => unknown,
+    flags: readonly string[] = [],
+): Promise<Prober> {
     const out = availabilityFolder(folder);
     // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
     const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile"] as const).flatMap((name) => {
@@ -29,7 +34,7 @@ export function startProber(folder: string, options: RunOptions, write: (text: s
     const paths = Object.fromEntries(piped.map(({ name }, index) => [name, `/dev/fd/${3 + index}`]));
     const child = spawn(
         process.execPath,
-        [...process.execArgv, ...commandLine(folder, out, { ...options, ...paths })],
+        [...process.execArgv, ...commandLine(folder, out, { ...options, ...paths }), ...flags],
         {
             // Its standard input ends with this process, however that comes about, and the prober then ends, too.
             stdio: ["pipe", "pipe", "pipe", ...piped.map(() => "pipe" as const)],

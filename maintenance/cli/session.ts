@@ -1,10 +1,12 @@
 // Loaded now: at its first use, it would hold up requests that are in flight.
 import "@kubernetes/client-node";
 import * as actions from "../actions/actions";
+import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { isRelayed } from "../adapters/kubernetes/sshFallback";
 import { openNodeEvents } from "../adapters/openNodeEvents";
 import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
 import { openClusterPorts } from "../adapters/openClusterPorts";
@@ -30,6 +32,9 @@ import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 
+const ROUTE_TIMEOUT = Duration.seconds(5);
+const RELAYED = "this machine reaches the API only through SSH or a proxy";
+
 /**
  * Works on the cluster that the options name, and then closes its connections. Its API is opened at first use.
  * @throws ConfigError; RefusedError for a cluster file that does not match
@@ -44,7 +49,7 @@ export async function withCluster<T>(
     const { inventory } = outputs;
     const { timeout } = options;
     let opened: ClusterAccess | undefined;
-    const access = () => (opened ??= accessTo(outputs, options, io.environment));
+    const access = () => (opened ??= accessTo(outputs, options, io.environment, ssh));
     const ssh = await openRemote(options, io, inventory);
     try {
         const remote = await matchedRemote(outputs, ssh, options, io, refuses);
@@ -54,6 +59,7 @@ export async function withCluster<T>(
             ports: (route, warn, used = inventory) =>
                 openClusterPorts(remote, access(), { inventory: used, route, clock: systemClock, timeout, warn }),
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
+            isApiRelayed: () => isRelayed(access(), ROUTE_TIMEOUT),
             nodeEvents: () => openNodeEvents(access(), inventory),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
             ownCertificates: () => ownCertificates(access(), inventory),
@@ -81,6 +87,20 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
     };
 }
 
+/** The same, without probing the API through a tunnel: its host reboots too, and those failures would not be the cluster's. */
+export async function probedSession(cluster: MaintenanceCluster, options: SessionOptions, io: Io): Promise<Session> {
+    const session = sessionOf(options, io);
+    if (session.startProber === undefined || !(await cluster.isApiRelayed?.())) return session;
+    io.stderr.write(
+        `quorate: warning: API availability will not be measured: ${RELAYED}; run \`quorate probe\` on a machine that reaches it\n`,
+    );
+    if (options.probeIngress === undefined) return { ...session, startProber: undefined, whyUnmeasured: RELAYED };
+    return {
+        ...session,
+        startProber: (folder, write) => startProber(folder, { ...options, probe: true }, write, ["--no-api"]),
+    };
+}
+
 /** Runs a job that needs only SSH, and sets the exit status. */
 export async function runOnHosts(
     options: SessionOptions,
@@ -100,16 +120,22 @@ export async function rebootCluster(
     options: RebootRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(actions.rebootJob(cluster, withPoolHosts(options, cluster.inventory), io), sessionOf(options, io));
+    return run(
+        actions.rebootJob(cluster, withPoolHosts(options, cluster.inventory), io),
+        await probedSession(cluster, options, io),
+    );
 }
 
 /** `quorate upgrade`; returns the exit status. */
-export function upgradeCluster(
+export async function upgradeCluster(
     cluster: MaintenanceCluster,
     options: UpgradeRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(actions.upgradeJob(cluster, withPoolHosts(options, cluster.inventory), io), sessionOf(options, io));
+    return run(
+        actions.upgradeJob(cluster, withPoolHosts(options, cluster.inventory), io),
+        await probedSession(cluster, options, io),
+    );
 }
 
 /** `quorate certs renew`; returns the exit status. */
@@ -123,5 +149,5 @@ export async function renewCerts(
     if (await actions.needsExpiredRenewal(cluster, request.host))
         return run(actions.expiredCertificatesJob(cluster, request), sessionOf({ ...options, probe: false }, io));
     if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
-    return run(actions.certsJob(cluster, request, io), sessionOf(options, io));
+    return run(actions.certsJob(cluster, request, io), await probedSession(cluster, options, io));
 }

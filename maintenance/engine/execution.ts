@@ -140,7 +140,7 @@ async function execute<C extends Context>(
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
-    const why = session.startProber ? "the run resumed during its outage" : "--no-probe";
+    const why = session.startProber ? "the run resumed during its outage" : (session.whyUnmeasured ?? "--no-probe");
     if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
 }

@@ -25,6 +25,8 @@ export interface Session {
     readonly format?: DataFormat | undefined;
     /** URL of a webhook. */
     readonly notify?: string | undefined;
+    /** Why there is no prober, unless the operator has turned it off. */
+    readonly whyUnmeasured?: string;
     /** Returns once the prober sends requests. @param folder of the run */
     readonly startProber?: ((folder: string, write: (text: string) => unknown) => Promise<Prober>) | undefined;
 }
@@ -62,6 +64,8 @@ export interface MaintenanceCluster extends SshCluster {
     laneSources(): LaneSources;
     /** Records runs as Kubernetes Events. */
     nodeEvents?(): NodeEvents;
+    /** Whether this machine reaches the endpoint only through SSH or a proxy. */
+    isApiRelayed?(): Promise<boolean>;
     faults(): FaultControl;
     /** Of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];

@@ -18,8 +18,8 @@ export function runVerdict(report: ProbeReport): string {
         isApiOnly(report)
             ? `Application: not measured; ${applicationAdvice(report, "--probe-ingress", "--probe-ingress-host")}`
             : `Application: ${result(report, application, [...methods].join(", "))}`,
-        `Kubernetes API: ${result(report, api, "reads, writes, a watch")}`,
-        `Measured ${isApiOnly(report) ? "only the API" : "both"} for ${seconds} s: ${verdictInWords(report)}${why}`,
+        `Kubernetes API: ${api.length === 0 ? "not measured" : result(report, api, "reads, writes, a watch")}`,
+        `Measured ${isApiOnly(report) ? "only the API" : api.length === 0 ? "only the application" : "both"} for ${seconds} s: ${verdictInWords(report)}${why}`,
     ]
         .map(printable)
         .join("\n");

@@ -13,7 +13,7 @@ import { paintFor } from "../../report/paint";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
 import { type HostSelection, withPoolHosts } from "../poolSelection";
-import { sessionOf, withCluster } from "../session";
+import { sessionOf, withCluster, probedSession } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 
 /** Prints the drift, and returns the exit status. @throws ConfigError */
@@ -47,6 +47,6 @@ export function runReconcile(options: RunOptions & HostSelection, io: Io): Promi
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
-        return run(reconcileJob(whole, io, request), sessionOf(options, io));
+        return run(reconcileJob(whole, io, request), await probedSession(whole, options, io));
     });
 }

@@ -28,7 +28,7 @@ import { readPlan } from "../../engine/plan";
 import { openRolling } from "../../engine/rolling";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { sessionOf, withCluster } from "../session";
+import { sessionOf, withCluster, probedSession } from "../session";
 
 /** Finishes or rolls back a run, and returns the exit status. @throws ConfigError, LockHeldError, LockLostError */
 export function runResume(verb: "resume" | "abort", options: ContinueOptions, io: Io): Promise<number> {
@@ -63,7 +63,7 @@ export async function workOnRun(
     const { runId, begin, action } = findRun(runs, options.run, ROLLING_ACTIONS);
     const plan = readPlan(begin.plan);
     const opened = openRolling(cluster, `run ${runId}`, action.journal.read(begin.settings), io);
-    const session = sessionOf(options, io);
+    const session = await probedSession(cluster, options, io);
     const lock = new ClusterLock(opened.lock, { clusterName, runId, isNew: false }, session);
     await lock.inspect();
     const planned = { ...opened.context, action, plan };

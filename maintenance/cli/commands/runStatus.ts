@@ -9,7 +9,7 @@ import { KUBECONFIG } from "../../cluster/certificates";
 import { answered } from "../../facts/answer";
 import { gatherFacts } from "../../facts/gatherFacts";
 import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
-import type { Remote } from "../../adapters/ssh/remote";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
@@ -48,7 +48,9 @@ export async function withStatus<T>(
     io: Io,
     work: (report: StatusReport, remote: Remote, access: ClusterAccess) => T | Promise<T>,
 ): Promise<T> {
-    const access = accessTo(outputs, options, io.environment);
+    // The kubeconfig is read first, so that a mistake in it shows before any password prompt.
+    const tunnels: Tunnels = { connect: (...target) => remote.connect(...target) };
+    const access = accessTo(outputs, options, io.environment, tunnels, (line) => io.stderr.write(`quorate: ${line}\n`));
     const dialTimeout = options.timeout.times(DIAL_SHARE);
     const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {
