@@ -21,7 +21,9 @@ export const apiEndpoint: Check<Observation> = {
             whyUnready(facts.apiServers.endpoint),
             `endpoint ${inventory.endpoint.address}:${inventory.endpoint.port}`,
             "the API",
-            "check which load balancer owns the VIP, and whether its servers are up",
+            inventory.hosts.some(({ address }) => address === inventory.endpoint.address)
+                ? "check the host with this address; until it is back, point clients at another control plane"
+                : "check which load balancer owns the VIP, and whether its servers are up",
         ),
         ...judge(
             whyUnready(facts.apiServers.byName),

@@ -88,6 +88,8 @@ export interface StopOptions {
     readonly withIngress: boolean;
     /** Whether the server stays stopped if the endpoint does not fail over. */
     readonly acceptDowntime?: boolean | undefined;
+    /** Whether the server keeps running if that failover cannot be verified. */
+    readonly strict?: boolean | undefined;
     /** Stops only kubelet; all pods keep running. */
     readonly keepsServing?: boolean;
     /** The upgrade run whose files must be restored before kubelet starts again. */
@@ -152,6 +154,11 @@ export class EndpointDownError extends Error {
         );
         this.name = "EndpointDownError";
     }
+}
+
+/** The API server was not stopped, because its host cannot probe the endpoint. */
+export class EndpointUnwatchedError extends Error {
+    override readonly name = "EndpointUnwatchedError";
 }
 
 /** State of systemd units by name, in systemd's words: `active`, `inactive`, `failed`, `unknown`... */

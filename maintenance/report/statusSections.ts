@@ -75,8 +75,10 @@ export const SECTIONS: readonly Section[] = [
     {
         title: "Leaders",
         columns: () => ["role", "holder", "renewed"],
-        rows: ({ virtualAddress, leases }, paint) => [
-            [`VIP ${virtualAddress.address}`, virtualAddress.owners.join(", ") || paint.bad("none"), NONE],
+        rows: ({ virtualAddress, leases, hosts }, paint) => [
+            ...(hosts.some(({ address }) => address === virtualAddress.address)
+                ? []
+                : [[`VIP ${virtualAddress.address}`, virtualAddress.owners.join(", ") || paint.bad("none"), NONE]]),
             ...leases.map(({ name, holder, ageSeconds }) => [
                 name,
                 holder || paint.bad("none"),

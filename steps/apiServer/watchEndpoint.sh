@@ -12,7 +12,7 @@ endpoint_responds() {
 # With direct server return or anycast, every server has the address on its loopback interface, and reaches only itself there.
 if [ -n "$(timeout 10 ip -o address show dev lo to "$endpoint_address")" ] || ! retry 5 0.5 endpoint_responds; then
     echo "endpoint unwatched"
-    stop_server
+    [ -n "$must_watch" ] || stop_server
     exit
 fi
 

@@ -5,11 +5,16 @@ import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenan
 /** The maximum leaves time to start an API server within the 40 s after which nodes are NotReady. */
 const FAILOVER_SECONDS = { min: 10, max: 20, margin: 3 };
 
+/** Prints the addresses at which a node's kubelet reaches the API. */
+export const SHOW_API_ROUTE = maintenanceScript("show-api-route", {}, loadScript(__dirname, "showApiRoute.sh"));
+
 /** The endpoint, and how long it may take to fail over to another API server. */
 export interface EndpointWatch {
     readonly url: string;
     readonly address: string;
     readonly failoverSeconds: number;
+    /** The server keeps running if the host cannot watch the endpoint. */
+    readonly isRequired?: boolean | undefined;
 }
 
 /** @param name what the nodes connect to; a DNS name may have several addresses. */
@@ -37,7 +42,12 @@ export function endpointWatch(
 export function watchedStopScript(watch: EndpointWatch, stop: string, restore = ":"): string {
     return maintenanceScript(
         "stop-api-server",
-        { endpoint_url: watch.url, endpoint_address: watch.address, failover_seconds: watch.failoverSeconds },
+        {
+            endpoint_url: watch.url,
+            endpoint_address: watch.address,
+            failover_seconds: watch.failoverSeconds,
+            must_watch: watch.isRequired ? "yes" : "",
+        },
         RETRY,
         OWN_SERVERS,
         END_SERVERS,

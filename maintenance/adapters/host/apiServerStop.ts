@@ -7,33 +7,32 @@ import {
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
-import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
-import { EndpointDownError, type StopOptions } from "../../cluster/hosts";
+import { EndpointDownError, type StopOptions, EndpointUnwatchedError } from "../../cluster/hosts";
 import { distributionOf } from "../../distributions/distribution";
-import { describedBy } from "./described";
 import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
+import { readApiRoute } from "./apiRoute";
 
 const STEP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
 
 /**
  * Stops one API server while the others keep serving.
  * @param ingressPods UIDs of pods that stop with it
- * @throws EndpointDownError
+ * @throws EndpointDownError, EndpointUnwatchedError
  */
 export async function stopApiServer(
     remote: Remote,
     inventory: ClusterInventory,
     host: InventoryHost,
     ingressPods: readonly string[],
-    { report, warn, preparedBy, acceptDowntime, keepsServing }: StopOptions,
+    { report, warn, preparedBy, acceptDowntime, keepsServing, strict }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory, distributionOf(inventory).endpointNames(inventory.endpoint)[0]);
     const stop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
-    const script = isWatched ? watchedStopScript(watch, stop, restore) : stop;
+    const script = isWatched ? watchedStopScript({ ...watch, isRequired: strict }, stop, restore) : stop;
     const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
     if (lines.includes("endpoint down"))
         throw new EndpointDownError(
@@ -42,16 +41,16 @@ export async function stopApiServer(
             Duration.seconds(watch.failoverSeconds),
             watch.address === host.address,
         );
-    if (lines.includes("endpoint unwatched"))
-        warn?.(`the endpoint ${watch.url} cannot be probed from this host, so its failover was not verified`);
+    if (!lines.includes("endpoint unwatched")) return;
+    if (strict)
+        throw new EndpointUnwatchedError(
+            `the endpoint ${watch.url} cannot be probed from ${host.name}, so its failover cannot be verified`,
+        );
+    warn?.(`the endpoint ${watch.url} cannot be probed from this host, so its failover was not verified`);
 }
 
-/** By default, Kubespray names the first control plane as the endpoint, while nodes use their node-local proxies. */
+/** Not if nodes bypass it: by default, Kubespray names the first control plane as the endpoint, while nodes use their proxies. */
 async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
     if (inventoryHosts(inventory, "control-plane").every(({ name }) => name === host.name)) return false;
-    if (inventory.endpoint.address !== host.address) return true;
-    if (inventory.endpoint.localBalancerPort !== undefined) return false;
-    const [worker] = inventoryHosts(inventory, "worker");
-    if (worker === undefined) return !distributionOf(inventory).defaultsToNodeProxies;
-    return !(await describedBy(remote, worker, SHOW_NODE, "inspecting the node")).has("local-proxy");
+    return (await readApiRoute(remote, inventory)) === "endpoint";
 }

@@ -1,7 +1,7 @@
 import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../steps/apiServer/apiServerScripts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import { EndpointDownError } from "../../cluster/hosts";
+import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
 import type { HostScope } from "../hostScope";
 
 interface Options<S> {
@@ -29,11 +29,16 @@ export function stopApiServer<S extends HostScope = HostScope>({
                     withIngress,
                     ...(keepsServing(scope) && { keepsServing: true }),
                     acceptDowntime: settings.acceptDowntime,
+                    strict: settings.strict,
                     preparedBy: hasPreparedRelease?.(scope) ? runId : undefined,
                     report: (line) => progress.report(line),
                     warn: (line) => progress.warn(line),
                 });
             } catch (error) {
+                if (error instanceof EndpointUnwatchedError) {
+                    const next = `run \`${action.command}\` without --strict, or pass --accept-downtime`;
+                    throw new RefusedError(`${action.noun} of ${host.name}`, [error.message], next);
+                }
                 if (!(error instanceof EndpointDownError)) throw error;
                 const remedy = error.isOwnAddress
                     ? `the endpoint is the address of ${host.name}: leave that host out, or point the nodes at a load balancer`

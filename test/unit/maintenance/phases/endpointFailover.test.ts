@@ -24,11 +24,11 @@ describe("the endpoint while an API server stops", function () {
         host().fake("systemctl", `[ "$*" != "stop kubelet" ] || touch ${host().at("/stopped")}`);
     });
 
-    async function stop({ inventory = kubeadmInventory(), worker = "", seconds = 2, settings = {} } = {}) {
+    async function stop({ inventory = kubeadmInventory(), seconds = 2, settings = {} } = {}) {
         const bash = bashRemote(host);
         const exec = async (target, script) =>
-            target.role === "worker"
-                ? { code: 0, stdout: worker, stderr: "" }
+            target.name === "w1"
+                ? { code: 255, stdout: "", stderr: "in repair" }
                 : bash.exec(target, script.replace(/^failover_seconds=\d+/m, `failover_seconds=${seconds}`));
         const warnings = [];
         await stopApiServer({ withIngress: false }).run({
@@ -86,13 +86,46 @@ describe("the endpoint while an API server stops", function () {
         assert.deepEqual(kubelet(), ["stop"]);
     });
 
-    it("may be that server's own address only if workers have a node-local proxy", async () => {
-        const inventory = kubeadmInventory();
-        inventory.endpoint = { ...inventory.endpoint, address: "10.89.0.21" };
+    it("is not stopped unverified in a strict run, unless downtime is accepted", async () => {
         afterStop("echo 000");
-        const reset = host().save();
-        assert.deepEqual(await stop({ inventory, worker: "local-proxy\tnginx\n" }), []);
-        reset();
-        await assert.rejects(stop({ inventory }), /refused: .*the endpoint is the address of cp1.*load balancer/);
+        host().fake("ip", "echo 1: lo inet 10.89.0.10/32");
+        await assert.rejects(stop({ settings: { strict: true } }), /refused: .*cannot be probed.*without --strict/);
+        assert.deepEqual(kubelet(), []);
+        await stop({ settings: { strict: true, acceptDowntime: true } });
+        assert.deepEqual(kubelet(), ["stop"]);
+    });
+
+    describe("that is a control plane's own address", () => {
+        function stopWith(server: string, resolved: readonly string[], address = "10.89.0.21", hasWorkers = true) {
+            const inventory = kubeadmInventory();
+            inventory.endpoint = { ...inventory.endpoint, address };
+            inventory.hosts = inventory.hosts.filter(({ role }) => hasWorkers || role !== "worker");
+            host().write("/etc/kubernetes/kubelet.conf", `clusters:\n- cluster:\n    server: https://${server}:6443\n`);
+            host().fake(
+                "getent",
+                `[[ '${server}' == "$3" || '${server}' == "[$3]" ]] && printf '%s STREAM\\n' ${resolved.join(" ")}`,
+            );
+            afterStop("echo 429");
+            return stop({ inventory });
+        }
+
+        for (const [design, given] of Object.entries<Parameters<typeof stopWith>>({
+            "a proxy on each node": ["localhost", ["::1", "127.0.0.1"]],
+            "a proxy on IPv6 loopback": ["[::1]", ["::1"]],
+            "localhost, and there are no workers": ["localhost", ["127.0.0.1"], undefined, false],
+            "a name that leads each host to itself": ["lb.local", ["127.0.0.1"], "10.89.0.22"],
+            "DNS round robin": ["api.example.org", ["10.89.0.21", "10.89.0.22", "10.89.0.23"]],
+        }))
+            it(`is not watched if nodes use ${design}`, async () => {
+                assert.deepEqual(await stopWith(...given), []);
+                assert.deepEqual(kubelet(), ["stop"]);
+            });
+
+        for (const resolved of [["10.89.0.21", "10.89.0.21", "2001:db8::21"], []])
+            it(`is watched if nodes ${resolved.length > 0 ? "use it" : "cannot resolve its name"}`, () =>
+                assert.rejects(
+                    stopWith("api.example.org", resolved),
+                    /refused: .*the endpoint is the address of cp1.*load balancer/,
+                ));
     });
 });
