@@ -16,6 +16,7 @@ import type { SampleLog } from "./sampleLog";
 import { watchStalls } from "./stallWatch";
 import type { HttpTarget, Target } from "./target";
 import { openWatchCanary, type WatchCanary } from "./watchCanary";
+import { followReadyServer, READY_CHECK_MS, serversToFollow } from "./readyServer";
 
 /** A run of the prober. */
 export interface ProbeRun {
@@ -49,7 +50,7 @@ const CREDENTIALS_EVERY = Duration.seconds(60);
  */
 export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">> {
     const ingress = await askedBefore(run);
-    const api = run.access === undefined ? undefined : await openApi(run.access, run.namespace);
+    const api = run.access === undefined ? undefined : await openApi(run.access, run);
     const stalls = watchStalls();
     const open = openLanes(run, ingress, api, { add: run.log.add, moment: stalls.moment });
     const cost = watchCost();
@@ -60,6 +61,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     const renewal = setInterval(() => {
         if (api !== undefined && run.access !== undefined) void renewCredentials(api.session, run.access);
     }, CREDENTIALS_EVERY.milliseconds);
+    const failover = setInterval(() => void api?.failOver(), READY_CHECK_MS);
     try {
         const dispatch = await openLoop({ ...loop, lanes: open.lanes });
         const end = Math.min(loop.end, stopped() ?? Infinity, preciseNow());
@@ -79,6 +81,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         };
     } finally {
         clearInterval(renewal);
+        clearInterval(failover);
         stalls.stop();
         open.lanes.forEach((lane) => lane.close());
         open.watch?.stream.close();
@@ -127,11 +130,21 @@ function timeOfAbort(stop: AbortSignal): () => number | undefined {
     return () => time;
 }
 
-async function openApi(access: ClusterAccess, namespace: string): Promise<Api> {
+async function openApi(
+    access: ClusterAccess,
+    { inventory, namespace, warn }: ProbeRun,
+): Promise<Api & { failOver(): Promise<void> }> {
     const session = await apiSession(access);
+    const servers = serversToFollow(inventory, session);
+    if (servers.length > 0)
+        warn(
+            `the kubeconfig names one control plane, so the API is measured at any ready server; clients that use only ${session.host} fail while it is down`,
+        );
+    const failOver = () => followReadyServer(session, servers);
+    await failOver();
     let sequence = 0;
     const canary = await makeCanary(session, namespace);
-    return { session, canary, kept: keptWrites(), nextSequence: () => (sequence += 1) };
+    return { session, failOver, canary, kept: keptWrites(), nextSequence: () => (sequence += 1) };
 }
 
 interface Opened {
