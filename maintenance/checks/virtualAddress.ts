@@ -1,6 +1,6 @@
 import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { against, problem, stays, type Check, type Finding, type Going } from "./check";
+import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
 import { vipOf } from "../endpoints/design";
 
 /** The address that clients dial is with one balancer, beside a second owner each gets a part of the packets; and another can take it. */
@@ -8,7 +8,7 @@ export const virtualAddress: Check<SharedFacts> = {
     name: "virtual-address",
     title: "one load balancer has the virtual address, and one stays that could",
 
-    findings: (view) => [...owner(view), ...successor(view)],
+    findings: (view) => [...owner(view), ...successor(view), ...obstacles(view)],
 };
 
 function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[] {
@@ -20,13 +20,21 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
     return [
         problem({
             subject: `address ${inventory.endpoint.address}`,
-            found: isNobody ? "no load balancer owns it" : `${addressOwners.join(" and ")} own it at once`,
+            found: isNobody ? `no ${vip.words.candidate} owns it` : `${addressOwners.join(" and ")} own it at once`,
             expected: "one owner",
-            next: isNobody
-                ? "read `journalctl -u keepalived` on the load balancers"
-                : "allow VRRP (protocol 112) between the load balancers",
+            next: isNobody ? vip.words.withoutOwner : vip.words.withTwoOwners,
         }),
     ];
+}
+
+/** They block only the owner's maintenance. */
+function obstacles({ inventory, addressOwners, vipObstacles = [], going, runId }: SharedFacts & Going): Finding[] {
+    if (addressOwners.some((host) => going.includes(host)))
+        return vipObstacles.map(({ found, next }) => against(found, next));
+    if (runId !== "" || going.length > 0) return [];
+    return vipObstacles.map((each) =>
+        warning({ ...each, subject: `address ${inventory.endpoint.address}`, expected: "" }),
+    );
 }
 
 function successor(view: SharedFacts & Going): Finding[] {

@@ -12,6 +12,8 @@ export interface AddressReadings {
     addresses(host: string): Promise<readonly string[]>;
     /** Hosts that have it now: one, but for a moment between two, or when they do not hear each other. */
     owners(): Promise<readonly string[]>;
+    /** Why its one owner could not give it up now. Missing where the checks of the load balancers cover that. */
+    obstacles?(): Promise<readonly VipObstacle[]>;
 }
 
 /** The one that has it; undefined while nobody has it, or several have. */

@@ -23,6 +23,7 @@ import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
 import { withEtcdHosts } from "./etcdHosts";
 import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
+import { discoverKubeVip, withKubeVip } from "./kubeVip";
 import {
     knownBalancers,
     type PreviousFile,
@@ -121,7 +122,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         })),
         balancers: balancers.haproxy.length === 0 ? undefined : balancers,
     };
-    const file = withFileSettings(discovered, previous);
+    const file = withKubeVip(withFileSettings(discovered, previous), await discoverKubeVip(login.remote, first));
     const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));
     const warnings = [
         ...failures.map(

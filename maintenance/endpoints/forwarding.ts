@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
-import { onlyOwner, type AddressControl } from "../cluster/address";
+import { onlyOwner, type AddressControl, type VipObstacle } from "../cluster/address";
 import { errorLine } from "../base/errorLine";
 import { until } from "../base/until";
 import {
@@ -39,7 +39,12 @@ export const HAND_OVER_DEADLINE = MOVE_DEADLINE.times(2).plus(END_DEADLINE);
  */
 export function withForwarding(vip: Vip | undefined, context: EndpointContext): Omit<AddressControl, "moveServices"> {
     const move = (report: Report = () => undefined) => vip && new VipMove(vip, context, report);
+    const obstacles = async (): Promise<readonly VipObstacle[]> => {
+        const owner = onlyOwner(await vipOwners(context));
+        return owner === undefined ? [] : (vip?.obstacles?.(owner) ?? []);
+    };
     return {
+        ...(vip?.obstacles && possibleOwners(context.inventory).length > 1 && { obstacles }),
         addresses: async (host) => (await addressesOf(context, host)).reachable,
         owners: () => vipOwners(context),
         handOver: async (from, report) => move(report)?.handOver(from),

@@ -28,7 +28,7 @@ const READINGS: Record<Exclude<keyof ClusterPorts, "lease" | "components" | "clo
         observe: true,
         ingressServers: true,
     } satisfies Names<BalancerReadings>,
-    virtualAddress: { addresses: true, owners: true } satisfies Names<AddressReadings>,
+    virtualAddress: { addresses: true, owners: true, obstacles: true } satisfies Names<AddressReadings>,
     nodes: {
         list: true,
         node: true,

@@ -1,3 +1,4 @@
+import type { VipObstacle } from "../cluster/address";
 import type { ClusterInventory } from "../../model/inventory";
 import type { Release } from "../../model/release";
 import type { CertificateFacts } from "../cluster/certificates";
@@ -37,6 +38,7 @@ export interface ClusterFacts {
     readonly balancers: ByHost<readonly BalancerServer[]>;
     /** IPv4 addresses of each load-balancer host. */
     readonly balancerAddresses: ByHost<readonly string[]>;
+    readonly vipObstacles?: Answer<readonly VipObstacle[]> | undefined;
     readonly kubernetes: Answer<KubernetesFacts>;
     readonly health: Answer<readonly HealthResult[]>;
     /** Of every control plane; undefined where it has not looked yet. Empty without a policy. */

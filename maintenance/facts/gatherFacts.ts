@@ -78,6 +78,7 @@ export async function gatherFacts(
         apiServers,
         balancers: byHost(balancers, ({ name }) => ask(() => ports.balancers.servers(name), timeout)),
         balancerAddresses: askHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),
+        ...(ports.virtualAddress.obstacles && { vipObstacles: ask(ports.virtualAddress.obstacles, timeout) }),
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
         lease: fromApi((server) => server.lease.read()),

@@ -31,6 +31,7 @@ export interface SharedFacts extends Pick<
     | "balancers"
     | "movableIngress"
     | "addressOwners"
+    | "vipObstacles"
     | "rebooters"
     | "baseline"
     | "health"
@@ -61,6 +62,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
             return { balancer: balancer.host, unreachable: why, servers: serverViews(valueOf(answer) ?? [], balancer) };
         }),
         movableIngress: valueOf(facts.movableIngress),
+        vipObstacles: valueOf(facts.vipObstacles),
         addressOwners: ownersOf(facts, inventory.endpoint.address),
     };
 }

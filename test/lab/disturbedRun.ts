@@ -57,8 +57,8 @@ const ROLES = { lb: "load-balancer", cp: "control-plane", w: "worker" } as const
 
 /** What they do not have: ingress proxies are on the control planes, balancers on hosts of their own. */
 const ABSENT: Readonly<Record<string, readonly string[]>> = {
-    worker: ["withdraw-ingress", "ingress-proof", "restore-ingress"],
-    "control-plane": ["hand-over-address", "move-vip", "balancer-back", "take-address-back"],
+    worker: ["withdraw-ingress", "ingress-proof", "restore-ingress", "move-service-addresses"],
+    "control-plane": ["hand-over-address", "move-vip", "move-service-addresses", "balancer-back", "take-address-back"],
 };
 
 /** Phases of the lab's own hosts, as the disturbance names them. */

@@ -16,6 +16,7 @@ import { settleBefore } from "../../engine/settle";
 import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
+import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
@@ -88,6 +89,7 @@ export const CERTS = rollingAction({
                 [cordon],
                 [moveLeaderAway, withdrawApi],
                 [moveVip],
+                [moveServiceAddresses],
                 [stopApiServer({ withIngress: false })],
                 [again],
             ],

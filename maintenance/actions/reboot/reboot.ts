@@ -21,6 +21,7 @@ import { settleBefore } from "../../engine/settle";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
+import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { memberBack } from "../../phases/etcd/memberBack";
@@ -51,7 +52,7 @@ const again = gate("gate-again", { afterDrain: true });
 /** What a reboot does with a host of each role. */
 export const REBOOT_SEQUENCES = {
     worker: {
-        away: [[before], ...DRAIN, [moveLeaderAway], [again]],
+        away: [[before], ...DRAIN, [moveLeaderAway], [moveServiceAddresses], [again]],
         change: rebootHost,
         back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [uncordon], [restoreIngress]],
     },
@@ -63,6 +64,7 @@ export const REBOOT_SEQUENCES = {
             ...DRAIN,
             [moveLeaderAway, withdrawApi],
             [moveVip],
+            [moveServiceAddresses],
             [stopApiServer({ withIngress: true })],
             [again],
         ],

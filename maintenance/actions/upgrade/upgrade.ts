@@ -26,6 +26,7 @@ import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFa
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
+import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
@@ -91,6 +92,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [install],
             [moveLeaderAway, withdrawApi],
             [moveVip],
+            [moveServiceAddresses],
             [stopApiServerForUpgrade({ withIngress: true })],
             [again],
             [activateKubeletSettings],
@@ -114,6 +116,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [cordon],
             [moveLeaderAway, withdrawApi],
             [moveVip],
+            [moveServiceAddresses],
             [stopApiServerForUpgrade({ withIngress: false })],
             [againInPlace],
             [activateRelease],
@@ -134,6 +137,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             ...drain,
             [install],
             [moveLeaderAway],
+            [moveServiceAddresses],
             [again],
             [activateKubeletSettings],
             [activateRelease],

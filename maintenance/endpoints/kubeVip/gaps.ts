@@ -1,4 +1,4 @@
-import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
+import { type ClusterInventory, hasApiServer, inventoryHosts } from "../../../model/inventory";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import { type KubeVipProcess, servesEndpoint } from "./processes";
 
@@ -10,6 +10,7 @@ const DISCOVER = "run `quorate discover` again";
 export function kubeVipGaps(process: KubeVipProcess, inventory: ClusterInventory): AvailabilityGap[] {
     const { host, unsupported, addresses } = process;
     const { endpoint, kubeVip } = inventory;
+    const affects = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const gaps: AvailabilityGap[] = [];
     const add = (id: string, problem: string, next: string, more: Partial<AvailabilityGap> = {}): AvailabilityGap[] => {
         gaps.push({ id, hosts: [host], affects: [host], problem, edits: [], next, ...more });
@@ -29,7 +30,6 @@ export function kubeVipGaps(process: KubeVipProcess, inventory: ClusterInventory
                 "if clients use that address, make it the cluster file's endpoint, and set balancers.kubeVip.controlPlane to true",
             );
     } else if (!hasApiServer(inventory, host)) {
-        const affects = inventory.hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
         add(
             "kube-vip",
             "a worker can win the API's VIP, and has no API server",
@@ -62,6 +62,13 @@ export function kubeVipGaps(process: KubeVipProcess, inventory: ClusterInventory
             "kube-vip-services",
             `the cluster file lacks kube-vip's Services, so quorate does not move their addresses: ${UNTIL_FAILOVER}`,
             DISCOVER,
+        );
+    if (process.servesServices && affects.length === 1)
+        add(
+            "kube-vip-services",
+            "kube-vip needs the API to renew its Leases, so its Service addresses are down with the only control plane",
+            "plan for that outage, or add control planes",
+            { affects },
         );
     return gaps;
 }

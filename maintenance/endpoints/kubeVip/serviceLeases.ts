@@ -1,3 +1,4 @@
+import { inventoryHosts } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { DeadlineError } from "../../base/until";
 import type { Report } from "../../cluster/report";
@@ -42,6 +43,8 @@ async function awaitServiceLeases(
 
 /** Has other nodes take over the Service addresses that a node announces, so that no Lease has to expire. Idempotent. */
 export async function moveServiceAddresses(context: EndpointContext, host: string, report: Report): Promise<void> {
+    // Without the API, no node keeps a Lease.
+    if (inventoryHosts(context.inventory, "control-plane").every(({ name }) => name === host)) return;
     for (const process of await readKubeVip(context.remote, inventoryHost(context.inventory, host))) {
         if (process.unsupported !== undefined) continue;
         const leases = await readLeases(context);

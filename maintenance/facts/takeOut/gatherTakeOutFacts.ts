@@ -94,6 +94,7 @@ export async function gatherTakeOutFacts(
         })),
         ...(isIngressDown && { movableIngress: await ports.services.movableIngress() }),
         addressOwners,
+        vipObstacles: beforePlan && (await ports.virtualAddress.obstacles?.()),
         rebooters,
         ...podFacts,
         ...risks,

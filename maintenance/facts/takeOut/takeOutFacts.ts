@@ -1,3 +1,4 @@
+import type { VipObstacle } from "../../cluster/address";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
@@ -39,6 +40,8 @@ export interface TakeOutFacts {
     readonly movableIngress?: readonly MovableIngress[] | undefined;
     /** Load balancers that have the virtual address. */
     readonly addressOwners: readonly string[];
+    /** Not read by the gates: the move checks them again. */
+    readonly vipObstacles?: readonly VipObstacle[] | undefined;
     /** On quorate's own clusters, only before a plan. */
     readonly rebooters?: readonly Rebooter[];
     /** Pods to evict from the hosts in question. */
