@@ -1,5 +1,6 @@
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
+import { seams } from "./test/lint/seams.mjs";
 
 /** Which of our folders each folder may import, beside itself. Nobody else may be reached from it. */
 const ARROWS = {
@@ -34,6 +35,9 @@ const arrows = Object.entries(ARROWS).map(([folder, allowed]) => {
     };
 });
 
+/** The layers that reach a cluster. */
+const PORTS = ["base", "cluster", "distributions", "adapters", "endpoints"];
+
 /**
  * The same between the folders of `maintenance`, each with those that it may import: what stands lower may not know what stands
  * higher, so there is no circle.
@@ -41,20 +45,22 @@ const arrows = Object.entries(ARROWS).map(([folder, allowed]) => {
 const INNER_ARROWS = {
     base: [],
     cluster: ["base"],
-    adapters: ["base", "cluster"],
-    facts: ["base", "cluster", "adapters"],
-    checks: ["base", "cluster", "adapters", "facts"],
-    phases: ["base", "cluster", "adapters", "facts", "checks", "doctor"],
-    engine: ["base", "cluster", "adapters", "facts", "checks", "phases", "probe", "report"],
-    probe: ["base", "cluster", "adapters"],
+    distributions: ["base", "cluster"],
+    adapters: ["base", "cluster", "distributions"],
+    endpoints: ["base", "cluster", "distributions", "adapters"],
+    facts: [...PORTS],
+    checks: [...PORTS, "facts"],
+    phases: [...PORTS, "facts", "checks", "doctor"],
+    engine: [...PORTS, "facts", "checks", "phases", "probe", "report"],
+    probe: [...PORTS],
     init: ["base"],
     bundle: ["base", "init"],
     versions: ["base", "init", "bundle"],
     objects: ["base", "adapters"],
-    discover: ["base", "cluster", "adapters"],
-    report: ["base", "cluster", "adapters", "facts", "checks", "probe", "objects"],
-    doctor: ["base", "cluster", "adapters", "facts", "checks", "report"],
-    actions: ["base", "cluster", "adapters", "facts", "checks", "phases", "engine", "report", "probe"],
+    discover: [...PORTS],
+    report: [...PORTS, "facts", "checks", "probe", "objects"],
+    doctor: [...PORTS, "facts", "checks", "report"],
+    actions: [...PORTS, "facts", "checks", "phases", "engine", "report", "probe"],
 };
 
 /** It is slow to load. */
@@ -68,14 +74,18 @@ const noOtherAction = {
 
 const restricted = (...patterns) => ({ "no-restricted-imports": ["error", { patterns }] });
 
-const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => {
+function arrowOf(folder, allowed) {
     const forbidden = [...Object.keys(INNER_ARROWS), "cli"].filter(
         (other) => other !== folder && !allowed.includes(other),
     );
-    const arrow = {
+    return {
         regex: `^([.][.]/)+(${forbidden.join("|")})/`,
         message: `maintenance/${folder} may import ${["itself", ...allowed].join(", ")}.`,
     };
+}
+
+const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => {
+    const arrow = arrowOf(folder, allowed);
     const files = [`maintenance/${folder}/**/*.ts`];
     return [
         { files, ignores: [PULUMI_PORT], rules: restricted(arrow, noPulumi) },
@@ -128,4 +138,14 @@ export default defineConfig(
     },
     { files: ["maintenance/cli/**/*.ts"], rules: restricted(noPulumi) },
     innerArrows,
+    // These files assemble the ports, including those of the endpoint.
+    {
+        files: ["maintenance/adapters/open*.ts"],
+        rules: restricted(arrowOf("adapters", [...INNER_ARROWS.adapters, "endpoints"]), noPulumi),
+    },
+    {
+        files: ["maintenance/**/*.ts", "steps/**/*.ts"],
+        plugins: { quorate: { rules: { seams } } },
+        rules: { "quorate/seams": "error" },
+    },
 );

@@ -62,8 +62,8 @@ async function usedByApiServers(login: Login, nodes: FoundNodes): Promise<FoundH
 
 /** One URL of each member; none if this host cannot list them, which a later check reports. */
 async function peerUrls({ remote, ssh }: Login, on: FoundHost | undefined): Promise<string[]> {
-    const layout = hostLayoutSchema.safeParse(on && observedLayout(on.found)).data;
-    if (on === undefined || layout === undefined) return [];
+    const { success, data: layout } = hostLayoutSchema.safeParse(on && observedLayout(on.found));
+    if (on === undefined || !success) return [];
     const host = { name: on.destination, address: on.destination, ssh, layout };
     const members = await openEtcd(remote)
         .members(host, { consistent: true })
