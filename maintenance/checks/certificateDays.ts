@@ -1,4 +1,4 @@
-import { profileOf } from "../../steps/host/hostProfile";
+import { profileOf } from "../../steps/hostProfile";
 import { KUBECONFIG, LAST_DAYS, renewerOf, USER_CERTIFICATE, WARN_DAYS, type Renewer } from "../cluster/certificates";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";

@@ -4,7 +4,7 @@ import { KUBEADM } from "./kubeadm";
 import { KUBESPRAY } from "./kubespray";
 import { QUORATE } from "./quorate";
 
-/** All that depends on the tool that created a cluster. What differs in host scripts is in steps/host/hostProfile.ts. */
+/** All that depends on the tool that created a cluster. What differs in host scripts is in steps/hostProfile.ts. */
 export interface Distribution {
     readonly name: "quorate" | "kubeadm" | "kubespray";
     readonly remedies: Remedies;

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 

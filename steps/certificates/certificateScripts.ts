@@ -9,7 +9,7 @@ import {
     stopApiServerScript,
 } from "../apiServer/apiServerScripts";
 import { ETCD_CONFIG } from "../controlPlane/etcdCertificates";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 import { AS_OTHER_POD, AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";

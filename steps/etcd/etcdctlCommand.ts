@@ -1,5 +1,5 @@
 import { layoutOf, type HostLayout } from "../../model/hostLayout";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";

@@ -3,7 +3,7 @@ import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
 import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
-import { profileOf } from "./hostProfile";
+import { profileOf } from "../hostProfile";
 
 /** The unit of an etcd member on this host; undefined where members are static pods. */
 export function memberUnit(

@@ -2,7 +2,7 @@ import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript, type ShellSettings } from "../hostScript";
 import { END_SERVERS, OWN_SERVERS, RETRY } from "../maintenanceScript";
 

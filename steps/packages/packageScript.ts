@@ -1,7 +1,7 @@
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
 import { maintenanceScript } from "../maintenanceScript";

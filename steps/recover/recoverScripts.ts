@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { InventoryMember } from "../../model/inventory";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";

@@ -3,7 +3,7 @@ import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { ClusterInventory } from "../../model/inventory";
 import type { ApiServerHost } from "../apiServer/apiServerScripts";
 import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript, renderSettings, type ShellSettings } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { inventoryHosts, inventoryNodes, type ClusterInventory } from "../../model/inventory";
 import { API_SERVER_STOP_DEADLINE, type ApiServerHost, stopApiServerScript } from "../apiServer/apiServerScripts";
-import { profileOf } from "../host/hostProfile";
+import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";

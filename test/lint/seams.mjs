@@ -15,7 +15,7 @@ const compared = (name, values) => [
 
 const SEAMS = [
     {
-        inside: /^(maintenance\/distributions\/|steps\/host\/hostProfile\.ts)/,
+        inside: /^(maintenance\/distributions\/|steps\/hostProfile\.ts)/,
         message: "Do not test who installed the cluster; use a property of distributionOf() or profileOf().",
         selectors: [
             "MemberExpression:matches([property.name=installer], [property.value=installer])",

@@ -1,6 +1,6 @@
 import type { InventoryHost } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
-import { profileOf } from "../../../steps/host/hostProfile";
+import { profileOf } from "../../../steps/hostProfile";
 import {
     type CertificateFacts,
     type HostCertificates,

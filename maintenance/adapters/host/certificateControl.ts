@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import type { ClusterInventory } from "../../../model/inventory";
-import { profileOf } from "../../../steps/host/hostProfile";
+import { profileOf } from "../../../steps/hostProfile";
 import type { CertificateControl } from "../../cluster/certificates";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";

@@ -1,4 +1,4 @@
-import type { HostLayout } from "../../model/hostLayout";
+import type { HostLayout } from "../model/hostLayout";
 
 /** What a script may assume about a host. This is the part of a distribution that `pulumi up` shares with the CLI. */
 export interface HostProfile {
