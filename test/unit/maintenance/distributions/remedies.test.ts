@@ -44,7 +44,7 @@ const MANAGED_ONLY = [
     /^actions\/(accept|drill|etcd|leave|reconcile|recover)\//,
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
     /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
-    /^cli\/(accept|main|commands\/(\w+Command|run(Diff|EtcdCheck|Leave)|snapshot\/runSnapshotCreate))\.ts/,
+    /^cli\/(accept|main|commands\/(\w+Command|run(Diff|EtcdCheck|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
     /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|upAtWork)\.ts/,
 ];
 
