@@ -137,7 +137,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
 /** A host's entry in the file. */
 export function entryOf(host: FoundHost, previous: PreviousFile): HostInput {
     const { name, role, address, layout, etcd } = host.entry;
-    const ssh = withoutDefaults({ address: host.destination }, { address });
+    const ssh = withoutDefaults({ address: host.destination, user: host.ssh?.user, port: host.ssh?.port }, { address });
     return withHostSettings(
         { name, role, address, ssh, layout: withoutDefaults(layout, layoutOf({})), etcd },
         host,

@@ -5,6 +5,7 @@ import { RefusedError } from "../base/refusedError";
 import { staggered } from "../base/staggered";
 import { keepalivedAddresses } from "../endpoints/keepalived/keepalivedSetup";
 import { type ListedNode, ownClusterError } from "./clusterObjects";
+import { parseDestination } from "./destination";
 import { type HostDescription, observedLayout } from "./hostDescription";
 import { hostAt, type Login, reach, type Reached } from "./reachHosts";
 
@@ -51,7 +52,8 @@ export async function findNodes(login: Login, nodes: readonly ListedNode[]): Pro
     const usesNames = controlPlanes.every(({ entry, destination }) => destination === entry.name);
     const guessed = (host: FoundHost): FoundHost => {
         const given = new Map(Object.entries(login.destinations)).get(host.entry.name);
-        return { ...host, destination: given ?? (usesNames ? host.entry.name : host.entry.address) };
+        const { destination, ...ssh } = parseDestination(given ?? (usesNames ? host.entry.name : host.entry.address));
+        return { ...host, destination, ssh };
     };
     return [first, ...others, ...workers.map((host) => (host.failure === undefined ? host : guessed(host)))];
 }

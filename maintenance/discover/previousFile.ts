@@ -42,7 +42,7 @@ export function withHostSettings(entry: HostInput, { found, failure }: FoundHost
         ...before,
         etcd: undefined,
         ...entry,
-        ssh: withoutDefaults({ ...before.ssh, address }, {}),
+        ssh: withoutDefaults({ ...before.ssh, ...entry.ssh, address }, {}),
         layout: withoutDefaults({ ...entry.layout, ...withoutDefaults(chosen, {}) }, {}),
         outOfService: entry.role === "worker" ? outOfService : undefined,
     };

@@ -6,6 +6,7 @@ import { parseDescribed } from "../adapters/host/described";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { withoutName } from "../base/withoutName";
+import { parseDestination } from "./destination";
 import { describeHost, type HostDescription } from "./hostDescription";
 
 /** How discovery logs in. */
@@ -23,7 +24,7 @@ export interface Login {
 export interface Reached {
     readonly destination: string;
     readonly found: HostDescription;
-    /** The login of its entry in `known`. */
+    /** The login of its destination, or else of its entry in `known`. */
     readonly ssh?: HostInput["ssh"];
 }
 
@@ -50,11 +51,11 @@ export function knownHost(
 /** Tries the operator's destination, or else the file's, the name and the address. Returns the failure of each if none is the host. */
 export async function reach(login: Login, { name, address, mismatch, ...query }: Wanted): Promise<Reached | string> {
     const given = new Map(Object.entries(login.destinations)).get(name);
-    const { ssh, address: before = name } = knownHost(login.known, { name, address }) ?? {};
+    const { ssh: saved, address: before = name } = knownHost(login.known, { name, address }) ?? {};
     const failures: string[] = [];
-    for (const destination of new Set(
-        given === undefined ? [ssh?.address ?? before, name, address ?? name] : [given],
-    )) {
+    for (const text of new Set(given === undefined ? [saved?.address ?? before, name, address ?? name] : [given])) {
+        const { destination, ...own } = parseDestination(text);
+        const ssh = { ...saved, ...own };
         try {
             const host = hostAt(login, { destination, ssh });
             const found = await describeHost(login.remote, host, { timeout: login.timeout, ...query });
@@ -66,6 +67,22 @@ export async function reach(login: Login, { name, address, mismatch, ...query }:
         }
     }
     return failures.join("; ");
+}
+
+/** The hosts through which the API may be reachable before its nodes are known. By default, the kubeconfig's server itself. */
+export function relayHosts(login: Login, balancers: readonly string[], server: string): RemoteHost[] {
+    const hostname = URL.canParse(server) ? new URL(server).hostname : "localhost";
+    // The operator's own tunnel.
+    if (/^(localhost$|127\.|\[::1])/.test(hostname)) return [];
+    const given = (text: string): RemoteHost => {
+        const { destination, ...ssh } = parseDestination(text);
+        return hostAt(login, { destination, ssh });
+    };
+    const saved = (login.known ?? [])
+        .filter(({ role }) => role === "control-plane")
+        .map(({ address, ssh }) => hostAt(login, { destination: ssh?.address ?? address, ssh }));
+    const named = [...[...Object.values(login.destinations), ...balancers].map(given), ...saved];
+    return named.length > 0 ? named : [given(hostname)];
 }
 
 /** Named after its destination: connections are kept by name, and the next attempt must not reuse this one's. */

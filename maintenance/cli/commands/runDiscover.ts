@@ -1,15 +1,17 @@
 import { z } from "zod";
-import { destinationSchema } from "../../../model/clusterFile";
 import { nameSchema } from "../../../model/fields";
 import { inventoryHosts } from "../../../model/inventory";
 import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
 import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
+import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
+import type { Tunnels } from "../../adapters/ssh/remote";
 import type { Io } from "../../base/io";
+import { givenDestination } from "../../discover/destination";
 import { discover, type Discovery } from "../../discover/discover";
 import type { PreviousFile } from "../../discover/previousFile";
-import type { Login } from "../../discover/reachHosts";
+import { type Login, relayHosts } from "../../discover/reachHosts";
 import { openSavedFile } from "../../discover/savedFile";
 import { discoverWithoutApi } from "../../discover/withoutApi";
 import { distributionOf } from "../../distributions/distribution";
@@ -21,10 +23,10 @@ import type { DiscoverOptions } from "./discoverCommand";
 
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),
-    "--balancer": z.array(destinationSchema),
-    "--control-plane": z.array(destinationSchema),
+    "--balancer": z.array(givenDestination),
+    "--control-plane": z.array(givenDestination),
     "--ssh-user": storedUser.optional(),
-    "--ssh-address": z.record(z.string(), destinationSchema),
+    "--ssh-address": z.record(z.string(), givenDestination),
 });
 
 const RENEWAL_STEPS = `this file serves only to renew expired certificates, and must list every control plane. Next:
@@ -48,7 +50,7 @@ export async function runDiscover(options: DiscoverOptions, io: Io): Promise<voi
     try {
         const port = options.sshPort ?? (Number(previous.ssh?.port) || undefined);
         const ssh = { user: user ?? previous.ssh?.user, port };
-        const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts });
+        const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts }, remote);
         if (saved === undefined) io.stdout.write(found.text);
         else report(saved.save(found.text));
         report(controlPlane.length === 0 ? summary(found) : RENEWAL_STEPS);
@@ -63,15 +65,25 @@ export async function runDiscover(options: DiscoverOptions, io: Io): Promise<voi
 }
 
 /** Reads the kubeconfig at once, so that a mistake shows before any password prompt. */
-function throughApi(options: DiscoverOptions, previous: PreviousFile, io: Io): (login: Login) => Promise<Discovery> {
+function throughApi(
+    options: DiscoverOptions,
+    previous: PreviousFile,
+    io: Io,
+): (login: Login, tunnels: Tunnels) => Promise<Discovery> {
     const { name, balancer: balancers, timeout } = options;
     const source = userKubeconfig(options, io.environment, previous.context);
     const access = readKubeconfig(source);
-    const api = openApiCaller(access, [access.server], timeout);
     const context = options.context ?? previous.context ?? source.context;
     io.stderr.write(`quorate: reading the cluster of context ${source.context} and its hosts; nothing is changed\n`);
-    return (login) =>
-        discover({ api, access, login, context, name, balancers, previous }).catch((error: unknown) => {
+    return (login, tunnels) => {
+        const report = (line: string) => io.stderr.write(`quorate: ${line}\n`);
+        const dial = withSshFallback(access.dial, {
+            tunnels,
+            hosts: relayHosts(login, balancers, access.server),
+            report,
+        });
+        const api = openApiCaller({ ...access, dial }, [access.server], timeout);
+        return discover({ api, access, login, context, name, balancers, previous }).catch((error: unknown) => {
             // Behind a load balancer, expired certificates show only as a closed connection.
             const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
             const next = previous.hosts
@@ -79,8 +91,11 @@ function throughApi(options: DiscoverOptions, previous: PreviousFile, io: Io): (
                 : "`quorate discover --control-plane HOST --save FILE` with every control plane";
             if (isDown)
                 error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
+            if (error instanceof NoAnswerError)
+                error.message += "; if only SSH reaches the cluster, name one node with --ssh-address NODE=DESTINATION";
             throw error;
         });
+    };
 }
 
 function summary({ inventory }: Discovery): string {

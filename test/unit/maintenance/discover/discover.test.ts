@@ -58,6 +58,16 @@ describe("a cluster of another installer", () => {
             assert.deepEqual(warnings, []);
         });
 
+        it("saves the user and port of a destination", async () => {
+            const { file } = await discovered({
+                destinations: { "cp1.example.org": "ops@192.0.2.21", "cp2.example.org": "ssh://192.0.2.22:2222" },
+            });
+            assert.deepEqual(
+                file.hosts.slice(0, 2).map(({ ssh }) => ssh),
+                [{ user: "ops" }, { port: 2222 }],
+            );
+        });
+
         it("gives every host a layout, and each control plane a member", async () => {
             const { saved } = await discovered();
             assert.ok(saved.hosts.every(({ layout }) => layout?.runtimeUnit === "containerd"));
