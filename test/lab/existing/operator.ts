@@ -19,7 +19,7 @@ export class Operator {
 
     /** The cluster's hosts. */
     readonly hosts: readonly string[];
-    private readonly balancers: readonly string[];
+    readonly balancers: readonly string[];
 
     constructor(
         readonly lab: ClusterLab,

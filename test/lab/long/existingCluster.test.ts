@@ -15,6 +15,7 @@ import { bootIds } from "../cluster/traces";
 import { type ClusterLab, suiteCluster } from "../clusterLab";
 import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
+import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
 import { killWhen, LOAD, nothingLeft, rebootsAll, withoutFailedRequest } from "../existing/runs";
 import { countedText, ROUTE } from "../probing";
@@ -45,6 +46,7 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         discovery(lab, profile);
         availability(lab, profile === "kubeadm" ? 3 : 1);
         packages(lab);
+        jumpHostCase(() => operator);
         if (profile !== "kubeadm") return;
         data(lab);
         ssh(lab);

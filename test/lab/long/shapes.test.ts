@@ -14,6 +14,7 @@ import { bootIds } from "../cluster/traces";
 import { orSkip, suiteCluster } from "../clusterLab";
 import { withApiClients } from "../existing/apiClient";
 import { closeGaps, onEach } from "../existing/hosts";
+import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
 import { withQuorumWatch } from "../existing/quorum";
 import { killWhen, nothingLeft, rebootsAll, withoutFailedRequest } from "../existing/runs";
@@ -96,6 +97,7 @@ function describeProfile(profile: VariantName, cases: () => void): void {
         after(() => operator?.remove());
 
         commonCases();
+        jumpHostCase(() => operator);
         cases();
     });
 }
