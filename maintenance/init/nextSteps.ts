@@ -38,7 +38,7 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
               ]),
         [`pulumi preview --stack ${stack}`, "shows what would be created; contacts no host"],
         [`pulumi up --stack ${stack}`, "creates the cluster"],
-        [`npx quorate status --stack ${stack}${hasAgent ? "" : ` --identity ${KEY}`}`, "checks the cluster's health"],
+        [`quorate status --stack ${stack}${hasAgent ? "" : ` --identity ${KEY}`}`, "checks the cluster's health"],
     ];
     const lines = steps.map(([command, purpose]) => `  # ${purpose}\n  ${command}`);
     return `Wrote ${files.join(", ")}\n\nNext steps:\n${lines.join("\n")}\n\n${INGRESS}\n`;

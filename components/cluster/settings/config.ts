@@ -83,7 +83,7 @@ function configuredCluster(): unknown {
     if (cluster !== undefined) return cluster;
     const message =
         stack.get("workloads") === undefined
-            ? `is missing; create it with \`npx quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`
+            ? `is missing; create it with \`quorate init --stack ${pulumi.getStack()}\`, or copy one of the examples`
             : 'is missing; a workloads stack needs `quorate:layer: workloads` and the program "quorate/stacks"';
     throw new ConfigError("configuration of the stack", [{ path: "quorate:cluster", message }]);
 }

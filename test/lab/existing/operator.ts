@@ -33,7 +33,7 @@ export class Operator {
         copyFileSync(lab.kubeconfig, path.join(home, ".kube/config"));
         this.environment = {
             HOME: home,
-            PATH: `${path.dirname(process.execPath)}:/usr/bin:/bin`,
+            PATH: `${this.file("node_modules/.bin")}:${path.dirname(process.execPath)}:/usr/bin:/bin`,
             QUORATE_SSH_CONFIG: path.join(lab.state, "keys/ssh_config"),
             XDG_STATE_HOME: path.join(lab.state, "runs"),
             npm_config_offline: "true",

@@ -56,7 +56,7 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
 function discovery(lab: ClusterLab, installer: string): void {
     it("discovery: the guide's commands work without Pulumi and without an edit, and change nothing", async () => {
         assert.notEqual((await operator.shell("command -v pulumi")).status, 0);
-        const [, commands] = /```sh\n(npx quorate discover[^`]*--dry-run\n)```/.exec(readFileSync(GUIDE, "utf8")) ?? [];
+        const [, commands] = /```sh\n(quorate discover[^`]*--dry-run\n)```/.exec(readFileSync(GUIDE, "utf8")) ?? [];
         assert.ok(commands, `no such commands in ${GUIDE}`);
         const [etc, boots] = [await etcOfHosts(lab), await bootIds(lab, HOSTS)];
         const { status, stdout, stderr } = await operator.shell(commands);

@@ -88,7 +88,7 @@ describe("a new user who follows the manual in an empty directory", function () 
             return run("unshare", args, { cwd, env });
         };
 
-        const printed = await isolated(INIT);
+        const printed = await isolated(fenced(GUIDE, "path") + INIT);
         const [, commands] = /^( +mkdir [^]*?^ +pulumi preview .*)$/m.exec(printed) ?? [];
         assert.ok(commands, printed);
         const preview = await isolated(filled(commands, "/srv/pulumi-state", path.join(home, "state")));

@@ -217,7 +217,7 @@ describe("the cluster stack", () => {
     });
 
     it("says how to write the configuration of a cluster where there is none", async () => {
-        await assert.rejects(up({}), /quorate:cluster: is missing; .*`npx quorate init --stack test`/);
+        await assert.rejects(up({}), /quorate:cluster: is missing; .*`quorate init --stack test`/);
     });
 
     it("does not advise a second cluster for a workloads stack that lacks its layer", async () => {
