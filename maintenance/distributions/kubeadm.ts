@@ -1,6 +1,12 @@
 import { ConfigError } from "../../model/configError";
 import { limitOf } from "../../model/installers";
-import { type ClusterInventory, type InventoryHost, inventoryMembers } from "../../model/inventory";
+import {
+    type ClusterInventory,
+    hasMember,
+    type InventoryHost,
+    inventoryHosts,
+    inventoryMembers,
+} from "../../model/inventory";
 import { KUBEADM_REMEDIES } from "../../model/remedies";
 import { MANUAL_RESTORE, SHOW_API_VERSION, uninstalledCall } from "../../steps/snapshot/uninstalledProgram";
 import { RefusedError } from "../base/refusedError";
@@ -42,5 +48,8 @@ function requireStacked(inventory: ClusterInventory): void {
             return [`etcd on ${name} is the unit ${layout.etcdUnit}, which could start while its data is replaced`];
         return role === "control-plane" ? [] : [`etcd on ${name} is not on a control plane`];
     });
+    const without = inventoryHosts(inventory, "control-plane").filter(({ name }) => !hasMember(inventory, name));
+    if (reasons.length === 0)
+        reasons.push(...without.map(({ name }) => `the control plane ${name} has no etcd member`));
     if (reasons.length > 0) throw new RefusedError("restore", reasons, `nothing was changed; ${MANUAL_RESTORE}`);
 }

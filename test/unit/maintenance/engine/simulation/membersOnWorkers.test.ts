@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { SnapshotCaller } from "../../../../../maintenance/adapters/host/snapshotCaller";
+import { distributionOf } from "../../../../../maintenance/distributions/distribution";
 import { downWorkers, withoutDeclared } from "../../../../../maintenance/engine/outOfService";
+import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
 import { driveToTheEnd, eachSeed } from "./drive";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
@@ -7,7 +10,9 @@ import { electLeader } from "./meanwhile";
 import { random } from "./random";
 import { shapedWorld } from "./shapedWorld";
 import { simPorts } from "./simPorts";
+import { stage } from "./simReleases";
 import { planAll } from "./simSession";
+import { assertConsistent, upgradeOf } from "./simUpgrade";
 
 const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 3);
 const KUBESPRAY = "cp1* cp2* w1* w2 w3";
@@ -38,6 +43,30 @@ describe("etcd members on workers", () => {
         assert.deepEqual(await downWorkers(world.inventory, ports), []);
         assert.throws(() => withoutDeclared(simCluster(world, ports), { outOfService: ["w1"] }), /has an etcd member/);
         await assert.rejects(planAll(world, random(1), 1), /without cp1, 1 of 3 voters are healthy/);
+    });
+
+    it("get package updates one at a time", async () => {
+        const world = shapedWorld(ON_WORKERS);
+        for (const host of Object.values(stage(world, OLD_RELEASE, OLD_RELEASE).hosts))
+            Object.assign(host, { updates: ["linux-image"], hasKernelUpdate: true });
+        const { run, drive } = await upgradeOf(world, { packages: "all", maxParallelWorkers: 3 });
+        await run();
+        assertConsistent(world);
+        assertAllBooted(world, drive.plan);
+    });
+
+    it("leave snapshots to a control plane with a member", async () => {
+        const caller = new SnapshotCaller(undefined, shapedWorld("cp1 cp2* w1* w2*"));
+        assert.equal(await caller.any(async (host) => host), "cp2");
+    });
+
+    it("rule out an automatic restore, as does a control plane without a member", () => {
+        const restore = (shape: string) => () => {
+            const inventory = { ...shapedWorld(shape).inventory, installer: "kubeadm" };
+            distributionOf(inventory).restore.require(inventory);
+        };
+        assert.throws(restore(KUBESPRAY), /w1 is not on a control plane.*restore by hand/s);
+        assert.throws(restore("cp1* cp2"), /cp2 has no etcd member.*restore by hand/s);
     });
 
     eachSeed("keep quorum through a reboot in batches, however often it is killed @simulation", RUNS, async (seed) => {
