@@ -45,14 +45,16 @@ export class RunLock {
      * @throws LockHeldError naming the holder
      */
     static async acquire(options: LockOptions): Promise<RunLock> {
+        // The API may return while a request to it times out.
+        const before = readClock(options.clock);
+        const wasInOutage = options.isInOutage?.().catch(() => false);
         try {
             const { record, asked } = await take(options);
             return new RunLock(options, record.holder, record, asked);
         } catch (error) {
-            const asked = readClock(options.clock);
-            if (error instanceof LockHeldError || !(await options.isInOutage?.())) throw error;
+            if (error instanceof LockHeldError || !((await wasInOutage) || (await options.isInOutage?.()))) throw error;
             options.watch?.report("the API is down because of this run; the Lease is taken over when it is back");
-            return new RunLock(options, holderText(options.holder), undefined, asked);
+            return new RunLock(options, holderText(options.holder), undefined, before);
         }
     }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { LockHeldError, LockLostError } from "../../../../maintenance/base/lockErrors";
 import { continueRun, workOnRun } from "../../../../maintenance/cli/commands/runResume";
 import { rebootCluster, renewCerts } from "../../../../maintenance/cli/session";
@@ -167,6 +168,21 @@ describe("--accept-downtime", () => {
             await assert.rejects(continueRun(cluster, "resume", ALL, io), LockHeldError);
             writeFileSync(file("processes"), `${holderText(BOB)}\n`);
             await assert.rejects(continueRun(cluster, "resume", ALL, io), /lease.read: the API is down/);
+        });
+
+        it("resume survives a request that fails just before the API returns", async () => {
+            const { store, options } = lockInMemory();
+            store.failures = 1;
+            await (await RunLock.acquire(options(ANN, { isInOutage: async () => store.failures > 0 }))).renew();
+            assert.equal(store.record!.holder, holderText(ANN));
+        });
+
+        it("a host lock means that the outage is not this run's", async () => {
+            const { world, ports } = await stoppedInOutage();
+            const isOwn = () => REBOOT.downtime!.isApiDown({ inventory: world.inventory, ports });
+            assert.equal(await isOwn(), true);
+            ports.hosts.hostLock = async () => ({ holder: holderText(BOB) });
+            assert.equal(await isOwn(), false);
         });
 
         it("the lock lasts as long as the outage, and is lost if another run has the Lease afterwards", async () => {
