@@ -36,6 +36,16 @@ const kubeVip = z.strictObject({
     services: z.boolean().default(false).describe("kube-vip announces the addresses of LoadBalancer Services."),
 });
 
+const keepalived = z.strictObject({
+    hosts: z.array(storedName).min(1).describe("Hosts with the same setup."),
+    unit: storedUnit.optional().describe("keepalived's systemd unit; missing if it runs in a container."),
+    advertIntervalMs: z.number().positive().describe("Milliseconds between two VRRP advertisements."),
+    proxy: storedProxyName
+        .optional()
+        .describe("`ipvs`, or the program behind the VIP, such as `nginx`; missing if that is the host's API server."),
+    proxyUnit: storedUnit.optional().describe("That program's systemd unit, if it has one."),
+});
+
 /**
  * The load balancers in a cluster file. It omits what an operator changes to close an availability gap, such as the admin socket:
  * each run reads that from the hosts.
@@ -48,6 +58,10 @@ export const balancersSchema = z
         balancerHook: storedProgram.optional(),
         /** What the hook controls; by default the backend `k8s-api` with every control plane. */
         hookBackends: z.array(backend).optional(),
+        keepalived: z.array(keepalived).optional().describe("keepalived that manages the VIP without HAProxy."),
+    })
+    .refine(({ haproxy, keepalived = [] }) => keepalived.length === 0 || haproxy.length === 0, {
+        error: "has both haproxy and keepalived; with HAProxy, keepalived belongs in its entry",
     })
     .refine(({ haproxy, balancerHook }) => balancerHook === undefined || haproxy.length === 0, {
         error: "has both haproxy and balancerHook; expected one of them",
@@ -60,6 +74,8 @@ export const balancersSchema = z
 export type FileBalancers = z.output<typeof balancersSchema>;
 /** HAProxy on some hosts, in a cluster file. */
 export type FileHaproxy = z.output<typeof haproxy>;
+/** keepalived without HAProxy on some hosts, in a cluster file. */
+export type FileKeepalived = z.output<typeof keepalived>;
 /** A backend in a cluster file. */
 export type FileBackend = z.output<typeof backend>;
 
@@ -83,7 +99,7 @@ const NOTICES_WITHIN_MS = 6000;
  * @throws ConfigError for a name that is not among them
  */
 export function balancerInventory(balancers: FileBalancers, hosts: readonly Host[]): BalancerInventory {
-    const { haproxy, balancerHook: program, hookBackends = [apiBackend(hosts)] } = balancers;
+    const { haproxy, keepalived = [], balancerHook: program, hookBackends = [apiBackend(hosts)] } = balancers;
     const backendsOf = (backends: readonly FileBackend[]) => backends.map((each) => inventoryBackend(each, hosts));
     const loadBalancers = haproxy.flatMap(({ hosts: names, unit, keepalived, bindsVirtualIp, backends }) =>
         names.map((name): InventoryLoadBalancer => ({
@@ -96,21 +112,29 @@ export function balancerInventory(balancers: FileBalancers, hosts: readonly Host
             backends: backendsOf(backends),
         })),
     );
-    const intervals = haproxy.flatMap(({ keepalived }) => keepalived?.advertIntervalMs ?? []);
+    const intervals = [...haproxy.map((each) => each.keepalived), ...keepalived].flatMap(
+        (each) => each?.advertIntervalMs ?? [],
+    );
     const ingress = (program === undefined ? haproxy.flatMap(({ backends }) => backends) : hookBackends).filter(
         ({ purpose }) => purpose === "ingress",
     );
     return {
-        loadBalancers,
+        loadBalancers: [...loadBalancers, ...keepalived.flatMap((each) => keepalivedBalancers(each, hosts))],
         ...(balancers.kubeVip && { kubeVip: balancers.kubeVip }),
         ...(program !== undefined && { balancerHook: { program, backends: backendsOf(hookBackends) } }),
         endpoint: {
-            kind: intervals.length > 0 ? "haproxy" : "external",
+            kind: keepalived.length > 0 ? "keepalived" : intervals.length > 0 ? "haproxy" : "external",
             advertIntervalMs: intervals.length > 0 ? Math.max(...intervals) : ADVERT_INTERVAL_MS,
             ...(balancers.kubeVip?.controlPlane && { kind: "kube-vip" }),
         },
         ingressHosts: [...new Set(ingress.flatMap(({ servers }) => Object.keys(servers)))],
     };
+}
+
+function keepalivedBalancers(entry: FileKeepalived, hosts: readonly Host[]): InventoryLoadBalancer[] {
+    const { unit: keepalivedUnit, proxy, proxyUnit } = entry;
+    const shared = { kind: "keepalived", keepalivedUnit, proxy, proxyUnit } as const;
+    return entry.hosts.map((name) => ({ ...shared, host: hostNamed(name, hosts).name, frontends: [], backends: [] }));
 }
 
 function apiBackend(hosts: readonly Host[]): FileBackend {

@@ -100,6 +100,15 @@ const loadBalancer = z.discriminatedUnion("kind", [
         /** HAProxy does not accept API connections on the host's own address. */
         bindsVirtualIp: z.boolean().optional(),
     }),
+    /** keepalived that others have configured, without HAProxy. It has no backends, because none can be drained. */
+    z.object({
+        ...balancerParts,
+        kind: z.literal("keepalived"),
+        keepalivedUnit: storedUnit.optional(),
+        /** `ipvs`, or the program behind the VIP; missing if that is the host's API server. */
+        proxy: storedProxyName.optional(),
+        proxyUnit: storedUnit.optional(),
+    }),
 ]);
 
 const member = z.object({ name: storedName, host: storedName, clientUrl: storedEtcdUrl, peerUrl: storedEtcdUrl });
@@ -124,7 +133,7 @@ const schema = z.object({
     /** As declared, without the built-in checks. */
     healthChecks: z.array(storedResourceCheck).optional(),
     endpoint: z.object({
-        kind: z.enum(["haproxy", "pound", "external", "kube-vip"]),
+        kind: z.enum(["haproxy", "pound", "keepalived", "external", "kube-vip"]),
         address: storedAddress,
         /** What people dial in place of the address; hosts never do. */
         name: storedDomain.optional(),
@@ -195,6 +204,7 @@ export type InventoryHost = ClusterInventory["hosts"][number];
 export type InventoryLoadBalancer = ClusterInventory["loadBalancers"][number];
 export type InventoryPound = Extract<InventoryLoadBalancer, { kind: "pound" }>;
 export type InventoryHandWritten = Extract<InventoryLoadBalancer, { kind: "hand-written" }>;
+export type InventoryKeepalived = Extract<InventoryLoadBalancer, { kind: "keepalived" }>;
 export type InventoryBalancerHook = NonNullable<ClusterInventory["balancerHook"]>;
 export type InventoryMember = ClusterInventory["etcd"]["members"][number];
 
@@ -203,7 +213,7 @@ export interface StackInventory extends ClusterInventory {
     hosts: (Omit<InventoryHost, "ssh"> & {
         ssh: { user: string; port: number; hostKey: string; address?: string | undefined };
     })[];
-    loadBalancers: Exclude<InventoryLoadBalancer, InventoryHandWritten>[];
+    loadBalancers: Exclude<InventoryLoadBalancer, InventoryHandWritten | InventoryKeepalived>[];
 }
 
 /**
@@ -260,6 +270,8 @@ export function balancerUnits(balancer: InventoryLoadBalancer | undefined): read
     if (balancer === undefined) return [];
     if (balancer.kind === "hand-written")
         return [balancer.haproxyUnit, balancer.keepalivedUnit].filter((unit) => unit !== undefined);
+    if (balancer.kind === "keepalived")
+        return [balancer.proxyUnit, balancer.keepalivedUnit].filter((unit) => unit !== undefined);
     return [...(balancer.kind === "pound" ? ["pound"] : []), "haproxy", "keepalived"];
 }
 

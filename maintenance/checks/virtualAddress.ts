@@ -41,7 +41,11 @@ function successor(view: SharedFacts & Going): Finding[] {
     if (view.allowsDowntime && view.inventory.loadBalancers.length === 1) return [];
     const out = view.inventory.loadBalancers.filter(({ host }) => !stays(view, host)).map(({ host }) => host);
     const isServing = view.balancers.some(({ balancer, unreachable }) => stays(view, balancer) && unreachable === "");
-    if (out.length === 0 || isServing) return [];
+    // Without backends there is nothing to query; the VIP's move checks such a host.
+    const hasOther = view.inventory.loadBalancers.some(
+        ({ host, backends }) => backends.length === 0 && stays(view, host) && !(host in view.unreachable),
+    );
+    if (out.length === 0 || isServing || hasOther) return [];
     const next = remediesFor(view.inventory).addBalancer;
     return [against(`${out.join(", ")} is the only load balancer that serves`, next)];
 }

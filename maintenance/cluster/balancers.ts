@@ -12,7 +12,8 @@ export function settableBalancers({
     loadBalancers,
     balancerHook,
 }: Pick<ClusterInventory, "loadBalancers" | "balancerHook">): readonly DeclaredBalancer[] {
-    return [...loadBalancers, ...(balancerHook ? [{ host: OWN_BALANCER, backends: balancerHook.backends }] : [])];
+    const onHosts = loadBalancers.filter(({ backends }) => backends.length > 0);
+    return [...onHosts, ...(balancerHook ? [{ host: OWN_BALANCER, backends: balancerHook.backends }] : [])];
 }
 
 export type ServerAdminState = "ready" | "drain" | "maint";

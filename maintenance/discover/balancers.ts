@@ -26,6 +26,7 @@ import {
 import { nodeFinder, type NodeFinder } from "../endpoints/haproxy/serverNodes";
 import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
+import { discoverKeepalived } from "../endpoints/keepalived/withoutHaproxy";
 
 const PARALLEL = 20;
 
@@ -46,7 +47,7 @@ export interface Endpoint {
 type Host = RemoteHost & { readonly role?: string };
 
 /**
- * Finds each HAProxy that serves the endpoint, and the keepalived on its host. Changes nothing.
+ * Finds each HAProxy that serves the endpoint, and the keepalived on its host; without one, keepalived by itself. Changes nothing.
  * @param hosts the nodes, with their node addresses, and any separate load balancer hosts
  * @returns the `balancers` of a cluster file; `haproxy` is empty if there is none
  * @throws RemoteError if a host cannot be inspected; ConfigError for a name that is not safe to use
@@ -65,7 +66,8 @@ export async function discoverBalancers(
     );
     const alike = groupBy(found.flat(), (each) => JSON.stringify({ ...each, hosts: [] }));
     const haproxy = [...alike.values()].map((group) => ({ ...group[0], hosts: group.flatMap(({ hosts }) => hosts) }));
-    const parsed = balancersSchema.safeParse({ haproxy });
+    const keepalived = haproxy.length > 0 ? [] : await discoverKeepalived(remote, hosts, endpoint);
+    const parsed = balancersSchema.safeParse({ haproxy, ...(keepalived.length > 0 && { keepalived }) });
     if (parsed.success) return parsed.data;
     const problems = parsed.error.issues.map(({ path, message }) => ({ path: keyPath(path), message }));
     throw new ConfigError("load balancers", problems);

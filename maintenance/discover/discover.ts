@@ -107,11 +107,15 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         ),
     ]);
     const idle = inventoryHosts(first, "load-balancer").filter(
-        ({ name }) => !balancers.haproxy.some(({ hosts }) => hosts.includes(name)),
+        ({ name }) =>
+            ![...balancers.haproxy, ...(balancers.keepalived ?? [])].some(({ hosts }) => hosts.includes(name)),
     );
     refuseAny(
-        idle.map(({ name }) => `${name} runs no HAProxy for ${first.endpoint.address}:${first.endpoint.port}`),
-        "start HAProxy there, or remove that host from --balancer and from the cluster file",
+        idle.map(
+            ({ name }) =>
+                `${name} runs no HAProxy for ${first.endpoint.address}:${first.endpoint.port}, and no keepalived with another proxy`,
+        ),
+        "start the load balancer there, or remove that host from --balancer and from the cluster file",
     );
     const discovered: ClusterFileInput = {
         ...draft,
@@ -120,7 +124,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
             ...host,
             etcd: withoutDefaults({ ...host.etcd, ...etcd.members.get(host.name) }, defaultMember(host)),
         })),
-        balancers: balancers.haproxy.length === 0 ? undefined : balancers,
+        balancers: balancers.haproxy.length === 0 && !balancers.keepalived ? undefined : balancers,
     };
     const file = withKubeVip(withFileSettings(discovered, previous), await discoverKubeVip(login.remote, first));
     const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));

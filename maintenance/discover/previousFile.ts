@@ -20,7 +20,9 @@ export function refuseOtherCluster(previous: PreviousFile, found: Pick<ClusterFi
 
 /** The load balancer hosts to inspect again. Those behind a hook need not run anything that discovery knows. */
 export function knownBalancers(previous: PreviousFile): string[] {
-    return hasHook(previous) ? [] : balancerHosts(previous).map(({ name }) => name);
+    const names = balancerHosts(previous).map(({ name }) => name);
+    const keepalived = previous.balancers?.keepalived?.flatMap(({ hosts }) => hosts) ?? [];
+    return names.filter((name) => !hasHook(previous) || keepalived.includes(name));
 }
 
 /** A host's entry with the operator's settings: its pool, its SSH login, and the paths that discovery cannot see. */
@@ -58,7 +60,9 @@ export function withFileSettings(file: ClusterFileInput, previous: PreviousFile)
         ...file,
         network: withoutDefaults({ pods: previous.network?.pods, ...file.network }, {}),
         hosts: hosts.sort((left, right) => order.indexOf(left.name) - order.indexOf(right.name)),
-        ...(hasHook(previous) && { balancers: hookBalancers(previous, hosts) }),
+        ...(hasHook(previous) && {
+            balancers: { ...hookBalancers(previous, hosts), keepalived: file.balancers?.keepalived },
+        }),
     };
 }
 

@@ -16,6 +16,7 @@ const ANSWERS = {
         expected: "a running HAProxy",
         look: "read HAProxy's log on the host",
     },
+    keepalived: { whose: "its", expected: "a running keepalived", look: "read keepalived's log on the host" },
     pound: {
         whose: "its",
         expected: "a response from both Pound and HAProxy",

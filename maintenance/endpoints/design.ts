@@ -40,7 +40,17 @@ export function vipOf({ endpoint, loadBalancers, hosts }: ClusterInventory): Vip
         const movesBefore: MovePoint[] = loadBalancers.length > 0 ? ["drain", "api-stop"] : ["api-stop"];
         return { candidates, movesBefore, words: KUBE_VIP_WORDS };
     }
-    return { candidates: loadBalancers.map(({ host }) => host), movesBefore: ["drain"], words: KEEPALIVED_WORDS };
+    // Package updates, which may restart keepalived, follow the drain; a certificate renewal has no drain.
+    const movesBefore: MovePoint[] = endpoint.kind === "keepalived" ? ["drain", "api-stop"] : ["drain"];
+    return { candidates: loadBalancers.map(({ host }) => host), movesBefore, words: KEEPALIVED_WORDS };
+}
+
+/** What serves another installer's endpoint, as in `HAProxy on 2 hosts`. */
+export function describeEndpoint({ endpoint, loadBalancers }: ClusterInventory): string {
+    const [first] = loadBalancers;
+    if (first === undefined) return endpoint.kind === "kube-vip" ? "kube-vip" : "no load balancer";
+    const programs = first.kind === "keepalived" ? ["keepalived", first.proxy ?? []].flat() : ["HAProxy"];
+    return `${programs.join(" with ")} on ${loadBalancers.length} host${loadBalancers.length === 1 ? "" : "s"}`;
 }
 
 /** Whether nodes hold the addresses of Services by a Lease, which they must release before they stop. */
@@ -60,6 +70,7 @@ export interface BalancerTraits {
 
 /** See {@link BalancerTraits}. */
 export function traitsOf(balancer: InventoryLoadBalancer): BalancerTraits {
+    if (balancer.kind === "keepalived") return { alwaysListsServers: false, isDirect: false, terminatesTls: false };
     if (balancer.kind === "hand-written")
         return { alwaysListsServers: false, isDirect: !balancer.bindsVirtualIp, terminatesTls: false };
     return { alwaysListsServers: true, isDirect: true, terminatesTls: balancer.kind === "pound" };

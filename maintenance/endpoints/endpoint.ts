@@ -25,10 +25,10 @@ interface Endpoint {
 function openEndpoint(context: EndpointContext): Endpoint {
     const { remote, inventory, clock } = context;
     const { loadBalancers, balancerHook } = inventory;
-    const onHosts = loadBalancers.map((each) =>
-        each.kind === "pound" ? openPound(context, each) : openHaproxy(context, each),
-    );
-    const isExisting = loadBalancers.some(({ kind }) => kind === "hand-written");
+    const onHosts = loadBalancers
+        .filter((each) => each.kind !== "keepalived")
+        .map((each) => (each.kind === "pound" ? openPound(context, each) : openHaproxy(context, each)));
+    const isExisting = loadBalancers.some(({ kind }) => kind === "hand-written" || kind === "keepalived");
     const openKeepalived = isExisting ? openExistingKeepalived : openManagedKeepalived;
     return {
         balancers: [...onHosts, ...(balancerHook ? [openHook(balancerHook, { clock })] : [])],

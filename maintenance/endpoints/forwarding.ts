@@ -116,6 +116,7 @@ class VipMove {
 
     /** Closes the connections that a previous owner still serves, and stops forwarding them. */
     private async finish(host: string, owner: string): Promise<void> {
+        if (this.vip.cannotForward) return;
         const { remote, clock, warn } = this.context;
         if (host !== owner) await this.run(owner, reconnectScript(this.endpoint), "reconnecting its local clients");
         if (host !== owner && (await this.isStillServing(host))) {
@@ -146,6 +147,7 @@ class VipMove {
 
     /** If a host cannot forward, the VIP still moves, and its connections are reset. */
     private async startForwarding(from: string, successors: readonly string[]): Promise<void> {
+        if (this.vip.cannotForward) return;
         const { endpoint, context } = this;
         const previous = this.host(from).address;
         try {
@@ -165,6 +167,7 @@ class VipMove {
     }
 
     private async stopForwarding(from: string, successors: readonly string[]): Promise<void> {
+        if (this.vip.cannotForward) return;
         for (const name of successors) await this.removeRule(name);
         await this.run(
             from,

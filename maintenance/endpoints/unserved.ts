@@ -5,6 +5,7 @@ import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import type { BalancerReadings, BalancerServer } from "../cluster/balancers";
 import type { EndpointContext } from "./context";
 import { traitsOf } from "./design";
+import { whyNotServing } from "./keepalived/withoutHaproxy";
 
 const TIMEOUT = Duration.seconds(10);
 /** A check that has succeeded, also while the next one runs, and nothing for servers that have none. */
@@ -22,6 +23,7 @@ export async function unservedByBalancer(
     const { stdout } = await remote.exec(on, balancerStatesScript(balancer), { timeout: TIMEOUT });
     const local = unservedLocally(stdout, balancer);
     if (local.length > 0) return local;
+    if (balancer.kind === "keepalived") return whyNotServing(remote, inventory, balancer);
     const servers = await balancers.servers(host);
     return traitsOf(balancer).alwaysListsServers || servers.length > 0 ? unservedBackends(balancer, servers) : [];
 }

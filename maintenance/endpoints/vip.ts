@@ -5,6 +5,8 @@ import type { Report } from "../cluster/report";
 export interface Vip {
     /** Whether `resign` can name the next owner. Otherwise the candidates elect it. */
     readonly choosesOwner: boolean;
+    /** True with IPVS, whose connections have no socket, and whose servers may need the VIP on their loopback interface. */
+    readonly cannotForward?: boolean;
     /**
      * Every host that may get the VIP when its owner resigns; none, after a warning, if it has to stay.
      * @throws RefusedError if no host that stays could serve it

@@ -41,9 +41,24 @@ export function tryReadyzScript(pid: number, config: string, count: number): str
     return maintenanceScript("try-readyz", { pid, config, count }, load("tryReadyz.sh"));
 }
 
-/** Stops keepalived, which returns by itself within seconds. @param unit undefined for a pod */
-export function stopKeepalivedScript(unit: string | undefined): string {
-    const settings = { ...TIMERS, unit: unit ?? "", early_seconds: EARLY_SECONDS, return_seconds: RETURN_SECONDS };
+/** Describes the program that would get a connection to this address and port. */
+export function showListenerScript(address: string, port: number): string {
+    return maintenanceScript("show-listener", { address, port }, PROCESS, load("showListener.sh"));
+}
+
+/**
+ * Stops keepalived, which returns by itself within seconds.
+ * @param unit undefined for a pod
+ * @param readyzUrl of the API server that a postponed keepalived waits for
+ */
+export function stopKeepalivedScript(unit: string | undefined, readyzUrl = ""): string {
+    const settings = {
+        ...TIMERS,
+        unit: unit ?? "",
+        readyz_url: readyzUrl,
+        early_seconds: EARLY_SECONDS,
+        return_seconds: RETURN_SECONDS,
+    };
     return maintenanceScript("stop-keepalived", settings, PROCESS, load("stopKeepalived.sh"));
 }
 

@@ -6,5 +6,3 @@ for pid in $(own_servers '([^ ]*/)?kube-apiserver'); do
 done
 grep -sE '^ *(- kube-apiserver|terminationGracePeriodSeconds:)' "$manifests/kube-apiserver.yaml" | sed 's/^/line\t/'
 ! pgrep -x kube-vip >/dev/null || printf 'kube-vip\tyes\n'
-[ ! -e "$manifests/nginx-proxy.yml" ] || printf 'local-proxy\tnginx\n'
-[ ! -e "$manifests/haproxy.yml" ] || ! grep -qs 'bind 127.0.0.1:' /etc/haproxy/haproxy.cfg || printf 'local-proxy\tHAProxy\n'

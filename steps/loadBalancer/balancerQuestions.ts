@@ -4,7 +4,7 @@ import { shellQuote } from "../shellQuote";
 
 /** Prints the states of a balancer's units, then the addresses that are listened on, one line each. */
 export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
-    const stoppable = balancer.kind === "hand-written" ? balancer.keepalivedUnit : undefined;
+    const stoppable = "keepalivedUnit" in balancer ? balancer.keepalivedUnit : undefined;
     // A keepalived that the run has stopped counts as active: the run starts it only when the rest serves.
     const states = balancerUnits(balancer).map((unit) =>
         unit === stoppable

@@ -1,6 +1,11 @@
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
-import { balancerUnits, type ClusterInventory, type InventoryHost } from "../../model/inventory";
+import {
+    balancerUnits,
+    type ClusterInventory,
+    type InventoryHost,
+    type InventoryLoadBalancer,
+} from "../../model/inventory";
 import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
@@ -26,14 +31,15 @@ export function packageScript(
     host: InventoryHost,
 ): string {
     // Each of these units has the name of its package.
-    const balancing = balancerUnits(inventory.loadBalancers.find((balancer) => balancer.host === host.name));
+    const balancer = inventory.loadBalancers.find((each) => each.host === host.name);
+    const balancing = balancerUnits(balancer);
     const hasLocalBalancer = isNode(host) && inventory.endpoint.localBalancerPort !== undefined;
     const { hasClusterPackages } = profileOf(host);
     const settings = {
         verb,
         scope,
         held: hasClusterPackages ? [] : [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
-        ...(hasClusterPackages ? protectedOn(host, balancing) : { protected_programs: [], protected_units: [] }),
+        ...(hasClusterPackages ? protectedOn(host, balancer) : { protected_programs: [], protected_units: [] }),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
     const texts = ["protect.sh", "packages.sh"].map((name) => loadScript(__dirname, name));
@@ -46,10 +52,12 @@ const CLUSTER_PROGRAMS = [
     ...["containerd", "crio", "conmon", "dockerd", "cri-dockerd", "runc", "crun"],
 ];
 
-/** A load balancer stays in rotation unless the inventory names both of its units, so its packages must not restart it either. */
-function protectedOn(host: InventoryHost, balancing: readonly string[]) {
+/** A load balancer stays in rotation unless the inventory names the units of keepalived and of any HAProxy, so its packages must not restart it either. */
+function protectedOn(host: InventoryHost, balancer: InventoryLoadBalancer | undefined) {
+    const balancing = balancerUnits(balancer);
+    const canLeave = balancer?.kind === "keepalived" ? balancer.keepalivedUnit !== undefined : balancing.length > 1;
     const { runtimeUnit, etcdUnit } = layoutOf(host);
-    const isWithdrawn = (unit: string) => balancing.length > 1 && balancing.includes(unit);
+    const isWithdrawn = (unit: string) => canLeave && balancing.includes(unit);
     const inRotation = [...new Set(["haproxy", "keepalived", ...balancing])].filter((unit) => !isWithdrawn(unit));
     return {
         protected_programs: CLUSTER_PROGRAMS,

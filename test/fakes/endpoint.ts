@@ -3,7 +3,9 @@ import { systemClock } from "../../maintenance/base/clock";
 import { controlAll } from "../../maintenance/endpoints/balancer";
 import { endpointPorts } from "../../maintenance/endpoints/endpoint";
 import { openHook } from "../../maintenance/endpoints/hook/hook";
-import type { ClusterInventory } from "../../model/inventory";
+import { type ClusterInventory, parseInventory } from "../../model/inventory";
+import { balancerInventory, balancersSchema, type FileKeepalived } from "../../model/clusterFileBalancers";
+import { kubeadmInventory } from "./kubeadmCluster";
 
 /** The real control of an inventory's load balancers. */
 export function openBalancerControl(remote: Remote, inventory: ClusterInventory) {
@@ -23,4 +25,21 @@ export function openVirtualAddress(
     warn = (_line: string) => {},
 ) {
     return endpointPorts({ remote, inventory, clock, warn }).virtualAddress;
+}
+
+/** A kubeadm cluster with these `balancers` in its file, and no separate load balancer hosts. */
+export function inventoryBehind(balancers: unknown): ClusterInventory {
+    const sample = kubeadmInventory();
+    const hosts = sample.hosts
+        .filter(({ role }) => role !== "load-balancer")
+        .map((host) => ({ ...host, ingress: false }));
+    const { endpoint, ...rest } = balancerInventory(balancersSchema.parse(balancers), hosts);
+    return parseInventory({ ...sample, ...rest, hosts, endpoint: { ...sample.endpoint, ...endpoint } });
+}
+
+/** The same with keepalived on its control planes. */
+export function keepalivedInventory(entry: Partial<FileKeepalived> = {}): ClusterInventory {
+    return inventoryBehind({
+        keepalived: [{ hosts: ["cp1", "cp2", "cp3"], unit: "keepalived", advertIntervalMs: 1000, ...entry }],
+    });
 }

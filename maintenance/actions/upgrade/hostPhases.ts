@@ -20,6 +20,7 @@ import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
+import { vipOf } from "../../endpoints/design";
 
 type Scope = HostScope<UpgradeContext>;
 
@@ -219,8 +220,9 @@ export const restartHost: Phase<Scope> = {
         if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
-        // No boot starts the daemon again.
-        if (distributionOf(scope.inventory).stopsVipDaemon && releaseAddress.shouldRun?.(scope))
+        // No boot starts the daemon again. One whose VIP needs the API server starts only after the verification.
+        const needsApi = vipOf(scope.inventory)?.movesBefore.includes("api-stop");
+        if (distributionOf(scope.inventory).stopsVipDaemon && !needsApi && releaseAddress.shouldRun?.(scope))
             await releaseAddress.run(scope);
         // Without a boot, containers that are still there are not stale.
         const ownWork = notedOwnWork(scope);

@@ -20,6 +20,7 @@ import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
 import { openRemote } from "../openRemote";
 import type { DiscoverOptions } from "./discoverCommand";
+import { describeEndpoint } from "../../endpoints/design";
 
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),
@@ -100,11 +101,11 @@ function throughApi(
 
 function summary({ inventory }: Discovery): string {
     const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? "" : "s"}`;
-    const { versions, etcd, loadBalancers, outOfService = [] } = inventory;
+    const { versions, etcd, outOfService = [] } = inventory;
     return [
         `found a ${distributionOf(inventory).name} cluster with Kubernetes ${versions.kubernetes}, ${count(inventoryHosts(inventory, "control-plane").length, "control plane")}`,
         count(inventoryHosts(inventory, "worker").length + outOfService.length, "worker"),
         `${etcd.topology} etcd ${versions.etcd}`,
-        `and HAProxy on ${count(loadBalancers.length, "host")}`,
+        `and ${describeEndpoint(inventory)}`,
     ].join(", ");
 }

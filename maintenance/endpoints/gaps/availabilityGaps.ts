@@ -1,5 +1,11 @@
 import { groupBy } from "../../../model/groupBy";
-import { type ClusterInventory, type InventoryHost, inventoryHosts, inventoryNodes } from "../../../model/inventory";
+import {
+    type ClusterInventory,
+    type InventoryHost,
+    inventoryHosts,
+    inventoryNodes,
+    inventoryBalancers,
+} from "../../../model/inventory";
 import { SHOW_NODE } from "../../../steps/handWritten/handWrittenScripts";
 import { errorLine } from "../../base/errorLine";
 import type { AvailabilityGap } from "../../cluster/gaps";
@@ -13,6 +19,9 @@ import { readKeepalived } from "../keepalived/keepalivedSetup";
 import { otherBalancerGaps, shutdownGaps } from "./nodeGaps";
 import { nodeFinder } from "../haproxy/serverNodes";
 import { tryReadyz } from "../haproxy/readyzCheck";
+import { keepalivedGaps } from "./keepalivedGaps";
+import { type ApiRoute, readApiRoute } from "../../adapters/host/apiRoute";
+import { settableBalancers } from "../../cluster/balancers";
 
 const unresolved: Resolver = (name) => name;
 
@@ -31,7 +40,8 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
             (error: unknown) => {
                 const problem = `its settings are unknown (${errorLine(error)})`;
                 const next = "check the host, then run `quorate doctor`";
-                unknown.push({ id: "unknown", hosts: [host.name], affects: [host.name], problem, edits: [], next });
+                if (!unknown.some(({ hosts }) => hosts.includes(host.name)))
+                    unknown.push({ id: "unknown", hosts: [host.name], affects: [host.name], problem, edits: [], next });
                 return [];
             },
         );
@@ -58,6 +68,15 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
                 return { balancer, haproxy, resolve, readyz, keepalived: await readKeepalived(remote, host, address) };
             });
         });
+    const isUnknown = inventory.endpoint.kind === "external" && settableBalancers(inventory).length === 0;
+    const mayRunKeepalived =
+        isUnknown || inventory.endpoint.kind === "keepalived"
+            ? new Set([...controlPlanes, ...inventoryBalancers(inventory)])
+            : [];
+    const readingKeepalived = [...mayRunKeepalived].map((host) =>
+        inspect(host, async () => ({ host, setup: await readKeepalived(remote, host, address) })),
+    );
+    const keepalived = (await Promise.all(readingKeepalived)).flat();
     const nodes = (await Promise.all(readingNodes)).flat();
     const balancers = (await Promise.all(readingBalancers)).flat();
     const findNodes = nodeFinder(remote, inventoryNodes(inventory), address, () => []);
@@ -65,15 +84,18 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         balancers.map((setup) => unlistedServers(setup, inventoryNodes(inventory), findNodes)),
     );
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
-    const hasLocalProxy = nodes.some(({ node }) => node.has("local-proxy"));
+    const route = await readApiRoute(remote, inventory);
     const names = controlPlanes.map(({ name }) => name);
     const others = nodes
-        .flatMap(({ host, node }) => otherBalancerGaps(host.name, node, names))
+        .flatMap(({ host, node }) => otherBalancerGaps(host.name, node))
         // Next to keepalived, kube-vip serves only Services.
         .filter(({ id }) => id !== "kube-vip" || inventory.endpoint.kind === "external");
     return merged([
-        ...(others.some(({ id }) => id === "kube-vip") ? [] : endpointGaps(inventory, names, hasLocalProxy)),
+        ...(others.some(({ id }) => id === "kube-vip") || keepalived.some(({ setup }) => setup)
+            ? []
+            : endpointGaps(inventory, names, route)),
         ...others,
+        ...keepalivedGaps(inventory, keepalived),
         ...balancerGaps(balancers),
         ...unlisted.flat(),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, remedies)),
@@ -84,18 +106,20 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
 function endpointGaps(
     inventory: ClusterInventory,
     controlPlanes: readonly string[],
-    hasLocalProxy: boolean,
+    route: ApiRoute,
 ): AvailabilityGap[] {
     const { endpoint, loadBalancers, balancerHook, hosts } = inventory;
-    if (endpoint.kind !== "external" || balancerHook !== undefined) return [];
+    if (endpoint.kind !== "external" || balancerHook !== undefined || route === "round-robin") return [];
     const gap = (id: string, affects: readonly string[], problem: string, next: string) => [
         { id, hosts: [], affects, problem, edits: [], next },
     ];
     const only = hosts.find(({ address }) => address === endpoint.address)?.name;
     if (only !== undefined) {
-        const workers = hasLocalProxy ? "; workers use their node-local proxy instead" : "";
-        const problem = `the endpoint is the address of ${only}, so API clients that use it fail while that host is down${workers}`;
-        return gap("single-endpoint", [only], problem, "serve the endpoint with HAProxy and keepalived on two hosts");
+        const problem = `the endpoint is the address of ${only}, so API clients that use it fail while that host is down`;
+        if (route === "endpoint")
+            return gap("single-endpoint", [only], problem, "serve the endpoint with a VIP or a load balancer");
+        const next = "keep the proxy, and give external clients a load balancer or a DNS name for all control planes";
+        return gap("single-endpoint", [only], `${problem}; workers use their node-local proxy instead`, next);
     }
     if (loadBalancers.length > 0) {
         const problem = `no keepalived manages ${endpoint.address}, so quorate cannot move it, and requests fail when its owner reboots`;
@@ -105,8 +129,8 @@ function endpointGaps(
     return gap(
         "unknown-balancer",
         controlPlanes,
-        `the cluster file has no HAProxy for ${endpoint.address}:${endpoint.port}, so quorate cannot drain API servers: requests on open connections fail when one stops`,
-        "run `quorate discover` with --balancer for each load balancer host, or set balancers.balancerHook in the cluster file",
+        `the cluster file has no load balancer for ${endpoint.address}:${endpoint.port}, so quorate cannot drain API servers: requests on open connections fail when one stops`,
+        "run `quorate discover` with --balancer for each host that runs HAProxy or keepalived, or set balancers.balancerHook in the cluster file",
     );
 }
 

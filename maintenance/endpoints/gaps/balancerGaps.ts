@@ -195,8 +195,8 @@ function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): Avail
  * With weighted checks, equal priorities take the place of `nopreempt`. Removing the weights instead would leave the VIP without an
  * owner whenever a check fails on every host, as one of the API does during a restore.
  */
-function preemption(
-    { host }: InventoryHandWritten,
+export function preemption(
+    { host }: { readonly host: string },
     keepalived: KeepalivedSetup,
     all: readonly KeepalivedSetup[],
 ): AvailabilityGap[] {
@@ -229,7 +229,8 @@ function preemption(
     ];
 }
 
-function forwarding({ host }: InventoryHandWritten, keepalived: KeepalivedSetup): AvailabilityGap[] {
+/** What keeps connections from surviving a move of the VIP. */
+export function forwarding({ host }: { readonly host: string }, keepalived: KeepalivedSetup): AvailabilityGap[] {
     const { hasNft, otherAddresses, supervisor } = keepalived;
     const here = { hosts: [host], affects: [host], edits: [] };
     const gaps = [

@@ -77,7 +77,7 @@ export function shutdownGaps(
 }
 
 /** Load balancers on a node that quorate recognizes and cannot drain. Pure. */
-export function otherBalancerGaps(host: string, node: Described, controlPlanes: readonly string[]): AvailabilityGap[] {
+export function otherBalancerGaps(host: string, node: Described): AvailabilityGap[] {
     const kubeVip = {
         id: "kube-vip",
         hosts: [host],
@@ -88,13 +88,5 @@ export function otherBalancerGaps(host: string, node: Described, controlPlanes: 
         edits: [],
         next: "for zero failed requests, serve the endpoint with HAProxy and keepalived",
     };
-    const local = node.values("local-proxy").map((program) => ({
-        id: "node-local-proxy",
-        hosts: [],
-        affects: controlPlanes,
-        problem: `workers reach the API through Kubespray's node-local ${program}, which quorate cannot drain: their requests in flight can fail when an API server stops`,
-        edits: [],
-        next: "keep the proxy: kubelet and kube-proxy retry, and it sends them to another API server",
-    }));
-    return [...(node.has("kube-vip") ? [kubeVip] : []), ...local];
+    return node.has("kube-vip") ? [kubeVip] : [];
 }

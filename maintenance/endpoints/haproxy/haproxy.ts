@@ -28,7 +28,10 @@ interface Control {
  * One HAProxy, through its admin socket. A change is read back in the same round trip, because a reload loses `maint` (TRAPS 20).
  * A hand-written HAProxy is first queried for its names; without an admin socket it has no servers, and nothing is set.
  */
-export function openHaproxy({ remote, inventory }: EndpointContext, balancer: InventoryLoadBalancer): Balancer {
+export function openHaproxy(
+    { remote, inventory }: EndpointContext,
+    balancer: Exclude<InventoryLoadBalancer, { kind: "keepalived" }>,
+): Balancer {
     const on = inventoryHost(inventory, balancer.host);
     const isHandWritten = balancer.kind === "hand-written";
     const list = openHandWrittenServers(remote);

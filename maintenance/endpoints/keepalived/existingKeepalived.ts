@@ -1,11 +1,11 @@
-import type { InventoryHandWritten } from "../../../model/inventory";
+import type { InventoryHandWritten, InventoryKeepalived } from "../../../model/inventory";
 import {
     closeConnectionsScript,
     POSTPONE_KEEPALIVED,
     startKeepalivedScript,
     stopKeepalivedScript,
 } from "../../../steps/handWritten/handWrittenScripts";
-import { unservedScript } from "../../../steps/virtualAddress/addressScripts";
+import { unservedScript, closeSocketsScript } from "../../../steps/virtualAddress/addressScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { type EndpointContext, runOn } from "../context";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
@@ -13,20 +13,26 @@ import { bindsOf, frontendsOf, readsHttp, runningHaproxy } from "../haproxy/hapr
 import type { Vip } from "../vip";
 import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 import { findSuccessor, type Fitness } from "./successor";
+import { IPVS, whyNotServing } from "./withoutHaproxy";
 
 /** A keepalived that others have configured. It is stopped on the owner, and the other hosts elect the next one. */
 export function openExistingKeepalived(context: EndpointContext): Vip {
     const { remote, inventory, warn } = context;
-    const { address } = inventory.endpoint;
+    const { address, port } = inventory.endpoint;
     const hosts = inventory.loadBalancers.map(({ host }) => host);
-    const declared = (host: string): InventoryHandWritten => {
+    const declared = (host: string): InventoryHandWritten | InventoryKeepalived => {
         const found = inventory.loadBalancers.find((balancer) => balancer.host === host);
-        if (found?.kind !== "hand-written") throw new Error(`${host} is not a hand-written load balancer`);
-        return found;
+        if (found?.kind === "hand-written" || found?.kind === "keepalived") return found;
+        throw new Error(`${host} has no keepalived in the cluster file`);
     };
     const unitOn = (host: string) => declared(host).keepalivedUnit;
     const keepalivedOn = (host: string) => readKeepalived(remote, inventoryHost(inventory, host), address);
-    const haproxyOn = (host: string) => runningHaproxy(remote, inventoryHost(inventory, host), declared(host));
+    const haproxyOn = async (host: string) => {
+        const balancer = declared(host);
+        return balancer.kind === "keepalived"
+            ? undefined
+            : runningHaproxy(remote, inventoryHost(inventory, host), balancer);
+    };
     /** kubelet restarts a pod's keepalived at once. */
     const returnsAsBackup = async (host: string): Promise<boolean> => {
         const found = await Promise.all(hosts.map(keepalivedOn));
@@ -37,14 +43,21 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         async assertCanTake(host) {
             if (!(await keepalivedOn(host))) throw new Error(`${host}: no keepalived with the VIP is running`);
         },
+        async vetoes(host) {
+            const balancer = declared(host);
+            if (balancer.kind !== "keepalived" || !(await keepalivedOn(host))) return [];
+            const reasons = await whyNotServing(remote, inventory, balancer);
+            return reasons.map((reason) => `${host} could be elected, but ${reason}: fix that, or stop its keepalived`);
+        },
         async unserved(host) {
-            const { adminSocket } = await haproxyOn(host);
+            const adminSocket = (await haproxyOn(host))?.adminSocket;
             if (adminSocket === undefined) return "";
             return runOn(context, host, unservedScript({ adminSocket }), "checking its HAProxy's backends");
         },
     };
     return {
         choosesOwner: false,
+        cannotForward: inventory.loadBalancers.some((each) => each.kind === "keepalived" && each.proxy === IPVS),
         async successors(owner, leaving, report) {
             await findSuccessor(context, fitness, owner, leaving, report);
             if (unitOn(owner) || (await returnsAsBackup(owner))) return hosts.filter((host) => host !== owner);
@@ -52,7 +65,10 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             return [];
         },
         async resign(host) {
-            await runOn(context, host, stopKeepalivedScript(unitOn(host)), "stopping keepalived");
+            const balancer = declared(host);
+            const isAlone = balancer.kind === "keepalived" && balancer.proxy === undefined;
+            const readyz = isAlone ? `https://${inventoryHost(inventory, host).address}:${port}/readyz` : "";
+            await runOn(context, host, stopKeepalivedScript(unitOn(host), readyz), "stopping keepalived");
         },
         async moved(from) {
             if (unitOn(from)) await runOn(context, from, POSTPONE_KEEPALIVED, "postponing keepalived's start");
@@ -63,6 +79,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         },
         async closingScript(host) {
             const haproxy = await haproxyOn(host);
+            if (haproxy === undefined) return closeSocketsScript(address, LAST_REQUESTS_SECONDS);
             const ports = (isHttp: boolean) =>
                 frontendsOf(haproxy)
                     .filter((frontend) => readsHttp(frontend) === isHttp)

@@ -27,6 +27,8 @@ export interface KeepalivedSetup {
     readonly advertIntervalMs: number;
     /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
     readonly hasWeights: boolean;
+    /** Whether it may balance connections to the VIP with IPVS. */
+    readonly hasVirtualServer: boolean;
     /** Its other VIPs, of any instance. */
     readonly otherAddresses: readonly string[];
 }
@@ -63,6 +65,9 @@ export function parseKeepalived(described: Described, address: string): Keepaliv
         hasWeights:
             blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted) ||
             described.values("running").some((line) => / weight -?[1-9]/.test(line)),
+        hasVirtualServer: named(blocks, "virtual_server").some(
+            ({ words }) => words[1] === address || !/^\d/.test(words[1] ?? ""),
+        ),
         otherAddresses: instances.flatMap(({ addresses }) => addresses).filter((other) => other !== address),
     };
 }

@@ -14,6 +14,8 @@ export interface Fitness {
     assertCanTake(host: string): Promise<unknown>;
     /** Its backends without a server that is up, one a line. */
     unserved(host: string): Promise<string>;
+    /** Why no election may start while this host takes part. */
+    vetoes?(host: string): Promise<string[]>;
 }
 
 /**
@@ -37,7 +39,10 @@ export async function findSuccessor(
             deadline: DEADLINE,
             clock,
             observe: async () => {
-                reasons = await whyUnfit(fitness, owner, others);
+                const vetoes = (
+                    await Promise.all(others.map(async (host) => fitness.vetoes?.(host).catch(errorLine) ?? []))
+                ).flat();
+                reasons = vetoes.length > 0 ? vetoes : await whyUnfit(fitness, owner, others);
                 return others[reasons.indexOf("")] ?? "";
             },
             satisfied: (name) => name !== "",

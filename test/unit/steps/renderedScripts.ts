@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
-import { watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
+import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -221,6 +221,7 @@ export const SENT: readonly string[] = [
     defragmentScript("cp1"),
     inPodScript("10.244.1.2", "true"),
     SHOW_SANDBOX_IMAGE,
+    SHOW_API_ROUTE,
     watchedStopScript({ url: "https://10.89.0.10:6443", address: "10.89.0.10", failoverSeconds: 10 }, "true"),
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),
     ingressScript([target]),
@@ -308,6 +309,7 @@ export const SENT: readonly string[] = [
     handWritten.SHOW_ADDRESSES,
     handWritten.stopKeepalivedScript("keepalived"),
     handWritten.POSTPONE_KEEPALIVED,
+    handWritten.showListenerScript(moving.address, 6443),
     handWritten.startKeepalivedScript("keepalived"),
     handWritten.closeConnectionsScript({ ...moving, master: 7, tcpPorts: [6443], httpPorts: [80] }, 15, 30),
     address.CAN_TAKE_ADDRESS,

@@ -268,16 +268,6 @@ describe("availability gaps", () => {
         });
     }
 
-    it("advise keeping Kubespray's node-local proxy, which does not depend on the endpoint", async () => {
-        const { remote } = cluster({ [WORKER.name]: "local-proxy\tnginx" });
-        const inventory = inventoryWith({});
-        const endpoint = { ...inventory.endpoint, address: CONTROL_PLANES[0]!.address };
-        const text = gapsText(await availabilityGaps(remote, { ...inventory, endpoint }));
-        assert.doesNotMatch(text, /loadbalancer_apiserver_localhost|every request/);
-        assert.match(text, /address of cp1, so API clients that use it fail.*workers use their node-local proxy/);
-        assert.match(text, /keep the proxy/);
-    });
-
     it("read a boolean flag as the API server does", async () => {
         for (const value of ["False", "0", "True"]) {
             const { files, gaps } = cluster();
@@ -286,11 +276,11 @@ describe("availability gaps", () => {
         }
     });
 
-    it("name kube-vip, Kubespray's nginx and an unknown load balancer", async () => {
+    it("name kube-vip and an unknown load balancer", async () => {
         const ids = async (more: Record<string, string>) => (await cluster(more).gaps({})).map(({ id }) => id);
         assert.deepEqual(await ids({}), ["unknown-balancer", "shutdown-delay"]);
-        const found = await ids({ cp1: "kube-vip\tyes", [WORKER.name]: "local-proxy\tnginx" });
-        assert.deepEqual(found, ["kube-vip", "node-local-proxy", "shutdown-delay"]);
+        const found = await ids({ cp1: "kube-vip\tyes" });
+        assert.deepEqual(found, ["kube-vip", "shutdown-delay"]);
     });
 
     it("are warnings in the plans that they affect, and a missing socket refuses none", async () => {

@@ -12,7 +12,16 @@ import {
 } from "../../../../../steps/release/releaseScripts";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
-import { brokenByServersEnd, isApiStopped, isBalancer, isMemberUp, isOnly, isReady, isUp } from "./worldRules";
+import {
+    brokenByServersEnd,
+    isApiStopped,
+    isBalancer,
+    isMemberUp,
+    isOnly,
+    isReady,
+    isUp,
+    isApiWithdrawn,
+} from "./worldRules";
 
 /** What the scripts in steps/release and steps/packages keep on a host. */
 export interface SimInstallation {
@@ -93,7 +102,7 @@ export function stage(world: World, active: Release, staged: Release): SimReleas
 }
 
 function isInRotation(world: World, name: string): boolean {
-    return !world.apiDrained.has(name) && !isOnly(world, "control-plane");
+    return !isApiWithdrawn(world, name) && !isOnly(world, "control-plane");
 }
 
 function hasFault({ releases }: World, name: string, ...faults: SimInstallation["fault"][]): boolean {

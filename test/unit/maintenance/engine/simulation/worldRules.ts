@@ -132,10 +132,15 @@ export function brokenByServersEnd(world: World, going: SimHost, what: string): 
     ];
 }
 
+/** Whether the endpoint sends a host no new API connections. */
+export function isApiWithdrawn({ inventory, addressOwner, apiDrained }: World, name: string): boolean {
+    return inventory.endpoint.kind === "keepalived" ? addressOwner !== name : apiDrained.has(name);
+}
+
 function brokenByApiEnd(world: World, going: SimHost, what: string): string[] {
     const { name } = going.host;
     return [
-        ...(world.apiDrained.has(name) ? [] : [`${name} ${what} while balancers send it API connections`]),
+        ...(isApiWithdrawn(world, name) ? [] : [`${name} ${what} while balancers send it API connections`]),
         ...(isApiStopped(world, going) ? [] : [`${name} ${what} while its API server serves`]),
     ];
 }

@@ -1,0 +1,137 @@
+import assert from "node:assert/strict";
+import { discoverBalancers } from "../../../../maintenance/discover/balancers";
+import { describeEndpoint } from "../../../../maintenance/endpoints/design";
+import { gapsText } from "../../../../maintenance/report/gapsText";
+import { packageScript } from "../../../../steps/packages/packageScript";
+import { DetachedHost } from "../../../fakes/detachedHost";
+import { inventoryBehind, keepalivedInventory, openBalancerControl, openVirtualAddress } from "../../../fakes/endpoint";
+import { fakeClock } from "../../../fakes/fakeClock";
+import { bashHost } from "../../steps/bashHost";
+
+const UNLISTED = inventoryBehind({});
+const VIP = UNLISTED.endpoint.address;
+const KEEPALIVED = `supervisor\tunit keepalived\nnft\tyes\nline\tvrrp_instance a { nopreempt\nline\tvirtual_ipaddress { ${VIP} } }`;
+const NGINX = { "show-listener": "program\tnginx\nsupervisor\tunit nginx" };
+const IPVS = { "show-keepalived": `${KEEPALIVED}\nline\tvirtual_server ${VIP} 6443 { lb_kind DR }` };
+
+/** keepalived on the control planes. @param changes what scripts print, by `SCRIPT` or `HOST SCRIPT` */
+function cluster(changes: Record<string, string> = {}) {
+    const outputs = {
+        "show-keepalived": KEEPALIVED,
+        "show-listener": "program\tkube-apiserver",
+        readyz: "ok\n200",
+        "close-sockets": "0",
+        ...changes,
+    };
+    const sent = new Map<string, string>();
+    const output = (host: string, command: string): string => {
+        const script = /^# quorate: (\S+)/.exec(command)?.[1];
+        const owner = sent.has("stop-keepalived") ? "cp2" : "cp1";
+        if (script === undefined)
+            return JSON.stringify([{ ifname: host === owner ? "eth0" : "lo", addr_info: [{ local: VIP }] }]);
+        sent.set(script, command);
+        if (script === "show-keepalived" && !host.startsWith("cp")) return "";
+        return outputs[`${host} ${script}`] ?? outputs[script] ?? "";
+    };
+    const remote = new DetachedHost({
+        exec: async ({ name }, command) => ({ code: 0, stdout: output(name, command), stderr: "" }),
+        close() {},
+    });
+    const discover = () => discoverBalancers(remote, UNLISTED.hosts, [], UNLISTED.endpoint);
+    const gaps = (inventory) => openBalancerControl(remote, inventory).gaps();
+    const gapIds = async (inventory) => (await gaps(inventory)).map(({ id }) => id);
+    const vip = async () => openVirtualAddress(remote, inventoryBehind(await discover()), fakeClock());
+    return { sent, remote, discover, gaps, gapIds, vip };
+}
+
+describe("keepalived without HAProxy", () => {
+    const host = bashHost();
+
+    for (const [design, outputs, ids] of [
+        ["keepalived", {}, []],
+        ["keepalived with nginx", { ...NGINX, "cp1 show-listener": "" }, ["undrained-proxy"]],
+        ["keepalived with ipvs", IPVS, ["ipvs-connections", "undrained-proxy"]],
+    ] as const)
+        it(`is discovered as ${design}, with its gaps`, async () => {
+            const { discover, gapIds } = cluster(outputs);
+            const inventory = inventoryBehind(await discover());
+            assert.equal(describeEndpoint(inventory), `${design} on 3 hosts`);
+            assert.deepEqual(await gapIds(inventory), ids);
+        });
+
+    it("has no gap where a hook drains its proxy", async () => {
+        const { discover, gapIds } = cluster(NGINX);
+        assert.deepEqual(await gapIds(inventoryBehind({ ...(await discover()), balancerHook: "/opt/drain" })), []);
+    });
+
+    it("says how an older cluster file gains the move", async () => {
+        const text = gapsText(await cluster().gaps(UNLISTED));
+        assert.match(text, /^Gap unlisted-keepalived on cp1, cp2, cp3\n.*\n.*quorate discover.*$/);
+    });
+
+    it("warns that preemption takes the API down", async () => {
+        const { gaps } = cluster({ "cp1 show-keepalived": KEEPALIVED.replace("nopreempt", "state MASTER") });
+        assert.match(gapsText(await gaps(keepalivedInventory())), /nopreempt on cp1\n.*the API is then down/);
+    });
+
+    for (const fault of [{ "cp3 readyz": "500" }, { ...NGINX, "cp3 show-listener": "" }])
+        it(`starts no election while a host with a broken ${"cp3 readyz" in fault ? "API server" : "proxy"} could win`, async () => {
+            const { vip, sent } = cluster(fault);
+            await assert.rejects(
+                (await vip()).handOver("cp1"),
+                /refused: .*cp3 could be elected.*stop its keepalived/s,
+            );
+            assert.ok(!sent.has("stop-keepalived"));
+            const { remote } = cluster({ ...fault, "cp3 show-keepalived": "" });
+            await openVirtualAddress(remote, keepalivedInventory(), fakeClock()).handOver("cp1");
+        });
+
+    it("leaves the VIP on the loopback interface of IPVS servers", async () => {
+        const { vip, sent } = cluster(IPVS);
+        await (await vip()).handOver("cp1");
+        await (await vip()).release("cp1", { now: false });
+        assert.ok(sent.has("stop-keepalived") && sent.has("start-keepalived"));
+        assert.deepEqual(
+            [...sent.keys()].filter((name) => /serving|pass-on|close|reconnect/.test(name)),
+            [],
+        );
+    });
+
+    it("returns after a kill only behind its API server, unless the VIP may have no owner", async () => {
+        const { vip, sent } = cluster();
+        await (await vip()).handOver("cp1");
+        for (const name of ["systemctl", "systemd-run"]) host().fake(name);
+        host().run(sent.get("stop-keepalived")!);
+        const [late, early] = host()
+            .calls()
+            .filter((call) => call.startsWith("systemd-run"));
+        assert.match(late!, /on-active=600 .*ExecStartPre=.*--retry-connrefused https:\/\/10.89.0.21:6443\/readyz/);
+        assert.doesNotMatch(early!, /readyz/);
+    });
+
+    it("is upgraded only if it can be stopped", () => {
+        const script = (inventory) => packageScript("install", "all", inventory, inventory.hosts[0]);
+        assert.doesNotMatch(script(keepalivedInventory()), /^protected_units=.*keepalived/m);
+        assert.match(script(keepalivedInventory({ unit: undefined, proxyUnit: "nginx" })), /^protected_units=.*nginx/m);
+    });
+});
+
+describe("an endpoint at the first control plane's address", () => {
+    const inventory = { ...UNLISTED, endpoint: { ...UNLISTED.endpoint, address: "10.89.0.21" } };
+    const text = async (outputs) => gapsText(await cluster(outputs).gaps(inventory));
+
+    it("concerns only external clients if every node has a proxy", async () => {
+        assert.match(
+            await text({ "show-api-route": "127.0.0.1" }),
+            /^Gap single-endpoint\n.*node-local proxy.*\n.*keep the proxy.*$/,
+        );
+    });
+
+    it("needs a VIP if one worker uses it", async () => {
+        assert.match(await text({ "show-api-route": "127.0.0.1", "w2 show-api-route": "10.89.0.21" }), /with a VIP/);
+    });
+
+    it("is no gap with DNS round robin", async () => {
+        assert.equal(await text({ "show-api-route": "10.89.0.21\n10.89.0.22" }), "");
+    });
+});

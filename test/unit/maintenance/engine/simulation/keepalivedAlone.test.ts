@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { CERTS } from "../../../../../maintenance/actions/certs/certs";
+import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
+import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { keepalivedInventory } from "../../../../fakes/endpoint";
+import { driveToTheEnd, eachSeed } from "./drive";
+import { assertNothingBroken, assertNothingLeft } from "./invariants";
+import { random } from "./random";
+import { stage } from "./simReleases";
+import { planAll } from "./simSession";
+import { upgradeOf } from "./simUpgrade";
+import { quietWorld, type World } from "./world";
+import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
+
+const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 5);
+
+function keepalivedWorld(): World {
+    return { ...quietWorld(keepalivedInventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
+}
+
+describe("keepalived alone on the control planes @simulation", () => {
+    for (const action of [REBOOT, CERTS])
+        eachSeed(
+            `no API server stops under the VIP in a ${action.noun}, however often it is killed`,
+            RUNS,
+            async (seed) => {
+                const [dice, world] = [random(seed), keepalivedWorld()];
+                const plan = await planAll(world, dice, 1);
+                const onEntry = (entry: JournalEntry): void => {
+                    if (
+                        entry.kind === "phase" &&
+                        entry.phase === "stop-api-server" &&
+                        entry.host === world.addressOwner
+                    )
+                        world.violations.push(`${entry.host} holds the VIP`);
+                };
+                const fates = () => ({
+                    onEntry,
+                    ...(dice.chance(0.9) && { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } }),
+                });
+                await driveToTheEnd(world, dice, { plan, fates, action });
+                assertNothingBroken(world);
+                assertNothingLeft(world);
+                assert.equal(world.handWritten!.stoppedAt.size, 0);
+            },
+        );
+
+    it("a package upgrade starts keepalived only after the API server is back", async () => {
+        const world = keepalivedWorld();
+        stage(world, OLD_RELEASE, OLD_RELEASE).hosts["cp1"]!.updates = ["openssl"];
+        const { stoppedAt } = world.handWritten!;
+        const whileStopped = new Set<string>();
+        const onEntry = (entry: JournalEntry) =>
+            void (entry.kind === "phase" && stoppedAt.has("cp1") && whileStopped.add(entry.phase));
+        await (await upgradeOf(world, { packages: "all", snapshot: false })).run({ onEntry });
+        assertNothingBroken(world);
+        for (const phase of ["install-packages", "stop-api-server", "uncordon"])
+            assert.ok(whileStopped.has(phase), phase);
+        assert.equal(stoppedAt.size, 0);
+    });
+});
