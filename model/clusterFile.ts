@@ -29,7 +29,7 @@ export const destinationSchema = storedText("a name, alias or address for SSH", 
 
 const host = z.strictObject({
     name: storedName.describe("Name of the node, or of the host if it is not a node."),
-    role: z.enum(ROLES).describe("`etcd` and `load-balancer` are for hosts that are no nodes."),
+    role: z.enum(ROLES).describe("`control-plane` or `worker` for a node; otherwise `etcd` or `load-balancer`."),
     address: addressSchema.describe("IPv4 address in the cluster's network."),
     ssh: z
         .strictObject({
@@ -77,10 +77,12 @@ const hosts = z.array(host).superRefine((all, context) => {
 
 /** A cluster that another installer has created. Released keys keep accepting what they accepted. */
 export const clusterFileSchema = z.strictObject({
-    kind: z.literal(CLUSTER_FILE_KIND).describe("Marks the file as a cluster file."),
+    kind: z.literal(CLUSTER_FILE_KIND).describe("Always `ClusterFile`."),
     formatVersion: z.literal(STORED_FORMATS.clusterFile.version).describe("Version of the file's format."),
     name: nameSchema.describe("Names the run directory and the snapshots, so each cluster needs its own."),
-    installer: z.enum(["kubeadm", "kubespray"]).describe("The tool that created the cluster."),
+    installer: z
+        .enum(["kubeadm", "kubespray"])
+        .describe("The tool that created the cluster: `kubeadm` or `kubespray`."),
     context: z.string().min(1).optional().describe("kubeconfig context; the current one is used if it is missing."),
     id: storedText("a UID", (text) => /^[0-9a-f]+(-[0-9a-f]+)*$/.test(text))
         .optional()
@@ -89,7 +91,10 @@ export const clusterFileSchema = z.strictObject({
         "Hash of the CA's public key. A kubeconfig with another CA is refused.",
     ),
     versions: z
-        .strictObject({ kubernetes: version, etcd: version })
+        .strictObject({
+            kubernetes: version.describe("Version of the API servers."),
+            etcd: version.describe("Version of etcd."),
+        })
         .describe("Versions at the time of discovery. They need no update after an upgrade."),
     endpoint: z
         .strictObject({
@@ -104,7 +109,10 @@ export const clusterFileSchema = z.strictObject({
             services: cidr.default("10.96.0.0/12").describe("The IPv4 Service network."),
             domain: storedDomain.default("cluster.local").describe("The cluster's DNS domain."),
             dnsService: z
-                .strictObject({ name: storedName, address: addressSchema })
+                .strictObject({
+                    name: storedName.describe("Name of the Service."),
+                    address: addressSchema.describe("Its cluster IP."),
+                })
                 .optional()
                 .describe("The DNS Service in kube-system. By default, kube-dns at the tenth Service address."),
         })

@@ -5,14 +5,14 @@ import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "./i
 import { storedName, storedPort, storedProgram, storedProxyName, storedUnit } from "./storedValues";
 
 const backend = z.strictObject({
-    name: storedProxyName,
-    purpose: z.enum(["api", "ingress"]),
-    /** On which the load balancer accepts its connections. */
-    ports: z.array(storedPort).default([]),
-    /** How an ingress server is verified before it returns to rotation; not at all if missing. */
-    probe: z.enum(["http", "https"]).optional(),
-    /** The port of each node's server, by the node's name. */
-    servers: z.record(storedName, storedPort),
+    name: storedProxyName.describe("The backend's name in the load balancer."),
+    purpose: z.enum(["api", "ingress"]).describe("`api` or `ingress`."),
+    ports: z.array(storedPort).default([]).describe("The ports on which the load balancer accepts its connections."),
+    probe: z
+        .enum(["http", "https"])
+        .optional()
+        .describe("`http` or `https`: how an ingress server is verified before it returns to rotation."),
+    servers: z.record(storedName, storedPort).describe("The port of each node's server, by the node's name."),
     addresses: z
         .record(storedName, z.array(z.union([z.ipv4(), z.ipv6()])))
         .optional()
@@ -20,15 +20,20 @@ const backend = z.strictObject({
 });
 
 const haproxy = z.strictObject({
-    /** Hosts with the same setup. */
-    hosts: z.array(storedName).min(1),
-    /** Missing if HAProxy runs in a container. */
-    unit: storedUnit.optional(),
-    /** Missing if keepalived does not manage the endpoint's address; without `unit` if it runs in a container. */
-    keepalived: z.strictObject({ unit: storedUnit.optional(), advertIntervalMs: z.number().positive() }).optional(),
-    /** HAProxy does not accept API connections on the host's own address. */
-    bindsVirtualIp: z.boolean().optional(),
-    backends: z.array(backend),
+    hosts: z.array(storedName).min(1).describe("Names of the hosts that have this setup."),
+    unit: storedUnit.optional().describe("HAProxy's systemd unit; omit it for a container."),
+    keepalived: z
+        .strictObject({
+            unit: storedUnit.optional().describe("keepalived's systemd unit; omit it for a container."),
+            advertIntervalMs: z.number().positive().describe("keepalived's `advert_int`, in milliseconds."),
+        })
+        .optional()
+        .describe("Present if keepalived manages the endpoint's address."),
+    bindsVirtualIp: z
+        .boolean()
+        .optional()
+        .describe("True if HAProxy accepts no API connections on the host's own address."),
+    backends: z.array(backend).describe("The backends whose servers are nodes."),
 });
 
 const kubeVip = z.strictObject({
@@ -52,12 +57,17 @@ const keepalived = z.strictObject({
  */
 export const balancersSchema = z
     .strictObject({
-        haproxy: z.array(haproxy).default([]),
+        haproxy: z.array(haproxy).default([]).describe("HAProxy, with one entry for each distinct setup."),
         kubeVip: kubeVip.optional().describe("kube-vip in ARP mode. Each run reads its settings from the hosts."),
-        /** An executable on the operator's machine that drains servers on an appliance. */
-        balancerHook: storedProgram.optional(),
-        /** What the hook controls; by default the backend `k8s-api` with every control plane. */
-        hookBackends: z.array(backend).optional(),
+        balancerHook: storedProgram
+            .optional()
+            .describe(
+                "An executable on the operator's machine that drains servers on an appliance. Excludes `haproxy`.",
+            ),
+        hookBackends: z
+            .array(backend)
+            .optional()
+            .describe("What the hook controls. By default, the backend `k8s-api` with every control plane."),
         keepalived: z.array(keepalived).optional().describe("keepalived that manages the VIP without HAProxy."),
     })
     .refine(({ haproxy, keepalived = [] }) => keepalived.length === 0 || haproxy.length === 0, {

@@ -7,21 +7,22 @@ const unit = storedText("the name of a systemd unit", (text) => /^\w[\w.@-]*$/.t
 
 /** Where a host keeps what quorate reads and restarts. The defaults are those of hosts that quorate has installed. */
 export const hostLayoutSchema = z.strictObject({
-    /** The systemd unit of the container runtime. */
-    runtimeUnit: unit.default("containerd"),
-    apiPort: storedPort.default(6443),
-    pkiDirectory: path.default("/etc/kubernetes/pki"),
-    /** The API server's `--encryption-provider-config`, if another installer has set it. */
-    encryptionFile: path.optional(),
-    /** The unit of an etcd member that another installer runs with systemd instead of as a static pod. */
-    etcdUnit: unit.optional(),
-    /** Where clients on this host reach its member. The external etcd of kubeadm's guide does not listen on loopback. */
-    etcdEndpoint: storedEtcdUrl.default("https://127.0.0.1:2379"),
-    etcdDataDirectory: path.default("/var/lib/etcd"),
-    etcdCaFile: path.default("/etc/kubernetes/pki/etcd/ca.crt"),
-    /** The client certificate for `etcdctl`. */
-    etcdCertFile: path.default("/etc/kubernetes/pki/etcd/healthcheck-client.crt"),
-    etcdKeyFile: path.default("/etc/kubernetes/pki/etcd/healthcheck-client.key"),
+    runtimeUnit: unit.default("containerd").describe("The systemd unit of the container runtime."),
+    apiPort: storedPort.default(6443).describe("The API server's `--secure-port`."),
+    pkiDirectory: path.default("/etc/kubernetes/pki").describe("kubeadm's `certificatesDir`."),
+    encryptionFile: path.optional().describe("The host's path of the API server's `--encryption-provider-config`."),
+    etcdUnit: unit.optional().describe("etcd's systemd unit; omit it for a static pod."),
+    etcdEndpoint: storedEtcdUrl
+        .default("https://127.0.0.1:2379")
+        .describe("Where clients on this host reach its etcd member."),
+    etcdDataDirectory: path.default("/var/lib/etcd").describe("The host's path of etcd's data."),
+    etcdCaFile: path.default("/etc/kubernetes/pki/etcd/ca.crt").describe("etcd's CA certificate."),
+    etcdCertFile: path
+        .default("/etc/kubernetes/pki/etcd/healthcheck-client.crt")
+        .describe("The client certificate for `etcdctl`."),
+    etcdKeyFile: path
+        .default("/etc/kubernetes/pki/etcd/healthcheck-client.key")
+        .describe("That certificate's private key."),
 });
 
 /** See {@link hostLayoutSchema}. */

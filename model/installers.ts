@@ -76,6 +76,26 @@ export const LIMITS: readonly Limit[] = [
     },
 ];
 
+/** How a command that works behaves differently. */
+const DIFFERENCES: Readonly<Record<string, string>> = {
+    status: "it also compares the cluster file with the cluster, and checks neither versions nor the age of snapshots",
+    doctor: "it also lists the availability gaps, which make requests fail during maintenance",
+    reboot: "the plan lists the availability gaps, and the run is refused while kured or system-upgrade-controller may reboot a node",
+    upgrade: "only --packages works, and it skips the packages of Kubernetes, etcd and the container runtime",
+    "certs renew":
+        "it needs the CA keys on the control planes, and skips etcd's certificates unless kubeadm manages them there",
+    "snapshot create":
+        "it needs snapshots.recipients in the cluster file, and keeps the only copy on one control plane",
+    restore: "etcd must run as static pods on the control planes, and the snapshot must be of the same cluster",
+};
+
+/** The sentence about `--cluster` in a command's help; undefined if nothing differs. */
+export function clusterFileNote(command: string): string | undefined {
+    if (command in DIFFERENCES) return `With --cluster, ${DIFFERENCES[command]}.`;
+    const limit = LIMITS.find(({ commands }) => commands.includes(command));
+    return limit && `Refused with --cluster: ${limit.reason}.`;
+}
+
 /** Why a command is refused on another installer's cluster, and what to do instead; undefined if it works. */
 export function limitOf(command: string, installer: Installer): { reason: string; instead: string } | undefined {
     if (SUPPORTED_COMMANDS.includes(command)) return undefined;

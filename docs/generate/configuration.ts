@@ -42,9 +42,9 @@ export function isGroup({ isRequired, schema }: Key): boolean {
     return holds && (isRequired || schema.default !== undefined);
 }
 
-function keyTable(keys: readonly Key[]): string {
+function keyTable(keys: readonly Key[], withLater: boolean): string {
     const rows = keys.filter((key) => !isGroup(key));
-    const hasLater = rows.some(({ schema }) => schema.later !== undefined);
+    const hasLater = withLater && rows.some(({ schema }) => schema.later !== undefined);
     return table(
         ["Key", "Default", ...(hasLater ? ["Later"] : []), "Meaning"],
         rows.map((key) => [
@@ -64,13 +64,13 @@ function byDefault({ isRequired, schema }: Key): string {
 }
 
 /** Keys outside of a section in one table, then a part for each section. */
-function sections(schema: JsonSchema): string {
+export function sections(schema: JsonSchema, { withLater = true } = {}): string {
     const top = keysOf(schema);
     const groups = top.filter(isGroup).map((key) => {
         const [, ...below] = keysFrom(key);
-        return [`### ${code(key.path)}`, key.schema.description ?? "", keyTable(below)].join("\n\n");
+        return [`### ${code(key.path)}`, key.schema.description ?? "", keyTable(below, withLater)].join("\n\n");
     });
-    return [keyTable(top.filter((key) => !isGroup(key)).flatMap(keysFrom)), ...groups].join("\n\n");
+    return [keyTable(top.filter((key) => !isGroup(key)).flatMap(keysFrom), withLater), ...groups].join("\n\n");
 }
 
 const INTRODUCTION =

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { format, resolveConfig } from "prettier";
+import { clusterFilePage } from "./clusterFile";
 import { commandLinePage } from "./commandLine";
 import { componentsPage } from "./components";
 import { configurationPage } from "./configuration";
@@ -13,6 +14,7 @@ import { clusterFileJsonSchema, stackSchema } from "./stackSchema";
 export const REFERENCE = "docs/reference";
 
 const PAGES: Readonly<Record<string, () => string>> = {
+    "cluster-file.md": clusterFilePage,
     "cluster.schema.json": () => JSON.stringify(clusterFileJsonSchema()),
     "command-line.md": commandLinePage,
     "components.md": componentsPage,

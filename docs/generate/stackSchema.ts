@@ -30,6 +30,9 @@ export const CONFIGURATION = {
     "quorate:workloads": jsonSchema(workloadsSchema),
 } as const;
 
+/** The same for the cluster file. */
+export const CLUSTER_FILE = jsonSchema(clusterFileSchema);
+
 function jsonSchema(schema: z.ZodType, override?: (schema: Record<string, unknown>) => void): JsonSchema {
     return z.toJSONSchema(schema, {
         io: "input",

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { clusterFileNote } from "../../model/installers";
 import { RefusedError } from "../base/refusedError";
 import { incompleteFileError } from "../cluster/fileDifference";
 
@@ -18,6 +19,13 @@ export function admitCommand(command: Command): void {
     const limit = limitOf(name);
     if (limit)
         throw new RefusedError(name, [`${creator} created ${inventory.clusterName}`, limit.reason], limit.instead);
+}
+
+/** Adds to a command's description what differs with `--cluster`. Lists of commands stay as they are. */
+export function describeLimits(command: Command): void {
+    const note = clusterFileNote(nameOf(command));
+    const description = command.description();
+    if (note !== undefined) command.summary(command.summary() || description).description(`${description}\n${note}`);
 }
 
 function nameOf(command: Command): string {

@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
-import { admitCommand } from "./admitCommand";
+import { admitCommand, describeLimits } from "./admitCommand";
 import { checkArguments } from "./checkArguments";
 import { bundleCommand } from "./commands/bundleCommand";
 import { certsCommand } from "./commands/certsCommand";
@@ -68,6 +68,7 @@ export function program(io: Io): Command {
     const writeOut = (text: string) => void io.stdout.write(text);
     const writeErr = (text: string) => void io.stderr.write(text);
     for (const command of withSubcommands(quorate)) {
+        describeLimits(command);
         command
             .exitOverride()
             .showHelpAfterError("(run with --help for all options)")

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import path from "node:path";
+import { clusterFilePage } from "../../../docs/generate/clusterFile";
 import { allKeys, isGroup } from "../../../docs/generate/configuration";
 import { REFERENCE, pages, pagesWithTables } from "../../../docs/generate/pages";
-import { CONFIGURATION } from "../../../docs/generate/stackSchema";
+import { CLUSTER_FILE, CONFIGURATION } from "../../../docs/generate/stackSchema";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { ConfigError } from "../../../model/configError";
 import { refuseUnsafeChanges } from "../../../components/cluster/settings/recorded";
@@ -37,6 +38,31 @@ describe("the reference", () => {
 
     it("has no page that nobody writes any more", () => {
         assert.deepEqual(readdirSync(path.join(root, REFERENCE)).sort(), [...written.keys()].sort());
+    });
+});
+
+describe("the reference of the cluster file", () => {
+    it("describes every key", () => {
+        const silent = allKeys(CLUSTER_FILE).filter((key) => !isGroup(key) && !key.schema.description);
+        assert.deepEqual(
+            silent.map((key) => key.path),
+            [],
+            "add .describe() to the key's schema",
+        );
+    });
+
+    it("omits no key, however the schema nests it", () => {
+        const names = (node) =>
+            node instanceof Object
+                ? [...Object.keys(node.properties ?? {}), ...Object.values(node).flatMap(names)]
+                : [];
+        const listed = clusterFilePage()
+            .match(/(?<=^\| `)[^`]+/gm)
+            .flatMap((key) => key.split(/\W+/));
+        assert.deepEqual(
+            names(CLUSTER_FILE).filter((name) => !listed.includes(name)),
+            [],
+        );
     });
 });
 

@@ -18,6 +18,20 @@ describe("the limits on another installer's cluster", () => {
         assert.deepEqual([...SUPPORTED_COMMANDS, ...REFUSED].sort(), [...names, "upgrade --packages"].sort());
     });
 
+    it("are in the help of each command", () => {
+        const help = (name: string) =>
+            commands()
+                .find((command) => `${command.parent.name()} ${command.name()}`.replace("quorate ", "") === name)
+                .helpInformation();
+        for (const name of REFUSED)
+            assert.match(
+                help(name),
+                name === "upgrade" ? /With --cluster, only --packages/ : /Refused with --cluster: /,
+            );
+        for (const name of ["status", "doctor", "reboot", "certs renew", "snapshot create", "restore"])
+            assert.match(help(name), /^With --cluster, /m);
+    });
+
     it("are all in the guide", () => {
         const guide = read("docs/guide/existing-cluster.md");
         assert.deepEqual(
