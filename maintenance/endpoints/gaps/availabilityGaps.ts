@@ -16,7 +16,9 @@ import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, witho
 import { describedBy } from "../../adapters/host/described";
 import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
 import { readKeepalived } from "../keepalived/keepalivedSetup";
-import { otherBalancerGaps, shutdownGaps } from "./nodeGaps";
+import { kubeVipGaps } from "../kubeVip/gaps";
+import { readKubeVip, servesEndpoint } from "../kubeVip/processes";
+import { shutdownGaps } from "./nodeGaps";
 import { nodeFinder } from "../haproxy/serverNodes";
 import { tryReadyz } from "../haproxy/readyzCheck";
 import { keepalivedGaps } from "./keepalivedGaps";
@@ -86,15 +88,15 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
     const route = await readApiRoute(remote, inventory);
     const names = controlPlanes.map(({ name }) => name);
-    const others = nodes
-        .flatMap(({ host, node }) => otherBalancerGaps(host.name, node))
-        // Next to keepalived, kube-vip serves only Services.
-        .filter(({ id }) => id !== "kube-vip" || inventory.endpoint.kind === "external");
+    const readingKubeVip = nodes
+        .filter(({ node }) => node.has("kube-vip"))
+        .map(({ host }) => inspect(host, () => readKubeVip(remote, host)));
+    const kubeVips = (await Promise.all(readingKubeVip)).flat(2);
     return merged([
-        ...(others.some(({ id }) => id === "kube-vip") || keepalived.some(({ setup }) => setup)
+        ...(kubeVips.some((each) => servesEndpoint(each, inventory.endpoint)) || keepalived.some(({ setup }) => setup)
             ? []
             : endpointGaps(inventory, names, route)),
-        ...others,
+        ...kubeVips.flatMap((each) => kubeVipGaps(each, inventory)),
         ...keepalivedGaps(inventory, keepalived),
         ...balancerGaps(balancers),
         ...unlisted.flat(),

@@ -75,18 +75,3 @@ export function shutdownGaps(
         },
     ];
 }
-
-/** Load balancers on a node that quorate recognizes and cannot drain. Pure. */
-export function otherBalancerGaps(host: string, node: Described): AvailabilityGap[] {
-    const kubeVip = {
-        id: "kube-vip",
-        hosts: [host],
-        affects: [host],
-        problem:
-            "kube-vip holds the VIP, and quorate cannot move it: when its leader stops, open connections are reset, " +
-            "and new ones fail until another host has taken its Lease",
-        edits: [],
-        next: "for zero failed requests, serve the endpoint with HAProxy and keepalived",
-    };
-    return node.has("kube-vip") ? [kubeVip] : [];
-}

@@ -17,7 +17,7 @@ const get = (agent) => http.get("http://${VIP}:6443", { agent, signal: AbortSign
     .on("error", (error) => seen.add(error.code))
     .on("close", () => fs.existsSync("done") || setTimeout(get, agent ? 1000 : 50, agent));
 get(false);
-get(new http.Agent({ keepAlive: true })).on("close", () => fs.writeFileSync("started", ""));
+get(new http.Agent({ keepAlive: !fs.existsSync("short") })).on("close", () => fs.writeFileSync("started", ""));
 process.on("exit", () => console.log([...seen].join()));`;
 const ADDRESSES = `ip -o -4 addr show to ${VIP} | awk '{ print $2 }'`;
 
@@ -74,9 +74,20 @@ describe("kube-vip's VIP on a real network", function () {
         await assertOnlyOwner(hosts.holder());
     });
 
+    it("is served until the new owner has announced it, also without an open connection", async () => {
+        await hosts.run("client", "touch short");
+        const results = await underLoad(async (vip) => {
+            await vip.handOver("cp1");
+            assert.doesNotMatch(await hosts.run("client", `ip neighbour show ${VIP}`), /:21 /);
+        });
+        assert.equal(results, `cp1,${hosts.holder()}`);
+    });
+
     it("stays with its owner, without a failed request, if no other host is elected", async () => {
         await hosts.run("cp1", "touch cp2.stuck cp3.stuck");
-        const refused = /refused: timed out after 8s .* no host holds Lease/;
+        // Like a new client, it needs ARP replies throughout the election.
+        await hosts.run("client", "while sleep 1; do ip neighbour flush nud reachable; done &>/dev/null &");
+        const refused = /refused: timed out after 16s .* no host holds Lease/;
         assert.equal(await underLoad((vip) => assert.rejects(vip.handOver("cp1"), refused)), "cp1");
         await assertOnlyOwner("cp1");
     });
@@ -97,7 +108,7 @@ describe("kube-vip's VIP on a real network", function () {
         const found = await readKubeVip(hosts, inventory.hosts[0]);
         assert.deepEqual(
             found.map((each) => [each.addresses, each.leaseSeconds, each.servesServices]),
-            [[[VIP], 4, true]],
+            [[[VIP], 8, true]],
         );
         await hosts.run(
             "cp1",

@@ -40,7 +40,7 @@ is-active) [ -e $HOST.$3 ] ;;
 stop) rm $HOST.$2 ;;
 start) : >$HOST.$2
     address=${VIP} vip_arp=true cp_enable=true vip_nodename=$HOST bgp_peerpass=hunter2 \\
-        kube-vip manager --peerPass hunter2 --leaseDuration 4 --services </dev/null &>>$HOST.log & ;;
+        kube-vip manager --peerPass hunter2 --leaseDuration 8 --services </dev/null &>>$HOST.log & ;;
 esac`,
     curl: "echo 200",
 };

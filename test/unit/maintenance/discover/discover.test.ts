@@ -11,6 +11,7 @@ import { Duration } from "../../../../model/duration";
 import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
 import { ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
+import { shownKubeVip } from "../../../fakes/kubeVip";
 import { testAuthority, type TestAuthority } from "../../../fakes/testCertificates";
 import { fenced } from "../../docs/manualText";
 
@@ -66,6 +67,15 @@ describe("a cluster of another installer", () => {
                 file.hosts.slice(0, 2).map(({ ssh }) => ssh),
                 [{ user: "ops" }, { port: 2222 }],
             );
+        });
+
+        it("records kube-vip as the endpoint", async () => {
+            const exec = cluster.exec.bind(cluster);
+            const shown = { code: 0, stdout: shownKubeVip("cp1"), stderr: "" };
+            cluster.exec = async (host, command) => (command.includes("show-kube-vip") ? shown : exec(host, command));
+            const { file, saved } = await discovered();
+            assert.deepEqual(file.balancers, { kubeVip: { controlPlane: true, services: false } });
+            assert.equal(saved.endpoint.kind, "kube-vip");
         });
 
         it("gives every host a layout, and each control plane a member", async () => {

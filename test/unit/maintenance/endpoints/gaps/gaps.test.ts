@@ -276,11 +276,9 @@ describe("availability gaps", () => {
         }
     });
 
-    it("name kube-vip and an unknown load balancer", async () => {
+    it("name an unknown load balancer", async () => {
         const ids = async (more: Record<string, string>) => (await cluster(more).gaps({})).map(({ id }) => id);
         assert.deepEqual(await ids({}), ["unknown-balancer", "shutdown-delay"]);
-        const found = await ids({ cp1: "kube-vip\tyes" });
-        assert.deepEqual(found, ["kube-vip", "shutdown-delay"]);
     });
 
     it("are warnings in the plans that they affect, and a missing socket refuses none", async () => {
