@@ -10,7 +10,7 @@ import { servicePrograms } from "./steps/servicePrograms";
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await ensurePrograms(
-        ["zsh", "fish", "ip", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap"],
+        ["zsh", "fish", "ip", "nft", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap"],
         new Progress(),
     );
     await loginPrograms();
