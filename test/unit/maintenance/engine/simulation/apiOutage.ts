@@ -1,6 +1,6 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { World } from "./world";
-import { isMemberUp, isReady, isUp } from "./worldRules";
+import { isMemberUp, isOnly, isReady, isUp } from "./worldRules";
 
 const API_PORTS = [
     "nodes",
@@ -23,8 +23,10 @@ function hasQuorum(world: World): boolean {
 /** The only API server keeps running while its kubelet is stopped. */
 function serves(world: World, name: string): boolean {
     const host = world.hosts.get(name)!;
-    const isOnly = world.inventory.hosts.filter(({ role }) => role === "control-plane").length === 1;
-    return hasQuorum(world) && (isOnly ? isUp(world, host) && world.now >= host.readyAt : isReady(world, host));
+    return (
+        hasQuorum(world) &&
+        (isOnly(world, "control-plane") ? isUp(world, host) && world.now >= host.readyAt : isReady(world, host))
+    );
 }
 
 /** Whether no API server responds. */
@@ -48,6 +50,16 @@ export function withApiOutages(world: World, ports: ClusterPorts, alive: () => v
         ...ports,
         ...Object.fromEntries(API_PORTS.map((name) => [name, failing(name, () => isApiDown(world))])),
         etcd: failing("etcd", () => !hasQuorum(world)),
-        hosts: { ...ports.hosts, unreadyApiServer: async (name) => (serves(world, name) ? "" : "connection refused") },
+        hosts: {
+            ...ports.hosts,
+            unreadyApiServer: async (name) => (serves(world, name) ? "" : "connection refused"),
+            stopApiServer(name, options) {
+                if ((options.keepsServing ?? false) !== isOnly(world, "control-plane"))
+                    world.violations.push(
+                        `the API server of ${name} must keep serving if, and only if, it is the only one`,
+                    );
+                return ports.hosts.stopApiServer(name, options);
+            },
+        },
     };
 }

@@ -11,8 +11,6 @@ import { type Fate, openSession, planAll, SETTINGS } from "./simSession";
 import { assertConsistent, hostsWith, upgradeOf } from "./simUpgrade";
 import type { World } from "./world";
 
-/** Fewer simulations try only every third kill point. */
-const STRIDE = Number(process.env.QUORATE_SIMULATIONS ?? 300) < 300 ? 3 : 1;
 const ONE = "lb1 lb2 cp1*+ w1 w2";
 const TWO = "lb1 lb2 cp1* cp2* w1 w2";
 
@@ -23,7 +21,7 @@ function killEverywhere(title: string, shape: string, prepare, check?: (world: W
         let killsInOutage = 0;
         const fates = [(entry) => ({ killedAt: { entry, written: true } }), (at) => ({ killedAfterChange: at })];
         for (const fate of fates) {
-            for (let at = 0, isKilled = true; isKilled; at += STRIDE) {
+            for (let at = 0, isKilled = true; isKilled; at++) {
                 for (const verb of ["run", "abort"] as const) {
                     const world = shapedWorld(shape);
                     const drive = { settings: SETTINGS, entries: [], ...(await prepare(world)) };
