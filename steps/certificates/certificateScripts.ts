@@ -146,6 +146,7 @@ export function renewControlPlaneScript(inventory: EtcdTopology, other?: Kubeadm
         ...(configuration?.texts ?? []),
         load("renewAll.sh"),
         load("renewControlPlane.sh"),
+        ...(other ? [load("reloadKubeVip.sh")] : []),
     );
 }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { layoutOf } from "../../../model/hostLayout";
 import { renewControlPlaneScript } from "../../../steps/certificates/certificateScripts";
 import { STOP_KUBELET, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { FIND_API_SERVERS } from "../../../steps/apiServer/pauseCommands";
@@ -51,6 +52,18 @@ describe("a host whose pods have control planes of their own", () => {
             assert.equal(code, 0, stderr);
             assert.deepEqual(new Set(ended()), new Set(["kill -TERM 11"]));
         }
+    });
+
+    it("has only its own kube-vip restarted, after admin.conf is renewed", () => {
+        host().fake(
+            "pgrep",
+            `[[ "/kube-vip manager" =~ $2 ]] && ! grep -q ^kill "${host().at("/calls")}" && echo 11 12`,
+        );
+        const other = { address: "127.0.0.1", layout: layoutOf({}), kubeadm: {} };
+        const script = renewControlPlaneScript(sampleInventory(), other);
+        const { code, stderr } = host().run(script.replace(/^configuration=.*/m, "configuration=/dev/null"));
+        assert.equal(code, 0, stderr);
+        assert.match(host().calls().join(), /kubeadm certs renew all.*kill -TERM 11,/);
     });
 
     it("keeps the only API server running until the script that restarts or reboots", () => {
