@@ -27,7 +27,7 @@ set -o noclobber
 until [ ! -e $HOST.stuck ] && echo -n $HOST >lease; do read -rt 0.5 -u 3; done
 trap 'rm lease; [ -e preserve ] || ip addr del $address/32 dev eth0; exit' TERM
 ip addr add $address/32 dev eth0 preferred_lft 0
-read -rt 2 -u 3
+[ $HOST = cp1 ] || read -rt 5 -u 3
 ip -n client neighbour replace $address lladdr $(</sys/class/net/eth0/address) dev eth0 nud reachable
 while :; do read -rt 0.2 -u 3; done`;
 
@@ -39,7 +39,7 @@ const PROGRAMS = {
 is-active) [ -e $HOST.$3 ] ;;
 stop) rm $HOST.$2 ;;
 start) : >$HOST.$2
-    address=${VIP} vip_arp=true cp_enable=true vip_nodename=$HOST bgp_peerpass=hunter2 \\
+    address=${VIP} vip_arp=true vip_arpRate=6000 cp_enable=true vip_nodename=$HOST bgp_peerpass=hunter2 \\
         kube-vip manager --peerPass hunter2 --leaseDuration 8 --services </dev/null &>>$HOST.log & ;;
 esac`,
     curl: "echo 200",
