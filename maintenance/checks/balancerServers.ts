@@ -1,7 +1,9 @@
 import { groupBy } from "../../model/groupBy";
 import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
 import { settableBalancers, type ServerView } from "../cluster/balancers";
+import { isAmong, unusedServers } from "../cluster/downServers";
 import { hasNoPod } from "../cluster/services";
+import { distributionOf } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { answerOf, programWith, putBack, type BalancerProgram } from "../endpoints/balancerWords";
 import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
@@ -27,7 +29,7 @@ export const balancerServers: Check<SharedFacts> = {
 
     findings(view) {
         const pools = poolsThatStay(view).filter((pool) => !(view.allowsDowntime && losesOnlyServer(view, pool)));
-        const idle = pools.filter((pool) => isUnused(view, pool));
+        const idle = mayBeDown(view) ? [] : pools.filter((pool) => isUnused(view, pool));
         return [
             ...silent(view),
             ...pools.flatMap(missing),
@@ -103,6 +105,11 @@ export function drifted(balancer: string, found: string, { fix }: BalancerProgra
     });
 }
 
+/** Others list every worker in a backend that only some serve. A gate still refuses a server that its baseline lacks. */
+function mayBeDown({ inventory }: SharedFacts): boolean {
+    return distributionOf(inventory).hasAvailabilityGaps;
+}
+
 /** A new cluster has ingress frontends before anybody has installed an ingress proxy: nothing of theirs is up on any balancer. */
 function isUnused({ balancers }: SharedFacts, { backend, servers }: Pool): boolean {
     const isAbsent = ({ up, administrative }: ServerView) => !up && administrative === "ready";
@@ -125,7 +132,13 @@ function notServing(view: SharedFacts & Going, { balancer, backend, servers }: P
     const staying = servers.filter(({ host }) => stays(view, host));
     const isIdle = (server: ServerView): boolean =>
         server.administrative === "ready" && hasNoPod(view.movableIngress ?? [], server);
-    if (servers.length === 0 || staying.length > 0) return staying.filter((each) => !isIdle(each)).flatMap(notUp);
+    const spare = mayBeDown(view) ? unusedServers(view.balancers.flatMap((each) => each.servers)) : [];
+    const findings = (server: ServerView): Finding[] => {
+        if (isIdle(server) || isAmong(view.baseline?.downServers, server)) return [];
+        const isSpare = server.administrative === "ready" && isAmong(spare, server);
+        return notUp(server).map((finding) => (isSpare ? { ...finding, severity: "warning" } : finding));
+    };
+    if (servers.length === 0 || staying.length > 0) return staying.flatMap(findings);
     return [against(`${balancer} has no other ${backend.purpose} server to send requests to`, "add one")];
 }
 

@@ -64,7 +64,7 @@ export interface BalancerReadings {
     /** All that one load balancer runs, also in backends that are not declared. */
     servers(balancer: string): Promise<readonly BalancerServer[]>;
     /** Which units, frontends and backends of a load balancer do not serve. */
-    unserved(host: string): Promise<readonly string[]>;
+    unserved(host: string, down?: readonly Pick<ServerView, "backend" | "host">[]): Promise<readonly string[]>;
     /** What in another installer's setup makes requests fail during maintenance. */
     gaps(): Promise<readonly AvailabilityGap[]>;
     observe(): Promise<readonly BalancerView[]>;

@@ -9,6 +9,8 @@ export const faultRecordSchema = z.record(
             z.object({
                 host: z.string(),
                 unready: z.array(z.string()),
+                /** Only where a baseline excuses ingress servers: the backends in which the node was down before. */
+                downIn: z.array(z.string()).optional(),
                 /** Only with the operator's CNI plugin, until the run has verified the node: its pod network before. */
                 reached: z
                     .object({ dns: z.boolean(), silentNodes: z.array(z.string()).readonly().optional() })

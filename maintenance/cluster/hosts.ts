@@ -1,3 +1,4 @@
+import type { ServerName } from "./downServers";
 import type { Duration } from "../../model/duration";
 import type { MemberDisk } from "./etcd";
 import type { HostReleases } from "./releases";
@@ -77,7 +78,9 @@ export interface HostReadings {
     /** Which of the targets of `podNetworkProof` respond now. */
     reachable(host: string): Promise<Reachable>;
     /** A known route answers through this very host's ingress, several times in a row (TRAPS 63). */
-    ingressProof(host: string): Promise<Proof>;
+    ingressProof(host: string, down?: readonly ServerName[]): Promise<Proof>;
+    /** The servers that `ingressProof` would verify, and that accept no connection. */
+    closedIngress(): Promise<readonly ServerName[]>;
     /** Why a host's `ingressProof` would pass with a doubt; empty when it would not. */
     ingressDoubt(): Promise<string>;
 }

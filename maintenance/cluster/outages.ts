@@ -1,11 +1,12 @@
 import { type ClusterInventory, hasApiServer, hasMember, inventoryHosts, inventoryNodes } from "../../model/inventory";
 import { settableBalancers } from "./balancers";
+import { isAmong, type ServerName } from "./downServers";
 
 /** The parts of a host that maintenance can stop. */
 export const HOST_PARTS = ["api-server", "etcd", "load-balancer", "ingress", "pods"] as const;
 export type HostPart = (typeof HOST_PARTS)[number];
 
-/** Downtime that the cluster's declared shape makes unavoidable: no other host can take over this part. Never the result of a failure. */
+/** Downtime that the cluster's declared shape makes unavoidable: no other host can take over this part. */
 export interface Outage {
     readonly host: string;
     readonly part: HostPart;
@@ -30,12 +31,21 @@ export function isSingleNode(inventory: Pick<ClusterInventory, "hosts">): boolea
     return inventoryNodes(inventory).length === 1;
 }
 
-/** The ingress backends that list a host, and whether it is their only server. */
-export function ingressBackendsOf(inventory: ClusterInventory, host: string): { name: string; isOnly: boolean }[] {
+/** The ingress backends that list a host, and whether it is their only server, apart from those that are `down`. */
+export function ingressBackendsOf(
+    inventory: ClusterInventory,
+    host: string,
+    down?: readonly ServerName[],
+): { name: string; isOnly: boolean }[] {
     return settableBalancers(inventory)
         .flatMap(({ backends }) => backends)
         .filter(({ purpose, servers }) => purpose === "ingress" && servers.some(({ name }) => name === host))
-        .map(({ name, servers }) => ({ name, isOnly: servers.every((server) => server.name === host) }));
+        .map(({ name, servers }) => ({
+            name,
+            isOnly: servers.every(
+                (server) => (server.name === host) !== isAmong(down, { backend: name, host: server.name }),
+            ),
+        }));
 }
 
 /** What is down while these parts of a host are stopped, even though all other hosts are healthy. Pure. */
@@ -43,6 +53,7 @@ export function outagesOf(
     inventory: ClusterInventory,
     host: string,
     parts: readonly HostPart[] = HOST_PARTS,
+    down?: readonly ServerName[],
 ): Outage[] {
     const { etcd, endpoint, loadBalancers } = inventory;
     const found: Outage[] = [];
@@ -63,9 +74,16 @@ export function outagesOf(
             `all traffic through ${endpoint.address}`,
             "it is the only load balancer",
         );
-    const backends = new Set(ingressBackendsOf(inventory, host).flatMap(({ name, isOnly }) => (isOnly ? name : [])));
+    const backends = new Set(
+        ingressBackendsOf(inventory, host, down).flatMap(({ name, isOnly }) => (isOnly ? name : [])),
+    );
     if (backends.size > 0)
-        add("ingress", ["ingress"], `ingress through ${[...backends].join(", ")}`, "it is the only server");
+        add(
+            "ingress",
+            ["ingress"],
+            `ingress through ${[...backends].join(", ")}`,
+            `it is the only server${down?.length ? " that is up" : ""}`,
+        );
     if (isSingleNode(inventory) && hasApiServer(inventory, host))
         add("pods", ["ingress"], "every pod", "it is the only node; pods are not evicted, and PDBs do not apply");
     return found;

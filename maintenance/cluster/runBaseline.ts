@@ -10,6 +10,8 @@ export const runBaselineSchema = z.object({
     unready: z.record(z.string(), z.array(z.string())),
     /** Workers that an operator had cordoned. */
     cordoned: z.array(z.string()),
+    /** Ingress servers that were down, where others have configured the load balancers. */
+    downServers: z.array(z.object({ backend: z.string(), host: z.string() })).optional(),
 });
 
 /** What was already broken when a run was planned, and is therefore not required of it. A strict run has no baseline. */

@@ -41,7 +41,7 @@ const reapply = (reread: string) =>
 const PROGRAMS = {
     haproxy: { name: "HAProxy", fix: reapply("systemctl reload haproxy") },
     pound: { name: "Pound", fix: reapply("systemctl restart pound") },
-    handWritten: { name: "HAProxy", fix: "reload HAProxy, or run `quorate discover` again" },
+    handWritten: { name: "HAProxy", fix: "reload HAProxy, or run `quorate discover --save FILE`" },
 } as const;
 
 export type BalancerProgram = (typeof PROGRAMS)[keyof typeof PROGRAMS];

@@ -42,7 +42,7 @@ export function endpointPorts(context: EndpointContext): Pick<ClusterPorts, "bal
     const { balancers, vip, gaps } = openEndpoint(context);
     const control = controlAll(balancers);
     return {
-        balancers: { ...control, gaps, unserved: (host) => unservedByBalancer(context, control, host) },
+        balancers: { ...control, gaps, unserved: (host, down) => unservedByBalancer(context, control, host, down) },
         virtualAddress: {
             ...withForwarding(vip, context),
             moveServices: (host, report) => moveServiceAddresses(context, host, report),

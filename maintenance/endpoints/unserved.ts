@@ -3,6 +3,7 @@ import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory
 import { balancerStatesScript } from "../../steps/loadBalancer/balancerQuestions";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import type { BalancerReadings, BalancerServer } from "../cluster/balancers";
+import { isAmong, type ServerName } from "../cluster/downServers";
 import type { EndpointContext } from "./context";
 import { traitsOf } from "./design";
 import { whyNotServing } from "./keepalived/withoutHaproxy";
@@ -16,6 +17,7 @@ export async function unservedByBalancer(
     { remote, inventory }: EndpointContext,
     balancers: Pick<BalancerReadings, "servers">,
     host: string,
+    down?: readonly ServerName[],
 ): Promise<string[]> {
     const balancer = inventory.loadBalancers.find((candidate) => candidate.host === host);
     if (balancer === undefined) throw new Error(`${host} is not a load balancer`);
@@ -25,7 +27,7 @@ export async function unservedByBalancer(
     if (local.length > 0) return local;
     if (balancer.kind === "keepalived") return whyNotServing(remote, inventory, balancer);
     const servers = await balancers.servers(host);
-    return traitsOf(balancer).alwaysListsServers || servers.length > 0 ? unservedBackends(balancer, servers) : [];
+    return traitsOf(balancer).alwaysListsServers || servers.length > 0 ? unservedBackends(balancer, servers, down) : [];
 }
 
 /** Reads the states of units and the listening addresses. Pure. */
@@ -44,12 +46,19 @@ export function unservedLocally(output: string, balancer: InventoryLoadBalancer)
 }
 
 /** Backends where no server is known to be up. HAProxy takes all servers for up until it has checked them. Pure. */
-export function unservedBackends({ backends }: InventoryLoadBalancer, servers: readonly BalancerServer[]): string[] {
+export function unservedBackends(
+    { backends }: InventoryLoadBalancer,
+    servers: readonly BalancerServer[],
+    down?: readonly ServerName[],
+): string[] {
     return backends.flatMap(({ name }) => {
         const own = servers.filter(({ backend }) => backend === name);
         const waiting = own.filter(({ operational, lastCheck }) => operational === "up" && !CHECKED.test(lastCheck));
         if (waiting.length > 0)
             return [`${waiting.map((server) => `${name}/${server.name}`).join(", ")} not checked yet`];
-        return own.some(({ operational }) => operational === "up") ? [] : [`no server of ${name} is up`];
+        const wasDown = own.length > 0 && own.every((server) => isAmong(down, { backend: name, host: server.name }));
+        return wasDown || own.some(({ operational }) => operational === "up" || operational === "starting")
+            ? []
+            : [`no server of ${name} is up`];
     });
 }

@@ -10,6 +10,7 @@ import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
 import type { Disrupted } from "../cluster/faultRecord";
 import { ownerKey } from "../cluster/ownerTurns";
 import type { Report } from "../cluster/report";
+import { distributionOf } from "../distributions/distribution";
 import { remainingFaults } from "../facts/takeOut/remainingFaults";
 import type { RollingContext } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
@@ -104,6 +105,11 @@ function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: 
         nodes: [...new Set([...cordoned, ...nextNodes])].map((host) => ({
             host,
             unready: baseline?.unready[host] ?? [],
+            ...(distributionOf(run.inventory).hasAvailabilityGaps && {
+                downIn: (baseline?.downServers ?? [])
+                    .filter((each) => each.host === host)
+                    .map(({ backend }) => backend),
+            }),
             reached: verified.includes(host) ? undefined : reachable?.[host],
         })),
         workloads: [...new Map([...nextWorkloads, ...evicted].map((each) => [ownerKey(each), each])).values()],

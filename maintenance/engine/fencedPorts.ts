@@ -75,6 +75,7 @@ const READINGS: Record<Exclude<keyof ClusterPorts, "lease" | "components" | "clo
         unreadyApiServer: true,
         reachable: true,
         ingressProof: true,
+        closedIngress: true,
         ingressDoubt: true,
     } satisfies Names<HostReadings>,
     kubelets: {},

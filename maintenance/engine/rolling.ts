@@ -228,7 +228,10 @@ export function leaseJob(
                 throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
             const { plan, text, baseline, probed = [], drainFacts } = planned;
-            const downtime = acceptedOutages({ ...context, action, plan }, drainFacts);
+            const downtime = acceptedOutages(
+                { ...context, settings: { ...context.settings, baseline }, action, plan },
+                drainFacts,
+            );
             const wanted = { noun: action.noun, plan, accepted: request.acceptFaults ?? [] };
             const settledRuns = drainFacts && (await refuseCausedFaults(opened.context, wanted, report));
             const impact = drainFacts && impactOf(drainFacts, drainedHosts(plan), settings);

@@ -39,7 +39,7 @@ export async function settleAfter(context: TurnContext, hosts: readonly string[]
             deadline: SETTLE.plus(Duration.milliseconds(span)),
             interval: LOOK_INTERVAL,
             clock: ports.clock,
-            observe: async () => (last = await unwellNow(inventory, ports)),
+            observe: async () => (last = await unwellNow(inventory, ports, context.settings.baseline)),
             satisfied: (objections) => stop.reason !== undefined || isSteady(objections),
             describe: (objections) => objections.join("; "),
             report: (line) => reporter.line(`after the last host: ${line || "the cluster is healthy"}`),
@@ -76,7 +76,7 @@ export async function settleBefore<Facts extends TakeOutFacts>(
         deadline: PASSING,
         interval: LOOK_INTERVAL,
         clock: ports.clock,
-        observe: () => unwellNow(inventory, ports),
+        observe: () => unwellNow(inventory, ports, first.baseline),
         satisfied: (found) => found.length === 0,
         describe: (found) => found.join("; "),
         report,
@@ -90,9 +90,14 @@ function unwellBy(facts: SharedFacts): string[] {
 }
 
 /** The same, asked now; that it cannot be queried is wrong as well. */
-async function unwellNow(inventory: ClusterInventory, ports: ClusterPorts): Promise<string[]> {
+async function unwellNow(
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+    baseline: SharedFacts["baseline"],
+): Promise<string[]> {
     try {
-        return unwellBy(await gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }));
+        const facts = await gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+        return unwellBy({ ...facts, baseline });
     } catch (error) {
         return [`it cannot be queried (${errorLine(error)})`];
     }

@@ -42,6 +42,16 @@ export function ingressChoiceScript(targets: readonly IngressTarget[]): string {
     return maintenanceScript("choose-route", { search_seconds: SEARCH_SECONDS }, CHOOSE, ...choices);
 }
 
+/** Prints each `address/port` that accepts no connection. */
+export function closedPortsScript(sockets: readonly string[]): string {
+    const connect = `timeout 5 bash -c ": <\\"/dev/tcp/\\$0\\"" "$socket" 2>/dev/null || echo "$socket"`;
+    return maintenanceScript(
+        "closed-ports",
+        { sockets },
+        `for socket in "\${sockets[@]}"; do { ${connect}; } & done; wait`,
+    );
+}
+
 const header = ({ proxyProtocol }: IngressTarget): string => `proxy_protocol=${proxyProtocol ? "yes" : "''"}`;
 
 function choice({ reference, nobody, urls }: IngressTarget): string {

@@ -96,7 +96,9 @@ export const REBOOT = rollingAction({
     noun: "reboot",
     command: "quorate reboot",
     sequences: REBOOT_SEQUENCES,
-    downtime: rollingDowntime(({ inventory }, _, host) => outagesOf(inventory, host)),
+    downtime: rollingDowntime(({ inventory, settings }, _, host) =>
+        outagesOf(inventory, host, undefined, settings.baseline?.downServers),
+    ),
     words: {
         would: "Would reboot",
         sequences: {

@@ -174,8 +174,8 @@ export const UPGRADE: RollingAction = {
         command: "quorate upgrade",
         sequences: SEQUENCES,
         words: WORDS,
-        downtime: rollingDowntime(({ inventory }, { sequence = "" }, host) =>
-            outagesOf(inventory, host, STOPPED_IN_PLACE[sequence]),
+        downtime: rollingDowntime(({ inventory, settings }, { sequence = "" }, host) =>
+            outagesOf(inventory, host, STOPPED_IN_PLACE[sequence], settings.baseline?.downServers),
         ),
     }),
     journal: { write: writeSettings, read: readUpgradeSettings },

@@ -24,7 +24,7 @@ import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { ingressPods } from "../proofs/ingressPods";
-import { ingressDoubt, ingressProof } from "../proofs/ingressProof";
+import { closedIngress, ingressDoubt, ingressProof } from "../proofs/ingressProof";
 import { podNetworkProof, reachable } from "../proofs/podNetworkProof";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -121,7 +121,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
         podNetworkProof: (host, before) => podNetworkProof(remote, inventory, api, host, before),
         reachable: (host) => reachable(remote, inventory, api, host),
-        ingressProof: (host): Promise<Proof> => ingressProof(remote, { inventory, route, api }, host),
+        ingressProof: (host, down): Promise<Proof> => ingressProof(remote, { inventory, route, api, down }, host),
+        closedIngress: () => closedIngress(remote, inventory),
         ingressDoubt: () => ingressDoubt(remote, { inventory, route, api }),
     };
 }

@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import { settableBalancers } from "../../cluster/balancers";
+import { isAmong, type ServerName } from "../../cluster/downServers";
 import type { IngressRoute, Proof } from "../../cluster/hosts";
 import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
 import { errorLine } from "../../base/errorLine";
@@ -8,7 +9,13 @@ import type { ApiCaller } from "../kubernetes/apiCaller";
 import { movableIngress } from "../kubernetes/movableIngress";
 import { httpRoutes } from "./httpRoutes";
 import { ingressRoutes } from "./ingressRoutes";
-import { ANSWERS, ingressChoiceScript, ingressScript, type IngressTarget } from "../../../steps/proofs/ingressScripts";
+import {
+    ANSWERS,
+    closedPortsScript,
+    ingressChoiceScript,
+    ingressScript,
+    type IngressTarget,
+} from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 
@@ -22,6 +29,8 @@ export interface IngressProofOptions {
     readonly inventory: ClusterInventory;
     readonly route: IngressRoute | undefined;
     readonly api: ApiCaller;
+    /** Servers that are neither verified nor compared with. */
+    readonly down?: readonly ServerName[] | undefined;
 }
 
 /**
@@ -69,6 +78,17 @@ export async function ingressDoubt(remote: Remote, options: IngressProofOptions)
     return output.trim() === "told" ? "" : doubtOf(targets);
 }
 
+/** The servers of verified backends that accept no connection from a load balancer. */
+export async function closedIngress(remote: Remote, inventory: ClusterInventory): Promise<ServerName[]> {
+    const servers = ingressBackends(inventory, []).flatMap(({ name: backend, servers }) =>
+        servers.map(({ name: host, address, port }) => ({ backend, host, socket: `${address}/${port}` })),
+    );
+    if (servers.length === 0) return [];
+    const script = closedPortsScript(servers.map(({ socket }) => socket));
+    const closed = (await askedBy(askers(inventory, ""), remote, script, "the ingress ports")).split("\n");
+    return servers.filter(({ socket }) => closed.includes(socket)).map(({ backend, host }) => ({ backend, host }));
+}
+
 /** The host's servers in the ingress backends, each with the way to ask it. */
 export function ingressTargets(
     inventory: ClusterInventory,
@@ -76,12 +96,13 @@ export function ingressTargets(
     routes: readonly IngressRoute[],
     isGiven: boolean,
     movable: readonly MovableIngress[] = [],
+    down?: readonly ServerName[],
 ): IngressTarget[] {
-    return ingressBackends(inventory, movable).flatMap(({ name, protocol, proxyProtocol, servers }) => {
+    return ingressBackends(inventory, movable, down).flatMap(({ name, protocol, proxyProtocol, servers }) => {
         const own = servers.find((server) => server.name === host);
         if (own === undefined) return [];
         // The only node with a pod shows by itself which routes differ from an unknown host name.
-        const alone = movable.some(({ backend }) => backend === name) ? own : undefined;
+        const alone = down !== undefined || movable.some(({ backend }) => backend === name) ? own : undefined;
         const other = servers.find((server) => server.name !== host) ?? alone;
         const scheme = protocol === "tcp" ? "https" : "http";
         const through = `${own.address}:${own.port}`;
@@ -103,22 +124,28 @@ function readMovable({ api, inventory }: IngressProofOptions): Promise<readonly 
 }
 
 async function targetsOf(
-    { inventory, route, api }: IngressProofOptions,
+    { inventory, route, api, down }: IngressProofOptions,
     host: string,
     movable: readonly MovableIngress[],
 ): Promise<IngressTarget[]> {
-    if (route !== undefined) return ingressTargets(inventory, host, [route], true, movable);
+    if (route !== undefined) return ingressTargets(inventory, host, [route], true, movable, down);
     const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
     // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
-    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false, movable);
+    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false, movable, down);
 }
 
-function ingressBackends(inventory: ClusterInventory, movable: readonly MovableIngress[]) {
+function ingressBackends(
+    inventory: ClusterInventory,
+    movable: readonly MovableIngress[],
+    down?: readonly ServerName[],
+) {
     const [balancer] = settableBalancers(inventory);
     const probed = balancer?.backends.filter(({ purpose, unprobed }) => purpose === "ingress" && !unprobed) ?? [];
     return probed.map((backend) => ({
         ...backend,
-        servers: backend.servers.filter(({ name }) => !hasNoReadyPod(movable, { backend: backend.name, host: name })),
+        servers: backend.servers
+            .filter(({ name }) => !hasNoReadyPod(movable, { backend: backend.name, host: name }))
+            .filter(({ name }) => !isAmong(down, { backend: backend.name, host: name })),
     }));
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from "../../../model/groupBy";
+import { shortList } from "../../base/shortList";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, type Check, stays } from "../check";
@@ -28,6 +29,12 @@ export const knownFaults: Check<TakeOutFacts> = {
         return [
             ...view.baseline.cordoned.map((node) =>
                 against(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
+            ),
+            ...[...groupBy(view.baseline.downServers ?? [], ({ backend }) => backend)].map(([backend, down]) =>
+                against(
+                    `backend ${backend} is down on ${shortList(down.map(({ host }) => host))}`,
+                    "the run requires only the servers that are up now",
+                ),
             ),
             ...[...faults.values()].map((same) => {
                 const [first, ...others] = new Set(same.map(({ text }) => text));

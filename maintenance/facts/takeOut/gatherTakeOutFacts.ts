@@ -12,6 +12,7 @@ import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
+import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "./tryEvictions";
 import { gatherRisks } from "./gatherImpactFacts";
 
@@ -76,6 +77,10 @@ export async function gatherTakeOutFacts(
     const isIngressDown = balancers
         .flatMap(({ servers }) => servers)
         .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
+    const baseline =
+        beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined;
+    if (baseline && distributionOf(inventory).hasAvailabilityGaps)
+        baseline.downServers = await readDownServers(balancers, ports);
     const unreachable = { ...sentinels.failed, ...boots.failed };
     const whoSays = (answer: boolean | undefined) =>
         sentinelOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
@@ -101,7 +106,7 @@ export async function gatherTakeOutFacts(
         singles,
         faults,
         health,
-        baseline: beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined,
+        baseline,
         ingressDoubt,
         ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
     };

@@ -8,6 +8,7 @@ import { healthWarnings, newWarnings } from "../../cluster/health";
 import type { Reachable } from "../../cluster/hosts";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { PodFault, PodReadings } from "../../cluster/pods";
+import { readDownServers } from "./readDownServers";
 
 const PARALLEL = 20;
 
@@ -49,11 +50,17 @@ async function nodeAndPodFaults(
     const ready = new Set(listed.filter((node) => node.ready).map(({ name }) => name));
     const inService = new Set(inventory.hosts.map(({ name }) => name));
     const limit = pLimit(PARALLEL);
+    const hasServers = disrupted.nodes.some(({ downIn }) => downIn !== undefined);
+    const down = hasServers ? await readDownServers(await ports.balancers.observe(), ports) : [];
     const ofNodes = await Promise.all(
-        disrupted.nodes.map(async ({ host, unready, reached }) => {
+        disrupted.nodes.map(async ({ host, unready, reached, downIn }) => {
             if (!inService.has(host)) return [];
             if (!ready.has(host)) return [`node ${host} is not Ready`];
-            const own = await limit(() => nodes.unreadyWork(host, undefined, unready));
+            const lost = down.filter((server) => server.host === host && downIn?.includes(server.backend) === false);
+            const own = [
+                ...(await limit(() => nodes.unreadyWork(host, undefined, unready))),
+                ...lost.map(({ backend }) => `server ${backend}/${host} is down`),
+            ];
             if (reached === undefined || own.length > 0) return own;
             return ports.hosts.reachable(host).then(
                 (now) => lostNetwork(host, reached, now),

@@ -1,5 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
+import { isAmong } from "../../cluster/downServers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
@@ -8,7 +9,7 @@ import { CONVERGENCE } from "./entryPoint";
 
 /**
  * Prepares an uncordoned host for backends whose pods move: waits for a pod that was waiting for the node, or else until the load
- * balancers know that it has none. A timeout is a warning.
+ * balancers know that it has none. They must know the same of a server that was down before the run. A timeout is a warning.
  * @returns those backends
  */
 export async function awaitLocalIngress(scope: HostScope): Promise<readonly MovableIngress[]> {
@@ -24,13 +25,14 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
             .filter((each) => isUnserved(each) && each.pods.some(isExpected))
             .map(({ backend }) => `a pod of backend ${backend} is not ready`);
     });
-    if (!movable.some(isUnserved)) return movable;
+    const down = settings.baseline?.downServers?.filter((server) => server.host === host.name) ?? [];
+    if (down.length === 0 && !movable.some(isUnserved)) return movable;
     // HAProxy counts a server that leaves maint as up until a check fails. In drain, it is checked and gets no requests.
     await ports.balancers.setIngress(host.name, "drain");
     await waitOrWarn(scope, `the health checks of ${host.name}`, CONVERGENCE, async () => {
         movable = await ports.services.movableIngress();
         return (await ports.balancers.ingressServers(host.name))
-            .filter((server) => server.up && isUnserved(server))
+            .filter((server) => server.up && (isUnserved(server) || (isAmong(down, server) && server.lastCheck !== "")))
             .map(({ backend, balancer }) => `${backend}/${host.name} has no pod, but is still up on ${balancer}`);
     });
     return movable;

@@ -18,6 +18,6 @@ export const balancerBack: Phase<HostScope> = {
         awaitNothingLeft(scope, {
             what: `load balancer ${scope.host.name} to serve`,
             deadline: scope.settings.deadlines.ready,
-            missing: () => scope.ports.balancers.unserved(scope.host.name),
+            missing: () => scope.ports.balancers.unserved(scope.host.name, scope.settings.baseline?.downServers),
         }),
 };

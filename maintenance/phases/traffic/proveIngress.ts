@@ -12,6 +12,6 @@ export const proveIngress: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
         awaitProof(scope, `successful responses through the ingress of ${scope.host.name}`, () =>
-            scope.ports.hosts.ingressProof(scope.host.name),
+            scope.ports.hosts.ingressProof(scope.host.name, scope.settings.baseline?.downServers),
         ),
 };

@@ -1,5 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
+import { isAmong } from "../../cluster/downServers";
 import { hasNoReadyPod } from "../../cluster/services";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { awaitLocalIngress } from "./awaitLocalIngress";
@@ -31,7 +32,12 @@ export const restoreIngress: Phase<HostScope> = {
                 const servers = await ports.balancers.ingressServers(host.name);
                 return servers
                     .filter(
-                        (server) => !(server.up || hasNoReadyPod(movable, server)) || server.administrative !== "ready",
+                        (server) =>
+                            !(
+                                server.up ||
+                                hasNoReadyPod(movable, server) ||
+                                isAmong(settings.baseline?.downServers, server)
+                            ) || server.administrative !== "ready",
                     )
                     .map(({ backend, balancer }) => `${backend}/${host.name} is not up on ${balancer}`);
             },

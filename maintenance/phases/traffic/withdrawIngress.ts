@@ -64,7 +64,7 @@ export const withdrawIngress: Phase<HostScope> = {
         await awaitLocalIngress(scope);
         try {
             await awaitProof(scope, `successful responses through the ingress of ${host.name}`, () =>
-                ports.hosts.ingressProof(host.name),
+                ports.hosts.ingressProof(host.name, scope.settings.baseline?.downServers),
             );
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;

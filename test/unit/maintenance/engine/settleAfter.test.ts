@@ -22,7 +22,7 @@ describe("the end of a run of reboots", () => {
         const inventory = world.inventory;
         const lines: string[] = [];
         const reporter = { line: (text: string) => void lines.push(text) };
-        const run = { inventory, ports, runId: RUN_ID, stop: new StopRequest(), reporter, ...change };
+        const run = { inventory, ports, runId: RUN_ID, stop: new StopRequest(), settings: {}, reporter, ...change };
         return { world, looks, lines, context: run as unknown as TurnContext };
     }
 

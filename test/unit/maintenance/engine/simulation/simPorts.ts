@@ -303,6 +303,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
         reachable: request(() => ({ pods: [], dns: true })),
         ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
+        closedIngress: () => Promise.resolve([]),
         ingressDoubt: request(() => ""),
     };
 }
