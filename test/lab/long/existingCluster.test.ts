@@ -163,6 +163,24 @@ function data(lab: ClusterLab): void {
         await nothingLeft(operator);
     });
 
+    it("data: expired certificates are renewed without an earlier cluster file", async () => {
+        const config =
+            "apiVersion: kubeadm.k8s.io/v1beta4\\nkind: ClusterConfiguration\\nkubernetesVersion: %s\\ncertificateValidityPeriod: 30s\\n";
+        const expire = `printf '${config}' "$(kubeadm version -o short)" >/run/short.yaml && kubeadm certs renew apiserver --config /run/short.yaml`;
+        await onEach(lab, CONTROL_PLANES, expire);
+        await untilExpired(lab);
+        assert.match((await operator.shell("quorate discover")).stderr, /--control-plane HOST/);
+        const { status, stderr } = await operator.shell(`
+            quorate discover ${CONTROL_PLANES.map((host) => `--control-plane ${host}`).join(" ")} --save expired.yaml
+            quorate certs renew --cluster expired.yaml --yes`);
+        assert.equal(status, 0, stderr);
+        await operator.awaitHealthy();
+        const completed = await operator.shell(`
+            quorate discover --balancer lb1 --balancer lb2 --save expired.yaml
+            quorate status --cluster expired.yaml`);
+        assert.equal(completed.status, 0, completed.stderr + completed.stdout);
+    });
+
     it("data: a snapshot is restored, and its encrypted Secrets are readable", async () => {
         await ensurePrograms(["age"], new Progress());
         for (const host of CONTROL_PLANES) await lab.install(host, "age", "zstd");
