@@ -131,7 +131,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const warnings = [
         ...failures.map(
             ([name, failure]) =>
-                `SSH does not reach worker ${name} (${failure}). It is in the file, but not among the load balancers' servers: run discover again when it is back, and until then pass --out-of-service ${name} to runs`,
+                `SSH does not reach worker ${name} (${failure}). It is in the file, but not among the load balancers' servers: run discover --save FILE when it is back, and until then pass --out-of-service ${name} to runs`,
         ),
         ...found.flatMap(encryptionWarning),
     ];

@@ -45,7 +45,7 @@ export async function moveObstacles(context: EndpointContext, owner: string): Pr
         return [
             {
                 found: `${owner} has the VIP, but runs no kube-vip for it`,
-                next: `${READ_LOGS}, or run \`quorate discover\` again`,
+                next: `${READ_LOGS}, or run \`quorate discover --save FILE\``,
             },
         ];
     if (own.unsupported !== undefined)

@@ -4,7 +4,7 @@ import { type KubeVipProcess, servesEndpoint } from "./processes";
 
 const UNTIL_FAILOVER =
     "open connections are reset when the host stops, and new ones fail until another host takes over";
-const DISCOVER = "run `quorate discover` again";
+const DISCOVER = "run `quorate discover --save FILE`";
 
 /** What fails requests to the addresses of one kube-vip during maintenance. Pure. */
 export function kubeVipGaps(process: KubeVipProcess, inventory: ClusterInventory): AvailabilityGap[] {
