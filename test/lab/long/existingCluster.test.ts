@@ -9,6 +9,7 @@ import { findHost } from "../../../lab/topology";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
+import { untilExpired } from "../cluster/broken";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
