@@ -23,7 +23,7 @@ import {
     resolverOn,
     type Section,
 } from "../endpoints/haproxy/haproxySetup";
-import { nodeFinder, type NodeFinder } from "../endpoints/haproxy/serverNodes";
+import { nodeFinder, type NodeFinder } from "../endpoints/serverNodes";
 import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
 import { discoverKeepalived } from "../endpoints/keepalived/withoutHaproxy";

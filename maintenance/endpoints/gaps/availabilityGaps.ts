@@ -19,7 +19,7 @@ import { readKeepalived } from "../keepalived/keepalivedSetup";
 import { kubeVipGaps } from "../kubeVip/gaps";
 import { readKubeVip, servesEndpoint } from "../kubeVip/processes";
 import { shutdownGaps } from "./nodeGaps";
-import { nodeFinder } from "../haproxy/serverNodes";
+import { nodeFinder } from "../serverNodes";
 import { tryReadyz } from "../haproxy/readyzCheck";
 import { keepalivedGaps } from "./keepalivedGaps";
 import { type ApiRoute, readApiRoute } from "../../adapters/host/apiRoute";

@@ -24,7 +24,7 @@ import {
     takesVipBack,
 } from "../keepalived/keepalivedSetup";
 import { hasServerAddress } from "../haproxy/handWrittenServers";
-import type { NodeFinder } from "../haproxy/serverNodes";
+import type { NodeFinder } from "../serverNodes";
 import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
 
 /** A hand-written load balancer as it runs now. */

@@ -7,6 +7,13 @@ import { DetachedHost } from "../../../fakes/detachedHost";
 import { inventoryBehind, keepalivedInventory, openBalancerControl, openVirtualAddress } from "../../../fakes/endpoint";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { bashHost } from "../../steps/bashHost";
+import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
+import { noColours } from "../../../../maintenance/report/paint";
+import { statusReport } from "../../../../maintenance/report/statusReport";
+import { statusTable } from "../../../../maintenance/report/statusTable";
+import { Duration } from "../../../../model/duration";
+import { observationPorts } from "../../../fakes/observationPorts";
+import { healthyFacts } from "../../../fakes/sampleFacts";
 
 const UNLISTED = inventoryBehind({});
 const VIP = UNLISTED.endpoint.address;
@@ -44,6 +51,15 @@ function cluster(changes: Record<string, string> = {}) {
     return { sent, remote, discover, gaps, gapIds, vip };
 }
 
+async function statusOf(inventory, owner?: string): Promise<string> {
+    const ports = {
+        ...observationPorts(inventory, healthyFacts(inventory)),
+        virtualAddress: { addresses: async (host) => (host === owner ? [VIP] : []) },
+    };
+    const facts = await gatherFacts(inventory, ports, { timeout: Duration.seconds(30), clock: fakeClock() });
+    return statusTable(statusReport({ inventory, facts }), noColours);
+}
+
 describe("keepalived without HAProxy", () => {
     const host = bashHost();
 
@@ -58,6 +74,13 @@ describe("keepalived without HAProxy", () => {
             assert.equal(describeEndpoint(inventory), `${design} on 3 hosts`);
             assert.deepEqual(await gapIds(inventory), ids);
         });
+
+    it("has its owner in the status, where a missing one is a problem", async () => {
+        const healthy = await statusOf(keepalivedInventory(), "cp2");
+        assert.match(healthy, /VIP 10.89.0.10 +cp2/);
+        assert.doesNotMatch(healthy, /HAProxy|owns it/);
+        assert.match(await statusOf(keepalivedInventory()), /no load balancer owns it/);
+    });
 
     it("has no gap where a hook drains its proxy", async () => {
         const { discover, gapIds } = cluster(NGINX);
@@ -126,6 +149,8 @@ describe("an endpoint at the first control plane's address", () => {
             /^Gap single-endpoint\n.*node-local proxy.*\n.*keep the proxy.*$/,
         );
     });
+
+    it("is not shown as a VIP without an owner", async () => assert.doesNotMatch(await statusOf(inventory), /VIP/));
 
     it("needs a VIP if one worker uses it", async () => {
         assert.match(await text({ "show-api-route": "127.0.0.1", "w2 show-api-route": "10.89.0.21" }), /with a VIP/);

@@ -22,7 +22,7 @@ describe("a load balancer", () => {
         await assert.rejects(handOverAddress.run(split.scope), {
             name: "RefusedError",
             message:
-                /^reboot of lb1 refused: timed out after 20s waiting for exactly one load balancer .*; last seen: no load balancer holds it, or several do; check/,
+                /^reboot of lb1 refused: timed out after 20s waiting for exactly one load balancer .*; last seen: no load balancer holds it, or several do; read/,
         });
         assert.deepEqual(split.done, []);
     });

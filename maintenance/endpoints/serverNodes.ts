@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
 import pLimit from "p-limit";
-import { SHOW_ADDRESSES } from "../../../steps/handWritten/handWrittenScripts";
-import { describedBy } from "../../adapters/host/described";
-import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
-import { keepalivedAddresses } from "../keepalived/keepalivedSetup";
+import { SHOW_ADDRESSES } from "../../steps/handWritten/handWrittenScripts";
+import { describedBy } from "../adapters/host/described";
+import type { Remote, RemoteHost } from "../adapters/ssh/remote";
+import { keepalivedAddresses } from "./keepalived/keepalivedSetup";
 
 const PARALLEL = 20;
 
