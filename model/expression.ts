@@ -7,6 +7,8 @@ const VARIABLES = ["object", "metadata", "spec", "status"];
 /** Of a value in a message. */
 const MAX_LENGTH = 200;
 
+const MATCHES = "matchesRe2";
+
 let environment: Environment | undefined;
 
 /** Loaded at first use: most commands evaluate nothing. */
@@ -15,8 +17,33 @@ function cel(): Environment {
     const library = require("@marcbachmann/cel-js") as typeof import("@marcbachmann/cel-js");
     return (environment ??= VARIABLES.reduce(
         (known, name) => known.registerVariable(name, "map"),
-        new library.Environment({ enableOptionalTypes: true, homogeneousAggregateLiterals: false }),
+        new library.Environment({ enableOptionalTypes: true, homogeneousAggregateLiterals: false }).registerFunction(
+            `string.${MATCHES}(string): bool`,
+            matches,
+        ),
     ));
+}
+
+/** CEL's patterns are RE2. Lookarounds and backreferences are not, but quorate 0.2.0 accepted them as JavaScript. */
+function matches(text: string, pattern: string): boolean {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const { RE2JS } = require("re2js") as typeof import("re2js");
+    try {
+        return RE2JS.compile(pattern).matcher(text).find();
+    } catch (error) {
+        // JavaScript would silently read RE2's named classes as plain characters.
+        if (!/\[:\^?\w+:\]|\\[pP]/.test(pattern)) return new RegExp(pattern).test(text);
+        throw new Error(`Invalid regular expression: ${(error as Error).message}`, { cause: error });
+    }
+}
+
+/** The library's own matches() uses JavaScript's syntax and cannot be replaced, so its calls are renamed. */
+function useRe2(part: unknown): void {
+    if (Array.isArray(part)) return part.forEach(useRe2);
+    if (typeof part !== "object" || part === null || !("op" in part)) return;
+    const node = part as ASTNode;
+    if (node.op === "rcall" && node.args[0] === "matches") node.args[0] = MATCHES;
+    useRe2(node.args);
 }
 
 /** Why a text is not a CEL condition on an object, with the position; undefined if it is. */
@@ -44,6 +71,7 @@ export function syntaxProblem(text: string): string | undefined {
 /** Compiles a condition into a function that says why an object does not meet it, or returns undefined. @throws ParseError */
 export function compileCondition(text: string): (object: Fields) => string | undefined {
     const evaluate = cel().parse(text);
+    useRe2(evaluate.ast);
     const fields = [...new Set(fieldsIn(evaluate.ast))];
     return (object) => {
         let failure = "";

@@ -1,3 +1,4 @@
+import { parse, type TomlError } from "smol-toml";
 import { z } from "zod";
 import type { ClusterConfig } from "../clusterConfig";
 import type { ConfigProblem } from "../configError";
@@ -68,20 +69,53 @@ export const containerdSchema = z.strictObject({
 /** The section `containerd`. */
 export type ContainerdConfig = z.output<typeof containerdSchema>;
 
-/** A default runtime that no key declares, and a drop-in in the format of containerd 1. */
+/** A default runtime that no key declares, fields that containerd ignores, and drop-ins that it cannot use. */
 export function containerdWarnings({ containerd: cluster = {}, pools }: ClusterConfig): ConfigProblem[] {
     const sections = [
         ["containerd", cluster] as const,
         ...pools.map(({ containerd = {} }, index) => [`pools[${index}].containerd`, containerd] as const),
     ];
     const undeclared = "is not among the runtimes, so containerd rejects it unless a drop-in defines it";
-    const outdated = "uses the plugin name of containerd 1; write io.containerd.cri.v1.runtime or .images";
     return sections.flatMap(([path, { runtimes, defaultRuntime = "runc", dropIns = {} }]) => [
         ...(Object.hasOwn({ runc: {}, ...cluster.runtimes, ...runtimes }, defaultRuntime)
             ? []
             : [problem(`${path}.defaultRuntime`, `${defaultRuntime} ${undeclared}`)]),
-        ...Object.entries(dropIns)
-            .filter(([, text]) => /io\.containerd\.grpc\.v1\.cri["']\.(containerd|cni|registry)/.test(text))
-            .map(([name]) => problem(`${path}.dropIns.${name}`, outdated)),
+        ...Object.entries(runtimes ?? {}).flatMap(([name, fields]) =>
+            unknownFields(`${path}.runtimes.${name}`, fields),
+        ),
+        ...Object.entries(dropIns).flatMap(([name, text]) => {
+            const message = dropInProblem(text);
+            return message === undefined ? [] : [problem(`${path}.dropIns.${name}`, message)];
+        }),
     ]);
+}
+
+/** `Runtime` in internal/cri/config of containerd 2.3. */
+const RUNTIME_FIELDS = [
+    ...["runtime_type", "runtime_path", "options", "pod_annotations", "container_annotations", "base_runtime_spec"],
+    ...["privileged_without_host_devices", "privileged_without_host_devices_all_devices_allowed", "cgroup_writable"],
+    ...["cni_conf_dir", "cni_max_conf_num", "snapshotter", "sandboxer", "io_type"],
+];
+
+function unknownFields(path: string, fields: Readonly<Record<string, unknown>>): ConfigProblem[] {
+    const isRunc = !["runtime_type", "runtime_path", "options"].some((key) => key in fields);
+    const effect = isRunc ? " and runs this handler's pods with runc, without a sandbox" : "";
+    const message = `is not a field of a runtime, so containerd ignores it${effect}; write one of ${RUNTIME_FIELDS.join(", ")}`;
+    return Object.keys(fields)
+        .filter((key) => !RUNTIME_FIELDS.includes(key))
+        .map((key) => problem(`${path}.${/^\w+$/.test(key) ? key : JSON.stringify(key)}`, message));
+}
+
+/** Without the parser's message, which quotes the text. */
+function dropInProblem(text: string): string | undefined {
+    try {
+        parse(text, { integersAsBigInt: true });
+    } catch (error) {
+        const { line, column } = error as TomlError;
+        return /^([.~]*\/\S+|\S+\.toml)$/.test(text.trim())
+            ? "is a path, which containerd rejects; write the file's TOML itself, as a block after `|`"
+            : `is not valid TOML at line ${line}, column ${column}, so containerd rejects it; fix that line`;
+    }
+    if (!/io\.containerd\.grpc\.v1\.cri["']\.(containerd|cni|registry)/.test(text)) return undefined;
+    return "uses the plugin name of containerd 1; write io.containerd.cri.v1.runtime or .images";
 }
