@@ -25,7 +25,7 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
-import { describeScript, resolveScript } from "../../../steps/discover/discoverScripts";
+import { DESCRIBE_MANIFESTS, describeScript, resolveScript } from "../../../steps/discover/discoverScripts";
 import { connectScript, dnsScript, examineScript, runtimeQueryScript } from "../../../steps/doctor/doctorScripts";
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
@@ -50,7 +50,7 @@ import {
     renderProxyServer,
 } from "../../../steps/localBalancer/localBalancerScripts";
 import { renderAddons } from "../../../steps/network/addonsScript";
-import { ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
+import { closedPortsScript, ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import {
@@ -180,6 +180,7 @@ export const SENT: readonly string[] = [
     CLEAR_FAULT,
     COMPARE,
     reconcileScript(["prepare"], ["kubelet.service"]),
+    DESCRIBE_MANIFESTS,
     describeScript("10.89.0.21"),
     resolveScript(["api.example.org"], 5),
     examineScript(sampleInventory(), { isNode: true, units: ["kubelet"] }),
@@ -226,6 +227,7 @@ export const SENT: readonly string[] = [
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),
     ingressScript([target]),
     ingressChoiceScript([target]),
+    closedPortsScript(["192.0.2.31/80"]),
     REBOOT_REQUIRED,
     SHOW_PACKAGE_STATE,
     SHOW_LOCK_HOLDER,
