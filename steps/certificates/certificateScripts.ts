@@ -50,6 +50,11 @@ export function showCertificatesScript(declared: HostLayout | undefined): string
     return maintenanceScript("show-certificates", settings, API_FLAG, load("kubeadmOwns.sh"), load("showKubeadm.sh"));
 }
 
+const RENEWAL_CONFIG = "/run/quorate-kubeadm.yaml";
+
+/** Prints the ClusterConfiguration that {@link signKubeletScript} has left on another installer's host. */
+export const SHOW_RENEWAL_CONFIG = `sed '1,/^---$/d' ${RENEWAL_CONFIG}`;
+
 /** Writes kubeadm's configuration for a renewal, outside /etc. */
 function configurationOf({ address, layout, kubeadm }: KubeadmHost) {
     const lines = Object.entries(kubeadm).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
@@ -57,7 +62,7 @@ function configurationOf({ address, layout, kubeadm }: KubeadmHost) {
         settings: {
             ...pkiOf(layout),
             address,
-            configuration: "/run/quorate-kubeadm.yaml",
+            configuration: RENEWAL_CONFIG,
             cluster_settings: lines.join("\n"),
         },
         texts: [load("kubeadmOwns.sh"), load("kubeadmConfiguration.sh")],

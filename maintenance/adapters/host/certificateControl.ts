@@ -6,7 +6,7 @@ import type { CertificateControl } from "../../cluster/certificates";
 import type { Report } from "../../cluster/report";
 import type { Clock } from "../../base/clock";
 import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readKubeadmSettings } from "../kubernetes/kubeadmSettings";
+import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -27,6 +27,7 @@ import {
     renewInPlaceScript,
     renewMemberScript,
     REQUIRE_MEMBER_AUTHORITY,
+    SHOW_RENEWAL_CONFIG,
     signKubeletScript,
 } from "../../../steps/certificates/certificateScripts";
 
@@ -59,10 +60,17 @@ export function openCertificateControl(
         kubeadm ??= api === undefined ? {} : await readKubeadmSettings(api);
         return { address: host(name).address, layout: layoutOf(host(name)), kubeadm };
     };
+    /** A run may resume while its renewal keeps the API down. The host has the settings since `prepare`. */
+    const preparedHost = (name: string): Promise<KubeadmHost | undefined> =>
+        kubeadmHost(name).catch(async (error: unknown) => {
+            const { stdout } = await remote.exec(host(name), SHOW_RENEWAL_CONFIG, { timeout: SHORT });
+            if (stdout === "") throw error;
+            return { address: host(name).address, layout: layoutOf(host(name)), kubeadm: parseKubeadmSettings(stdout) };
+        });
     const renewServers = async (name: string, report?: Report) => {
         const script = isMemberAlone(name)
             ? renewMemberScript(inventory)
-            : renewControlPlaneScript(inventory, await kubeadmHost(name));
+            : renewControlPlaneScript(inventory, await preparedHost(name));
         return change(name, { ...RENEWAL, script }, report);
     };
     return {
@@ -106,7 +114,7 @@ export function openCertificateControl(
             if (isMemberAlone(name)) return renewServers(name, report);
             const step = {
                 unit: "quorate-renew-in-place",
-                script: renewInPlaceScript(name, inventory, await kubeadmHost(name)),
+                script: renewInPlaceScript(name, inventory, await preparedHost(name)),
                 what: "renewing its certificates and restarting its servers",
                 deadline: IN_PLACE_DEADLINE,
             };

@@ -17,5 +17,10 @@ const schema = z.object({
 export async function readKubeadmSettings(api: ApiCaller): Promise<KubeadmSettings> {
     const path = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
     const found = await orUndefined(readJson<V1ConfigMap>(api, path));
-    return schema.parse(parse(found?.data?.["ClusterConfiguration"] ?? "") ?? {});
+    return parseKubeadmSettings(found?.data?.["ClusterConfiguration"] ?? "");
+}
+
+/** The same from the text of a ClusterConfiguration. */
+export function parseKubeadmSettings(text: string): KubeadmSettings {
+    return schema.parse(parse(text) ?? {});
 }

@@ -42,14 +42,14 @@ describe("the certificates of another installer's host", () => {
         host().fake("pgrep", "exit 1");
     });
 
-    function open(layout: Partial<HostLayout>) {
+    function open(layout: Partial<HostLayout>, failure?: Error) {
         const ClusterConfiguration = stringify({
             encryptionAlgorithm: "ECDSA-P256",
             certificateValidityPeriod: "2160h0m0s",
             apiServer: { extraArgs: [{ name: "token", value: "hunter2" }] },
         });
         const body = Buffer.from(JSON.stringify({ data: { ClusterConfiguration } }));
-        const api = { call: () => Promise.resolve(body) } as ApiCaller;
+        const api = { call: () => (failure ? Promise.reject(failure) : Promise.resolve(body)) } as ApiCaller;
         const options = { inventory: kubeadmInventory(layout), api, clock: fakeClock() };
         return openCertificateControl(new DetachedHost(bashRemote(host)), options);
     }
@@ -97,6 +97,17 @@ describe("the certificates of another installer's host", () => {
         });
         assert.deepEqual(etc(), before);
         assert.ok(host().exists(`${KUBELET}/kubelet-server-current.pem`) && host().exists(`${KUBELET}/kubelet.crt`));
+    });
+
+    it("are renewed with the prepared settings by a run that resumes while the API is down", async () => {
+        const resumed = open(STATIC_POD, new Error("the API is down"));
+        await assert.rejects(resumed.renewServers("cp1"), /the API is down/);
+        await open(STATIC_POD).prepare("cp1");
+        const prepared = configuration();
+        await resumed.renewServers("cp1");
+        assert.ok(host().calls().includes("kubeadm certs renew all --config /run/quorate-kubeadm.yaml"));
+        assert.deepEqual(configuration(), prepared);
+        await assert.rejects(resumed.prepare("cp1"), /the API is down/);
     });
 
     it("leave out etcd's where it is a unit", async () => {
