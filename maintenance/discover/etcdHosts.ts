@@ -3,7 +3,7 @@ import { hostLayoutSchema } from "../../model/hostLayout";
 import { openEtcd } from "../adapters/etcd/etcdctl";
 import { type FoundHost, type FoundNodes, hostname, refuseAny } from "./findHosts";
 import { type HostDescription, observedLayout } from "./hostDescription";
-import { type Login, reach, resolveOn } from "./reachHosts";
+import { hostAt, type Login, reach, resolveOn } from "./reachHosts";
 
 const NOT_RUNNING = "runs no etcd member as a static pod or a systemd unit";
 
@@ -61,11 +61,11 @@ async function usedByApiServers(login: Login, nodes: FoundNodes): Promise<FoundH
 }
 
 /** One URL of each member; none if this host cannot list them, which a later check reports. */
-async function peerUrls({ remote, ssh }: Login, on: FoundHost | undefined): Promise<string[]> {
+async function peerUrls(login: Login, on: FoundHost | undefined): Promise<string[]> {
     const { success, data: layout } = hostLayoutSchema.safeParse(on && observedLayout(on.found));
     if (on === undefined || !success) return [];
-    const host = { name: on.destination, address: on.destination, ssh, layout };
-    const members = await openEtcd(remote)
+    const host = { ...hostAt(login, on), layout };
+    const members = await openEtcd(login.remote)
         .members(host, { consistent: true })
         .catch(() => []);
     return members.flatMap((member) => member.peerUrls.slice(0, 1));

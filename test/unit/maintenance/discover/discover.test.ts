@@ -69,6 +69,17 @@ describe("a cluster of another installer", () => {
             );
         });
 
+        it("uses a destination's port for every command", async () => {
+            const exec = cluster.exec.bind(cluster);
+            const ports = new Set();
+            cluster.exec = (host, command) => {
+                if (host.address === "192.0.2.21") ports.add(host.ssh.port);
+                return exec(host, command);
+            };
+            await discovered({ destinations: { "cp1.example.org": "ssh://192.0.2.21:2222" } });
+            assert.deepEqual([...ports], [2222]);
+        });
+
         it("records kube-vip as the endpoint", async () => {
             const exec = cluster.exec.bind(cluster);
             const shown = { code: 0, stdout: shownKubeVip("cp1"), stderr: "" };
