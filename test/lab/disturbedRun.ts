@@ -57,7 +57,7 @@ const ROLES = { lb: "load-balancer", cp: "control-plane", w: "worker" } as const
 
 /** What they do not have: ingress proxies are on the control planes, balancers on hosts of their own. */
 const ABSENT: Readonly<Record<string, readonly string[]>> = {
-    worker: ["withdraw-ingress", "ingress-proof", "restore-ingress", "move-service-addresses"],
+    worker: ["withdraw-ingress", "ingress-proof", "restore-ingress", "move-leader", "move-service-addresses"],
     "control-plane": ["hand-over-address", "move-vip", "move-service-addresses", "balancer-back", "take-address-back"],
 };
 
