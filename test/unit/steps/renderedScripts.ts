@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
-import { readyzScript, START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import {
+    readyzScript,
+    START_API_SERVER,
+    STOP_KUBELET,
+    stopApiServerScript,
+} from "../../../steps/apiServer/apiServerScripts";
 import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
@@ -193,6 +198,7 @@ export const SENT: readonly string[] = [
     RESUME_KUBELET,
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),
+    STOP_KUBELET,
     START_API_SERVER,
     certificates.SHOW_CERTIFICATES,
     certificates.signKubeletScript("cp1"),
