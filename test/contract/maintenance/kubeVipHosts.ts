@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { ExecResult, Remote } from "../../../maintenance/adapters/ssh/remote";
+import type { ExecResult } from "../../../maintenance/adapters/ssh/remote";
 import { VIP } from "../../fakes/kubeVip";
 
 const NETWORK = `set -e
@@ -46,7 +46,7 @@ esac`,
 };
 
 /** Three control planes and a client on a bridge, all in private namespaces. */
-export class KubeVipHosts implements Remote {
+export class KubeVipHosts {
     readonly directory = mkdtempSync(path.join(tmpdir(), "kube-vip-"));
     private readonly init = spawn("unshare", ["-mnpf", "--mount-proc", "--kill-child", "bash", "-c", NETWORK]);
 
