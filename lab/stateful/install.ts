@@ -19,7 +19,7 @@ interface Manifest {
 
 interface Container {
     imagePullPolicy?: string;
-    resources?: { limits?: object };
+    resources?: { limits?: object; requests?: object };
 }
 
 /** Installs the operators and workloads of the profile `stateful`, and waits for a healthy database. Idempotent. */
@@ -63,6 +63,8 @@ function adaptToLab({ kind, metadata, spec }: Manifest): void {
         container.imagePullPolicy = "IfNotPresent";
         // Every drain may restart an operator, which is slow on a tenth of a shared core.
         delete container.resources?.limits;
+        // As `quorate doctor` advises.
+        if (metadata.name === "speaker") container.resources = { requests: { cpu: "100m" } };
     }
 }
 

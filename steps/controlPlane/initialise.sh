@@ -14,6 +14,10 @@ if [ ! -e quorate/formed ]; then
     # Every phase but those that write into the cluster; super-admin.conf lets kubeadm grant admin.conf its rights.
     limited 300 kubeadm init --config "$private/initialise.yaml" --skip-phases="$skipped_phases" |
         sed 's/[a-z0-9]\{6\}\.[a-z0-9]\{16\}/(token)/g'
+    # kubeadm sets no request. On a busy node, kube-proxy would then route to a pod for longer than its preStop hook lasts.
+    [[ $skipped_phases == *addon/kube-proxy* ]] ||
+        wait_for 120 "kube-proxy's CPU request to be set" kubectl --kubeconfig admin.conf --request-timeout 10s \
+            --namespace kube-system set resources daemonset/kube-proxy --requests=cpu=100m
     touch quorate/formed
 fi
 printf '%s' "$(base64 -w0 <admin.conf)" >&3

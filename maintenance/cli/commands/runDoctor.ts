@@ -5,6 +5,7 @@ import type { Remote } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
+import { cpuRequestWarnings } from "../../doctor/cpuRequests";
 import type { Diagnosis } from "../../doctor/diagnosis";
 import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
@@ -45,7 +46,10 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Warnings: they account for no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
-        const warnings = focus === undefined ? await etcdWarnings(cluster, remote, options.timeout) : [];
+        const warnings =
+            focus === undefined
+                ? [...(await etcdWarnings(cluster, remote, options.timeout)), ...cpuRequestWarnings(cluster.pods)]
+                : [];
         const impact: RebootImpact =
             focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};
         const data = {

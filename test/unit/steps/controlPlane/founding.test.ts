@@ -151,6 +151,7 @@ describe("initialising a cluster", () => {
     const initialise = () => run(host(), renderInitialise(config, cp1));
     beforeEach(() => {
         fakePki(host());
+        host().fake("kubectl");
         host().fake("curl");
         host().write("/etc/kubernetes/admin.conf", "admin\n");
     });
@@ -165,6 +166,20 @@ describe("initialising a cluster", () => {
         assert.match(log, /ttl: 1m0s/);
         for (const call of host().calls()) assert.doesNotMatch(call, /abcdef\.0123/);
         assert.equal(host().run("grep -rl abcdef.0123 /etc/ /run/ /var/ || true").stdout, "");
+    });
+
+    const requests = () =>
+        host()
+            .calls()
+            .filter((call) => /kube-proxy --requests=cpu=100m/.test(call));
+
+    it("gives kube-proxy a CPU request, but does not restart that of a formed cluster", () => {
+        assert.deepEqual([initialise().code, initialise().code, requests().length], [0, 0, 1]);
+    });
+
+    it("sets no request without kube-proxy", () => {
+        const without = { ...config, kubeProxy: { enabled: false } };
+        assert.deepEqual([run(host(), renderInitialise(without, cp1)).code, requests()], [0, []]);
     });
 
     it("happens once", () => {
