@@ -30,7 +30,7 @@ describe("the verdict of a run", () => {
         const samples = every(100, (planned) => ({ ok: planned !== 4000 }));
         const text = runVerdict(probeReport(measurement(samples, { events: { phases, lanes: [] } }), BUDGET));
         assert.match(text, /^Application: 1 of 100 .*the first during reboot on w2; longest outage \d+ ms\n/);
-        assert.match(text, /a watch\)\n.*: over budget \(.*error budget is 0\)$/);
+        assert.match(text, /Kubernetes API: not measured\n.*: over budget \(.*error budget is 0\)$/);
     });
 
     it("keeps to three lines when it is inconclusive for many reasons", () => {

@@ -117,13 +117,13 @@ describe("the certificates of load balancers that end TLS", () => {
         const working = host().read(CERTIFICATE_FILES.endpoint);
         controlPlaneAnew(host());
         const secret = make(["another"]);
-        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("socat", "cat >/dev/null; echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] unable to load certificate'");
         const { code, stderr } = host().step({ ...take, body: take.body.replace("retry 30", "retry 0") }, secret);
         assert.equal(code, 1);
         assert.match(stderr, /HAProxy did not load its new configuration.*unable to load certificate/);
         assert.deepEqual([host().read(CERTIFICATE_FILES.endpoint), host().calls().includes(RESTART)], [working, false]);
-        host().fake("socat", 'echo "Pid: $$"');
+        host().fake("socat", 'cat >/dev/null; echo "Pid: $$"');
         host().changes(take, secret);
         assert.notEqual(host().read(CERTIFICATE_FILES.endpoint), working);
         assert.doesNotMatch(host().run(`ls -A ${CERTIFICATE_FOLDER}`).stdout, /^\./m);

@@ -21,6 +21,6 @@ export function fakeBalancer(host: BashHost): void {
     host.fake("keepalived", checks);
     host.fake("pound", `[ "$1" != -V ] || { echo "pound (pound) 4.16"; exit; }; ${checks}`);
     host.fake("curl");
-    host.fake("socat", 'echo "Pid: $$"');
+    host.fake("socat", 'cat >/dev/null; echo "Pid: $$"');
     host.fake("ip", 'echo "2: eth0    inet 10.89.0.11/24 scope global eth0"');
 }

@@ -143,7 +143,7 @@ esac`,
     it("restores the working file if the old process keeps serving, and reloads again on the next run", () => {
         host().changes(step());
         const working = host().read(HAPROXY);
-        host().fake("socat", "echo 'Pid: 7'");
+        host().fake("socat", "cat >/dev/null; echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] cannot bind socket (Address already in use)'");
         const { code, stderr } = host().step({ ...slower, body: slower.body.replace("retry 30", "retry 0") });
         assert.equal(code, 1);
@@ -152,7 +152,7 @@ esac`,
             [host().read(HAPROXY), host().read(`/var/lib/quorate/baseline/files${host().at(HAPROXY)}`)],
             [working, working],
         );
-        host().fake("socat", 'echo "Pid: $$"');
+        host().fake("socat", 'cat >/dev/null; echo "Pid: $$"');
         assert.match(host().changes(slower).join(), /service reload/);
     });
 
