@@ -58,7 +58,9 @@ export async function ensureTraefikImage(): Promise<string> {
 /** In place of the ordinary application: nginx, behind two pods of Traefik on its NodePort. Neither has a preStop hook or a PDB. */
 export function nginxBehindTraefik(): object[] {
     const { namespace } = ORDINARY;
-    const common = { image: IMAGE.reference, securityContext: { runAsUser: 65534 }, resources: {} };
+    // Without a request, they get almost no CPU time while other pods start, and time out whatever the drain does.
+    const resources = { requests: { cpu: "100m" } };
+    const common = { image: IMAGE.reference, securityContext: { runAsUser: 65534 }, resources };
     const nginx = { ...common, args: ["/usr/sbin/nginx", "-e", "stderr"] };
     const args = [
         "/traefik",
