@@ -57,7 +57,7 @@ function unread({ facts }: Observation, host: string): Finding[] {
             subject: host,
             found: `its certificates could not be read (${answer.why})`,
             expected: "their expiry dates",
-            next: "inspect the files in /etc/kubernetes on the host",
+            next: "raise --timeout for a slow host, or inspect its files in /etc/kubernetes and /var/lib/kubelet/pki",
         }),
     ];
 }

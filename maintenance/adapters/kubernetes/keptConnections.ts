@@ -42,7 +42,7 @@ export class KeptConnections {
         };
     }
 
-    /** The agent to use in place of the one that the client makes anew for each request. */
+    /** The agent to use in place of the one that the client creates for each request. */
     private instead(agent: PlainAgent | undefined): Agent | undefined {
         if (agent?.constructor !== Agent) return undefined;
         const { options } = agent as Agent;

@@ -71,7 +71,11 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
             const { bound, isLast, surgeObstacle: obstacle } = each;
             if (!isService(each) || bound || !isLast) return [];
             if (obstacle === undefined) return ["has no other ready pod"];
-            return [obstacle ? `--surge cannot help, because it ${obstacle}` : "--surge starts the replacement first"];
+            return [
+                obstacle
+                    ? `--surge cannot help, because it ${obstacle}`
+                    : "pass --surge to start the replacement first",
+            ];
         },
     },
     {

@@ -63,7 +63,7 @@ describe("what a plan says that users will notice", () => {
             { annotations: { [SAFE]: "false" } },
             /^loses-work: .*safe-to-evict: "false"$/,
         ],
-        ["one replica", "Deployment", ["w1"], {}, /^down: --surge starts the replacement first$/],
+        ["one replica", "Deployment", ["w1"], {}, /^down: pass --surge to start the replacement first$/],
         ["a custom resource's only pod", "Database", ["w1"], {}, /^down: has no other ready pod$/],
         ["all replicas bound to one node", "Deployment", ["w1", "w1"], { pin: "selector" }, /^down: .*$/],
         ["a node that is not drained", "StatefulSet", ["w3"], EMPTY_DIR, /^$/],

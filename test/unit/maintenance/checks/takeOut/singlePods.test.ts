@@ -57,7 +57,7 @@ describe("the plan for pods that are the only one of their owner", () => {
     it("warns of each by name, and says where --surge would help", () => {
         const planned = plan(false);
         assert.ok(planned.kind === "plan");
-        assert.deepEqual(details(false), [helpless, "Deployment/web: --surge starts the replacement first"]);
+        assert.deepEqual(details(false), [helpless, "Deployment/web: pass --surge to start the replacement first"]);
         assert.equal(planned.plan.surged, undefined);
     });
 
