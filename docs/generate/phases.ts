@@ -4,7 +4,7 @@ import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { type Action, allSteps, type Sequence, type Sequences } from "../../maintenance/engine/action";
 import type { RunPlan } from "../../maintenance/engine/plan";
-import { planText } from "../../maintenance/engine/rolling";
+import { planHeading, planText } from "../../maintenance/engine/planText";
 import type { Context, HostScope } from "../../maintenance/phases/hostScope";
 import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";
@@ -64,7 +64,7 @@ export function phasesPage(): string {
     return [
         head("Phases of maintenance"),
         "The phases of each command, in order. Phases with the same step number run concurrently. In a lockstep sequence, each phase finishes on all hosts before the next one starts. [Rolling reboots](../guide/reboot.md) and [Disaster recovery](../operations/disaster-recovery.md) explain them. On the lab, `quorate reboot --dry-run` prints:",
-        `\`\`\`\n${planText(LAB, REBOOT)}\n\`\`\``,
+        `\`\`\`\n${planHeading(REBOOT)}\n${planText(LAB, REBOOT)}\n\`\`\``,
         ...[...ROLLING_ACTIONS, ...HOST_ACTIONS].flatMap((action) => section(titleOf(action), action.sequences)),
         ...section("A host leaves", departures()),
         "A dead host skips the phases that need it. The next `pulumi up` finishes an interrupted removal.",

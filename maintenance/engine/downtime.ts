@@ -1,6 +1,5 @@
-import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { RefusedError } from "../base/refusedError";
-import { isSingleNode, needsEveryMember, type Outage, stopsApi } from "../cluster/outages";
+import { type Outage, stopsApi } from "../cluster/outages";
 import { hostLocks, lockableHosts, servingHosts } from "../cluster/recoveryPorts";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
 import type { Context, RollingContext } from "../phases/hostScope";
@@ -67,29 +66,4 @@ export function acceptedOutages(run: PlannedRun<RollingContext>, facts: TakeOutF
         unaccepted.map(({ detail }) => detail),
         "nothing was changed; pass --accept-downtime to accept this, or select other hosts with --host",
     );
-}
-
-/** For the plan. */
-export function outageLines(outages: readonly Outage[]): string[] {
-    return outages.length === 0 ? [] : ["Downtime:", ...outages.map(({ detail }) => `  ${detail}`)];
-}
-
-/** The descriptions of an action's sequences, without the steps that need another host if the cluster has none. */
-export function possibleSteps(
-    words: Readonly<Record<string, string>>,
-    inventory?: ClusterInventory,
-): Readonly<Record<string, string>> {
-    if (inventory === undefined) return words;
-    const isSkipped: Readonly<Record<string, boolean>> = {
-        "drain it": isSingleNode(inventory),
-        "move API traffic away": inventoryHosts(inventory, "control-plane").length === 1,
-        "move etcd's leadership away": needsEveryMember(inventory),
-        "move the VIP away": inventory.loadBalancers.length === 1,
-    };
-    const possible = (text: string): string =>
-        text
-            .split(", ")
-            .filter((step) => !isSkipped[step])
-            .join(", ");
-    return Object.fromEntries(Object.entries(words).map(([name, text]) => [name, possible(text)]));
 }

@@ -1,9 +1,8 @@
 import { groupBy } from "../../model/groupBy";
 import { MAX_LISTED, shortList } from "../base/shortList";
-import type { HealthSummary } from "../cluster/health";
-import type { Context, TakeOutSettings } from "../phases/hostScope";
+import type { Context } from "../phases/hostScope";
 import { allSteps, sequenceFor, type Sequences } from "./action";
-import { drainedHosts, plannedHosts, type Plan, type RunPlan, type Step } from "./plan";
+import { plannedHosts, type RunPlan, type Step } from "./plan";
 
 /** Steps that are shown before a summary. */
 const FIRST_STEPS = 3;
@@ -66,20 +65,4 @@ export function skippedLines(skipped: RunPlan["skipped"]): string[] {
     return [...groupBy(skipped, ({ why }) => why)].map(
         ([why, same]) => `Skipped: ${shortList(same.map(({ host }) => host))} (${why})`,
     );
-}
-
-/** What happens to pods without a preStop hook, if the plan drains a node. */
-export function sigtermLines(plan: Plan, { sigtermDelay }: TakeOutSettings): string[] {
-    if (sigtermDelay === undefined || drainedHosts(plan).length === 0) return [];
-    const result =
-        sigtermDelay.milliseconds === 0
-            ? "get SIGTERM at once, and may fail requests"
-            : `keep serving for ${sigtermDelay} while kubelet is paused`;
-    return [`Evicted pods without a preStop hook ${result} (--sigterm-delay).`];
-}
-
-/** What a health check has evaluated before a run. */
-export function healthLine({ name, objects, warnings }: HealthSummary): string {
-    const existing = warnings.length === 0 ? "" : `; existing warnings: ${shortList(warnings)}`;
-    return `Health check ${name}: ${objects} ${objects === 1 ? "object" : "objects"}${existing}`;
 }

@@ -8,11 +8,9 @@ import { LockHeldError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
 import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
-import { impactOf } from "../checks/takeOut/impact";
 import { onlyOwner } from "../cluster/address";
 import type { ClusterPorts } from "../cluster/clusterPorts";
-import { healthSummaries, healthWarnings } from "../cluster/health";
-import { isSingleNode } from "../cluster/outages";
+import { healthWarnings } from "../cluster/health";
 import type { Report } from "../cluster/report";
 import { gatherReachable } from "../facts/takeOut/gatherReachable";
 import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
@@ -20,10 +18,9 @@ import { sharedHosts, upAtWork } from "../facts/upAtWork";
 import type { Context, RollingContext } from "../phases/hostScope";
 import { laneQuestions } from "../probe/observe/laneQuestions";
 import { observeLanes } from "../probe/observe/observer";
-import { impactText } from "../report/impactText";
 import type { Action, Guard } from "./action";
 import { refuseCausedFaults } from "./causedFaults";
-import { acceptedOutages, outageLines, possibleSteps } from "./downtime";
+import { acceptedOutages } from "./downtime";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
@@ -38,8 +35,9 @@ import {
     withoutDeclared,
     withoutWorkers,
 } from "./outOfService";
-import { drainedHosts, type Plan, type Planned, type PlanStep, type RunPlan, subjectOf, withLast } from "./plan";
-import { healthLine, hostLines, sigtermLines, skippedLines, stepLines } from "./planLines";
+import { type Plan, type Planned, type PlanStep, subjectOf, withLast } from "./plan";
+import { planNotice } from "./planNotice";
+import { type ActionWords, planHeading, planText } from "./planText";
 import type { Job, Proposal } from "./run";
 import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
@@ -52,18 +50,7 @@ export const RESUME = "quorate resume";
 /** An action that takes hosts out of service one batch at a time, under the Lease, and is resumed from its journal. */
 export interface RollingAction extends Action {
     readonly journal: NonNullable<Action["journal"]> & { read(stored: unknown): RunSettings };
-    readonly words: {
-        /** Heads a plan: `Would reboot`. */
-        readonly would: string;
-        /** What each sequence does to a host, in plain words. */
-        readonly sequences: Readonly<Record<string, string>>;
-        /** A plan without hosts. */
-        readonly nothing: string;
-        /** The end of a run: `all hosts of the plan are rebooted`. */
-        readonly finished: string;
-        /** Before the names of the remaining hosts: `not rebooted`. */
-        readonly left: string;
-    };
+    readonly words: ActionWords;
 }
 
 /** Adds what all rolling actions share. */
@@ -234,7 +221,6 @@ export function leaseJob(
             );
             const wanted = { noun: action.noun, plan, accepted: request.acceptFaults ?? [] };
             const settledRuns = drainFacts && (await refuseCausedFaults(opened.context, wanted, report));
-            const impact = drainFacts && impactOf(drainFacts, drainedHosts(plan), settings);
             const { reachable, objections, warnings } = await gatherReachable(
                 rest.inventory,
                 context.ports,
@@ -245,7 +231,6 @@ export function leaseJob(
             [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
             const { outOfService } = rest.inventory;
             const health = drainFacts?.health;
-            const healthChecks = healthSummaries(health ?? []);
             const stored: RunSettings = {
                 ...planned.settings,
                 baseline,
@@ -260,20 +245,8 @@ export function leaseJob(
                 action,
                 plan,
                 text,
-                notice: [
-                    ...outageLines(downtime),
-                    ...(isSingleNode(rest.inventory) ? [] : sigtermLines(plan, settings)),
-                    ...healthChecks.map(healthLine),
-                    impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
-                ]
-                    .filter(Boolean)
-                    .join("\n"),
-                data: {
-                    ...plan,
-                    ...(downtime.length > 0 && { downtime }),
-                    ...(impact && { impact }),
-                    ...(healthChecks.length > 0 && { healthChecks }),
-                },
+                heading: planHeading(action),
+                ...planNotice({ ...context, plan }, downtime, drainFacts),
             };
         },
     };
@@ -313,20 +286,4 @@ export function oneByOne(
     const names = hosts.filter((host) => host.role === role).map(({ name }) => name);
     const leader = typeof etcd === "string" ? undefined : etcd.leader;
     return withLast(withLast(names, onlyOwner(addressOwners)), leader).map((name) => ({ role, hosts: [name] }));
-}
-
-/** The plan as text, without a final newline. */
-export function planText(
-    { steps, skipped, surged = [] }: RunPlan,
-    { words }: RollingAction,
-    inventory?: ClusterInventory,
-): string {
-    if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
-    return [
-        `${words.would}, one step at a time:`,
-        ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
-        ...hostLines(steps, possibleSteps(words.sequences, inventory)),
-        ...surged.map((deployment) => `New pod first: ${deployment}`),
-        ...skippedLines(skipped),
-    ].join("\n");
 }

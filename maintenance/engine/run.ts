@@ -50,6 +50,8 @@ export interface Proposal<C extends Context> {
     readonly plan: Plan;
     /** What `--dry-run` and the prompt show. A rolling run that does not ask prints it, too. */
     readonly text: string;
+    /** Precedes the text of a plan with steps, unless the run has started. */
+    readonly heading?: string;
     /** Follows the text. */
     readonly notice?: string;
     /** The same for `-o json`; by default a {@link PlanSummary}. */
@@ -94,7 +96,7 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const isOnHosts = job.lock.kind === "hosts";
     const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
     const plannedAt = readClock(job.clock);
-    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(fullText(first, session), ask), session);
+    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(proposedText(first, session), ask), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return job.plan(found, runId);
@@ -205,9 +207,14 @@ function fullText<C extends Context>({ text, notice, plan, action }: Proposal<C>
     return [text, ...(notice ? [notice] : []), ...(verbose ? phaseLines(plan.steps, action.sequences) : [])].join("\n");
 }
 
+function proposedText<C extends Context>(proposal: Proposal<C>, session: Session): string {
+    const { heading, plan } = proposal;
+    return [...(heading && plan.steps.length > 0 ? [heading] : []), fullText(proposal, session)].join("\n");
+}
+
 function preview<C extends Context>(proposal: Proposal<C>, session: Session): number {
     const { io, format } = session;
-    const [text, data] = [fullText(proposal, session), proposal.data];
+    const [text, data] = [proposedText(proposal, session), proposal.data];
     io.stdout.write(format ? dataText(data ?? ({ plan: text } satisfies PlanSummary), format) : `${text}\n`);
     return EXIT.ok;
 }

@@ -8,6 +8,7 @@ import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
 import { rollingDowntime } from "../../engine/downtime";
 import type { DownWorker, Tolerance } from "../../engine/outOfService";
+import { MOVE } from "../../engine/planText";
 import { rollingAction, type RollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -100,11 +101,10 @@ export const CERTS = rollingAction({
     words: {
         would: "Would renew certificates",
         sequences: {
-            worker: "renew kubelet's certificate, and verify it; pods keep running",
-            "control-plane":
-                "move API traffic away, restart it with new certificates, verify it, and return it to service",
-            etcd: "move etcd's leadership away, restart its member with new certificates, and verify it",
-            "load-balancer": "move the VIP away, install new certificates, and verify them",
+            worker: ["renew kubelet's certificate, and verify it; pods keep running"],
+            "control-plane": [MOVE.api, "restart it with new certificates, verify it, and return it to service"],
+            etcd: [MOVE.leadership, "restart its member with new certificates, and verify it"],
+            "load-balancer": [MOVE.vip, "install new certificates, and verify them"],
         },
         nothing: "No certificate to renew.",
         finished: "every certificate of the plan is new",
@@ -122,7 +122,7 @@ export const CERTS_IN_PLACE: RollingAction = {
         ...CERTS.words,
         sequences: {
             ...CERTS.words.sequences,
-            "control-plane": "restart it with new certificates; the API is down meanwhile",
+            "control-plane": ["restart it with new certificates; the API is down meanwhile"],
         },
     },
     sequences: {

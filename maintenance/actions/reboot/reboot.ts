@@ -14,6 +14,7 @@ import {
     selectedHosts,
 } from "../../engine/draining";
 import { plannedHosts } from "../../engine/plan";
+import { MOVE } from "../../engine/planText";
 import { rollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -102,10 +103,10 @@ export const REBOOT = rollingAction({
     words: {
         would: "Would reboot",
         sequences: {
-            worker: "drain it, reboot it, verify it, and return it to service",
-            "control-plane": "drain it, move API traffic away, reboot it, verify it, and return it to service",
-            etcd: "move etcd's leadership away, reboot it, and wait until its member is healthy",
-            "load-balancer": "move the VIP away, reboot it, and wait until it can serve again",
+            worker: [MOVE.pods, "reboot it, verify it, and return it to service"],
+            "control-plane": [MOVE.pods, MOVE.api, "reboot it, verify it, and return it to service"],
+            etcd: [MOVE.leadership, "reboot it, and wait until its member is healthy"],
+            "load-balancer": [MOVE.vip, "reboot it, and wait until it can serve again"],
         },
         nothing: "Nothing to reboot.",
         finished: "all hosts of the plan are rebooted",

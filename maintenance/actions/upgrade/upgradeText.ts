@@ -1,22 +1,21 @@
 import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
-import { possibleSteps } from "../../engine/downtime";
 import type { Step } from "../../engine/plan";
 import { stepLines, hostLines } from "../../engine/planLines";
-import type { RollingAction } from "../../engine/rolling";
+import { type ActionWords, MOVE, possibleSteps } from "../../engine/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
 /** What an upgrade's plan and summary say. */
-export const WORDS: RollingAction["words"] = {
+export const WORDS: ActionWords = {
     would: "Would upgrade",
     sequences: {
-        worker: "drain it, upgrade and restart it, verify it, and return it to service",
-        "control-plane": "drain it, move API traffic away, upgrade and restart it, verify it, and return it to service",
-        "control-plane-in-place": "move API traffic away, upgrade and restart it, verify it, and return it to service",
-        "in-place": "upgrade it, restart the changed services, and verify them; pods keep running",
-        etcd: "move etcd's leadership away, upgrade and restart it, and wait until its member is healthy",
-        "load-balancer": "move the VIP away, upgrade it, and wait until it can serve again",
+        worker: [MOVE.pods, "upgrade and restart it, verify it, and return it to service"],
+        "control-plane": [MOVE.pods, MOVE.api, "upgrade and restart it, verify it, and return it to service"],
+        "control-plane-in-place": [MOVE.api, "upgrade and restart it, verify it, and return it to service"],
+        "in-place": ["upgrade it, restart the changed services, and verify them; pods keep running"],
+        etcd: [MOVE.leadership, "upgrade and restart it, and wait until its member is healthy"],
+        "load-balancer": [MOVE.vip, "upgrade it, and wait until it can serve again"],
     },
     nothing: "Nothing to upgrade.",
     finished: "all hosts of the plan are upgraded",
@@ -34,7 +33,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
 };
 const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [] } as const;
 
-/** The plan as text, without a final newline. Hosts with the same changes share their lines. */
+/** The plan as text, without its heading or a final newline. Hosts with the same changes share their lines. */
 export function upgradeText(
     { steps, hosts, cluster, manifestDiff, surged }: UpgradePlan,
     inventory?: ClusterInventory,
@@ -51,7 +50,6 @@ export function upgradeText(
         return indented(lines.length > 0 ? lines : ["command-line tools only"]);
     });
     return [
-        `${WORDS.would}, one step at a time:`,
         ...stepLines(steps, stepText),
         ...hostLines(steps, possibleSteps(WORDS.sequences, inventory), hostKind),
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),

@@ -2,7 +2,7 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import type { Proof, Reachable } from "../../cluster/hosts";
-import { awaitProof } from "../awaitProof";
+import { awaitProof, doubtOfProof } from "../awaitProof";
 
 /** Where older journals have what a host reached. */
 const NOTE = "reachable";
@@ -22,12 +22,7 @@ export const proveNetwork: Phase<HostScope> = {
  */
 export async function requireVerifiableNetwork(scope: HostScope): Promise<void> {
     const { host, action } = scope;
-    let doubt: string | undefined;
-    await awaitProof(scope, `the pod network of ${host.name}`, async () => {
-        const proof = await networkProof(scope);
-        doubt = proof.doubt;
-        return { passed: proof.passed, seen: proof.seen };
-    });
+    const doubt = await doubtOfProof(scope, `the pod network of ${host.name}`, () => networkProof(scope));
     if (doubt === undefined) return;
     const found = `the pod network of ${host.name} cannot be verified: ${doubt}`;
     throw new RefusedError(`${action.noun} of ${host.name}`, [found], "fix that, or run without --strict");

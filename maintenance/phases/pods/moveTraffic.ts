@@ -15,6 +15,9 @@ import {
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { ingressRotation } from "../traffic/withdrawIngress";
 
+/** The traffic that did not follow its pods in time. The next eviction phase does not wait for it again. */
+const STUCK_NOTE = "stuck-traffic";
+
 function deferred(scope: HostScope): EntryPoint[] {
     return [serviceAddresses, ingressRotation].filter((entry) => isDeferred(scope, entry));
 }
@@ -40,11 +43,12 @@ export async function moveTraffic(scope: HostScope, note: EvictionNote, choose: 
         .flatMap(({ pods }) => local.find((pod) => choose(pod) && pods.includes(pod.uid)) ?? []);
     await evictPods(scope, note, ({ uid }) => first.some((pod) => pod.uid === uid));
     await awaitReplacements(scope, first);
+    const givenUp = JSON.parse(scope.notes.read(STUCK_NOTE) ?? "[]") as string[];
     const stuck = await untilOrLast({
         deadline: CONVERGENCE,
         clock: scope.ports.clock,
         observe: async () => (await dependents()).filter(({ pods }) => pods.some(isElsewhere)),
-        satisfied: (found) => found.length === 0,
+        satisfied: (found) => found.every(({ name }) => givenUp.includes(name)),
         describe: (found) => `no other node serves ${namesOf(found)} yet`,
         report: (line) => scope.progress.report(line),
     });
@@ -55,6 +59,7 @@ export async function moveTraffic(scope: HostScope, note: EvictionNote, choose: 
             [`${namesOf(stuck)} has a ready pod on another node, but only ${scope.host.name} receives its traffic`],
             "restrict its pods to nodes that its load balancer uses (`kubectl get pods -A -o wide`), then run again",
         );
+    if (stuck.length > 0) await scope.notes.write(STUCK_NOTE, JSON.stringify(stuck.map(({ name }) => name)));
     await retryWithdrawals(scope);
 }
 

@@ -44,6 +44,7 @@ describe("the plan of a rolling run", function () {
     it("is printed before the first phase of a run that does not ask", async () => {
         const { out, err } = await reboot("--yes");
         assert.match(err, /1\. w1 \(worker\)[^]*drain it[^]*w1: gate: /);
+        assert.doesNotMatch(err, /Would/);
         assert.equal(out, "");
     });
 

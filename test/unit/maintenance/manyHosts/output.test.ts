@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { upgradeText } from "../../../../maintenance/actions/upgrade/upgradeText";
-import { planText } from "../../../../maintenance/engine/rolling";
+import { planText } from "../../../../maintenance/engine/planText";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
@@ -57,7 +57,7 @@ describe("the status of many workers", () => {
 describe("the plan for many workers", () => {
     it("shows the first and last of many similar steps, and every other step", () => {
         const lines = planText({ steps: [...steps(300), CP1], skipped: [] }, REBOOT).split("\n");
-        assert.deepEqual(lines.slice(1, 7), [
+        assert.deepEqual(lines.slice(0, 6), [
             "    1. w1 (worker)",
             "    2. w2 (worker)",
             "    3. w3 (worker)",
@@ -83,7 +83,7 @@ describe("the plan for many workers", () => {
         const same = { changes: [], kubeletFields: [], packages: [], staleServices: [], reboot: "always" };
         const hosts = names(300).map((host) => ({ host, ...same }));
         const text = upgradeText({ steps: steps(300), hosts, cluster: [], manifestDiff: [], surged: [] });
-        assert.equal(text.split("\n").length, 10);
+        assert.equal(text.split("\n").length, 9);
         assert.match(text, /^w1, .*w10 and 290 more:$/m);
     });
 

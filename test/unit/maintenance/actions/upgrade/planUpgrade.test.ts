@@ -237,7 +237,6 @@ describe("the plan of an upgrade", () => {
                 options: { packages: "all", selected: ["cp1", "cp2", "cp3", "lb1"] },
             });
             assert.deepEqual(upgradeText(planned.plan).split("\n"), [
-                "Would upgrade, one step at a time:",
                 "  1. an etcd snapshot",
                 "  2. cp2 (control-plane, no drain)",
                 "  3. cp3 (control-plane, no drain)",

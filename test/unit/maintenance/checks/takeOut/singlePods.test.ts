@@ -4,7 +4,7 @@ import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { impactOf } from "../../../../../maintenance/checks/takeOut/impact";
 import type { SinglePod } from "../../../../../maintenance/cluster/rollouts";
 import { planSchema } from "../../../../../maintenance/engine/plan";
-import { planText } from "../../../../../maintenance/engine/rolling";
+import { planText } from "../../../../../maintenance/engine/planText";
 import { samplePod, sampleTakeOutFacts } from "./sampleTakeOutFacts";
 
 const single = (name: string, node: string, owner: string, obstacle = ""): SinglePod => ({
