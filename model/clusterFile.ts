@@ -2,7 +2,7 @@ import { z } from "zod";
 import { addressSchema, Cidr } from "./address";
 import { healthChecksSchema, storedCheck } from "./cluster/healthChecks";
 import { ROLES } from "./cluster/hosts";
-import { recipientSchema } from "./cluster/snapshots";
+import { keepSchema, recipientSchema } from "./cluster/snapshots";
 import { balancerInventory, balancersSchema } from "./clusterFileBalancers";
 import { nameSchema, portSchema } from "./fields";
 import { hostKeySchema } from "./hostKey";
@@ -122,7 +122,17 @@ export const clusterFileSchema = z.strictObject({
     hosts: hosts.describe("Every node, etcd host and load balancer."),
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
     snapshots: z
-        .strictObject({ recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot.") })
+        .strictObject({
+            recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot."),
+            keep: keepSchema
+                .extend({
+                    onDemand: keepSchema.shape.onDemand.describe(
+                        "Number of most recent snapshots with a label to keep. The other keys do not count them.",
+                    ),
+                })
+                .optional()
+                .describe("What `quorate snapshot prune` keeps on each control plane."),
+        })
         .optional()
         .describe("Needed by `quorate snapshot create`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
@@ -178,6 +188,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         caHash: file.caHash,
         foundingId: file.id?.replaceAll("-", ""),
         snapshotRecipients: file.snapshots?.recipients,
+        ...(file.snapshots?.keep && { snapshotKeep: file.snapshots.keep }),
         snapshotPolicy: null,
     };
     return parseInventory(inventory, subject);

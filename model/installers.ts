@@ -16,7 +16,7 @@ interface Limit {
 export const SUPPORTED_COMMANDS: readonly string[] = [
     ...["status", "doctor", "probe", "reboot", "upgrade --packages", "resume", "abort", "unlock"],
     ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
-    ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull"],
+    ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
 ];
 
 const CONFIGURATION: Limit = {
@@ -69,11 +69,6 @@ export const LIMITS: readonly Limit[] = [
         reason: "drills break hosts on purpose, and their limits assume quorate's own configuration",
         instead: "measure your own failure tests with `quorate probe`",
     },
-    {
-        commands: ["snapshot prune"],
-        reason: "this cluster has no snapshot stores and no retention policy",
-        instead: "delete the snapshot files that you no longer need",
-    },
 ];
 
 /** How a command that works behaves differently. */
@@ -86,6 +81,7 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
         "it needs the CA keys on the control planes, and skips etcd's certificates unless kubeadm manages them there",
     "snapshot create":
         "it needs snapshots.recipients in the cluster file, and keeps the only copy on one control plane",
+    "snapshot prune": "only this command applies the policy, and snapshots without a label count as scheduled ones",
     restore: "etcd must run as static pods on the control planes, and the snapshot must be of the same cluster",
 };
 

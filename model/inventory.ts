@@ -178,6 +178,8 @@ const schema = z.object({
     nodeGracePeriodMs: z.number().positive().optional(),
     /** Only for another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. */
     snapshotRecipients: z.array(storedText("an age public key", (text) => /^age1[a-z0-9]+$/.test(text))).optional(),
+    /** Only for another installer's cluster: its retention, unless that is the default. */
+    snapshotKeep: z.record(z.enum(["last", "hourly", "daily", "weekly", "onDemand"]), z.int().min(0)).optional(),
     /** Null while no snapshots are taken. */
     snapshotPolicy: z
         .object({

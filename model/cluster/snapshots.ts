@@ -91,7 +91,8 @@ const storeSchema = z.discriminatedUnion("kind", [
 const count = (least: number, value: number, description: string) =>
     z.number().int().min(least).default(value).meta({ description, later: "yes" });
 
-const keepSchema = z.strictObject({
+/** The retention policy. */
+export const keepSchema = z.strictObject({
     last: count(1, 3, "Number of most recent snapshots to keep, regardless of age."),
     hourly: count(0, 24, "Keeps the last snapshot of each hour, for this many hours that have a snapshot."),
     daily: count(0, 7, "Keeps the last snapshot of each day (UTC), for this many days that have a snapshot."),

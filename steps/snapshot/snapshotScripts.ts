@@ -176,11 +176,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         stores: stores.map(({ name }) => name),
         folders: stores.map(folderOf),
         stores_with_ca: privateCas(config.snapshots).map(({ name }) => name),
-        keep_last: keep.last,
-        keep_hourly: keep.hourly,
-        keep_daily: keep.daily,
-        keep_weekly: keep.weekly,
-        keep_on_demand: keep.onDemand,
+        ...retentionSettings(keep),
         metrics: metricsDirectory,
         proxy: proxyEnvironment(config),
     });
@@ -233,3 +229,14 @@ AccuracySec=1s
 [Install]
 WantedBy=timers.target
 `;
+
+/** The settings of retention.sh. */
+export function retentionSettings(keep: ClusterConfig["snapshots"]["keep"]): Record<string, number> {
+    return {
+        keep_last: keep.last,
+        keep_hourly: keep.hourly,
+        keep_daily: keep.daily,
+        keep_weekly: keep.weekly,
+        keep_on_demand: keep.onDemand,
+    };
+}

@@ -121,6 +121,8 @@ case $1 in
         printf 'store %s\n' "${places[0]}"
         files_in "${places[0]}" | sed 's/^/file /' && manifests_in "${places[0]}" "$2"
         ;;
+    judged) "$@" ;;
+    prune) own_turn && "$@" ;;
     checksum) content "$2" "$3" | digest ;;
     header) require "install it on every control plane" age && "$@" ;;
     slice | lay | unlay | progress) "$@" ;;

@@ -1,3 +1,4 @@
+import { keepSchema } from "../../model/cluster/snapshots";
 import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { API_FLAG } from "../apiServer/apiServerScripts";
@@ -6,7 +7,7 @@ import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 import { ETCD_BINARY, memberProcess } from "../members/memberProcess";
 import { shellQuote } from "../shellQuote";
-import { UPLOAD_STORE } from "./snapshotScripts";
+import { retentionSettings, UPLOAD_STORE } from "./snapshotScripts";
 
 /** The snapshot program for another installer's hosts, on which nothing is installed. */
 
@@ -34,6 +35,7 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
     const member = etcd.members.find((each) => each.host === host.name);
     const [verb = "", store = ""] = words;
     const isCreation = verb.startsWith("create");
+    const isRetention = ["judged", "prune"].includes(verb);
     const settings = {
         ...memberProcess(inventory, { layout }).settings,
         cluster: clusterName,
@@ -57,11 +59,13 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
         uploads: "/var/lib/quorate/snapshots/uploads",
         manual_restore: MANUAL_RESTORE,
         patience: PATIENCE,
+        ...(isRetention && retentionSettings(inventory.snapshotKeep ?? keepSchema.parse({}))),
         stores: [],
         proxy: [],
     };
     const parts = [
         ...["common", "stores", member === undefined ? "otherMembers" : "ownMember", "take", "inspect", "restore"],
+        ...(isRetention ? ["retention", "uninstalledRetention"] : []),
         ...["prepareOwn", "apiVersion", ...(!isCreation && store.startsWith(UPLOAD_STORE) ? ["upload"] : [])],
     ];
     return maintenanceScript(

@@ -6,6 +6,7 @@ import { openRestoreControl } from "../../maintenance/adapters/host/restoreContr
 import { withSnapshotFile } from "../../maintenance/adapters/host/snapshotFile";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { systemClock } from "../../maintenance/base/clock";
+import { pruneSnapshots } from "../../maintenance/cli/commands/snapshot/runSnapshotPrune";
 import { pullSnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotPull";
 import { findSnapshot } from "../../maintenance/cluster/findSnapshot";
 import { Duration } from "../../model/duration";
@@ -60,6 +61,7 @@ describe("a snapshot of another installer's cluster", function () {
             caHash,
             foundingId: "0f1e2d3c4b",
             snapshotRecipients: recipients,
+            snapshotKeep: { last: 1, hourly: 0, daily: 0, weekly: 0, onDemand: 1 },
         };
         const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };
         const remote = remoteTo("cp1", host());
@@ -94,6 +96,18 @@ describe("a snapshot of another installer's cluster", function () {
         host().write("/var/key", keys.identity);
         const extract = `age -d -i /var/key /var/backups/quorate/${name}.tar.zst.age | zstd -d | tar -xO quorate/encryption.yaml`;
         assert.equal(host().run(extract).stdout, encryption(OLD));
+    });
+
+    it("is pruned once there is a newer one, while other control planes are unreachable", async () => {
+        const cluster = open();
+        const name = await cluster.snapshots.create("cp1", ignore);
+        const older = name.replace(/-\d{8}T/, "-20240101T");
+        const at = (file: string) => host().at(`/var/backups/quorate/${file}`);
+        for (const ending of [".json", ".tar.zst.age"]) cpSync(at(name + ending), at(older + ending));
+        const { io, printed } = fakeIo();
+        assert.equal(await pruneSnapshots(cluster, { dryRun: false } as never, io), 4);
+        assert.equal(printed().out, `removed ${older} in cp1: outside the retention policy\n`);
+        assert.equal(host().run("ls /var/backups/quorate").stdout, `${name}.json\n${name}.tar.zst.age\n`);
     });
 
     it("is refused without a recipient, or without the encryption file that the API server uses", async () => {

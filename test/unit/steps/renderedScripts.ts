@@ -209,6 +209,7 @@ export const SENT: readonly string[] = [
     certificates.showCertificatesScript(layoutOf({})),
     certificates.signKubeletScript("cp1", { address: "10.89.0.21", layout: layoutOf({}), kubeadm: {} }),
     uninstalledProgram(["create"], kubeadm, kubeadm.hosts[0]!),
+    uninstalledProgram(["prune"], kubeadm, kubeadm.hosts[0]!),
     SHOW_API_VERSION,
     restore.exchangeDataScript(kubeadm, "0a", kubeadm.hosts[0]),
     restore.giveDataBackScript(kubeadm, "0a", kubeadm.hosts[0]),

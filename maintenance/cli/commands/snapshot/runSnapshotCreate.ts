@@ -37,7 +37,7 @@ export async function createSnapshot(
         );
     if (!distributionOf(inventory).snapshots.areInstalled)
         io.stderr.write(
-            `quorate: the only copy is in ${SNAPSHOT_DIRECTORY} on the control plane, until you delete it; download it with \`quorate snapshot pull\`\n`,
+            `quorate: the only copy is in ${SNAPSHOT_DIRECTORY} on the control plane, until it is pruned; download it with \`quorate snapshot pull\`\n`,
         );
     const format = dataFormat(options);
     io.stdout.write(format === undefined ? `${name}\n` : dataText({ name }, format));
