@@ -42,7 +42,8 @@ export async function assertEtcUnchanged(
 }
 
 /**
- * Adds the lines and installs the packages that discovery prints, one host at a time, until it prints no more.
+ * Adds the lines and installs the packages that discovery prints, until it prints no more. Nothing is measured meanwhile, so the
+ * API servers restart together.
  * @param inherent the gaps that no edit of this cluster closes
  */
 export async function closeGaps(operator: Operator, inherent: readonly string[] = []): Promise<void> {
@@ -50,6 +51,7 @@ export async function closeGaps(operator: Operator, inherent: readonly string[] 
     const open = async () => printedGaps(await operator.discover()).filter(({ id }) => !inherent.includes(id));
     const gaps = await open();
     if (gaps.length === 0) return;
+    const restarting: string[] = [];
     for (const host of operator.hosts) {
         const own = gaps.filter(({ hosts }) => hosts.some((name) => name.split(".")[0] === host));
         for (const { install } of own) if (install !== undefined) await lab.install(host, install);
@@ -64,16 +66,17 @@ export async function closeGaps(operator: Operator, inherent: readonly string[] 
                 host,
                 `set -e\n${putFile(staged, content)}\nchmod --reference=${file} ${staged}; mv ${staged} ${file}`,
             );
-            await activate(lab, host, file);
-            await operator.awaitHealthy();
+            const unit = /^\/etc\/(haproxy|keepalived)\//.exec(file)?.[1];
+            if (unit === undefined) restarting.push(host);
+            else await lab.on(host, `systemctl reload ${unit}`);
         }
     }
+    for (const host of restarting) await awaitRestart(lab, host);
+    await operator.awaitHealthy();
     assert.deepEqual(await open(), []);
 }
 
-async function activate(lab: ClusterLab, host: string, file: string): Promise<void> {
-    const unit = /^\/etc\/(haproxy|keepalived)\//.exec(file)?.[1];
-    if (unit !== undefined) return void (await lab.on(host, `systemctl reload ${unit}`));
+async function awaitRestart(lab: ClusterLab, host: string): Promise<void> {
     const isRestarted = "pgrep -f '^kube-apiserver.*--shutdown-delay' && curl -fsk https://127.0.0.1:6443/readyz";
     await untilSucceeds(`the API server of ${host} to restart`, 300_000, () => lab.on(host, isRestarted));
 }
