@@ -177,6 +177,17 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
         assert.deepEqual([(await script).stdout, await observe()], ["0\n", "reload haproxy\n"]);
     });
 
+    it("do not reach a server in maint after reload_haproxy, unless it has a new address", async () => {
+        await load(current);
+        write("/bin/systemctl", `#!/bin/sh\nkill -USR2 ${master!.pid}\n`);
+        await admin("set server ingress-http/cp1 state maint; set server ingress-http/cp2 state maint");
+        write(CONFIG, local(current).replaceAll(`${NETWORK}22:80`, `${NETWORK}24:80`));
+        await run(
+            `set -euo pipefail; admin_socket=${ADMIN_SOCKET}\n${RETRY}${ADMIN}${RELOAD_HAPROXY}reload_haproxy haproxy`,
+        );
+        assert.deepEqual((await admin("show stat")).match(/(?<=^ingress-http,)cp\d(?=,.*,MAINT,)/gm), ["cp1"]);
+    });
+
     it("are served by the old process after a reload that reload_haproxy reports as failed", async () => {
         const before = await load(current);
         write("/bin/systemctl", `#!/bin/sh\nkill -USR2 ${master!.pid}\n`);
