@@ -111,6 +111,14 @@ describe("external traffic during a drain", function () {
             assertNoFailure();
         });
 
+        it("with --policy force, waits only once for traffic that does not follow", async () => {
+            const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "certificates" } }];
+            cluster.deploy(["w1", "w1"], { spec: { volumes } });
+            cluster.firewalled = ["w2", "w3"];
+            const { text } = await cluster.reboot({ host: ["w1"], policy: "force" });
+            assert.equal(text.match(/no other node serves/g)?.length, 1, text);
+        });
+
         it("rolls back a host whose pod has already moved", async () => {
             cluster.deploy(["w1", "w3"]);
             cluster.add("StatefulSet/db", "db-0", "w1");
