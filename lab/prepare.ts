@@ -1,4 +1,6 @@
+import path from "node:path";
 import { type Bundle, ensureBundle, ensurePulumi } from "./artifacts/bundle";
+import { releaseImages } from "./artifacts/imageCatalogue";
 import { type ReleaseName, upgradePath } from "./artifacts/labReleases";
 import { removeAbandonedEntries } from "./cache";
 import { ensureCiliumHostLayer } from "./cilium/hostLayer";
@@ -7,6 +9,7 @@ import { type BootReport, bootHosts } from "./hosts";
 import { ensureBaseImage } from "./image/baseImage";
 import { type HostImage, type ImageAdditions, type ReleaseBundle, ensureImage } from "./image/hostImage";
 import { ensureVmImage } from "./image/vmImage";
+import { ensureRepositoryLayer } from "./kubeadm/repositories";
 import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
@@ -31,12 +34,22 @@ export async function prepareLab(progress: Progress, release: ReleaseName = "cur
     const later: ReleaseBundle[] = [];
     for (const next of upgradePath(release).slice(1))
         later.push({ release: next, bundle: await ensureBundle(progress, next) });
-    const additions = await profileAdditions(progress);
+    const additions = (await labProfile()).variant
+        ? await kubeadmAdditions(release, later)
+        : await profileAdditions(progress);
     const [pulumi, image] = await both(
         ensurePulumi(progress),
         ensureImage(base, [{ release, bundle }, ...later], progress, additions),
     );
     return { bundle, image, pulumi };
+}
+
+/** The lab has no registry, so the hosts of an existing cluster start with the images of later releases. */
+async function kubeadmAdditions(first: ReleaseName, later: readonly ReleaseBundle[]): Promise<ImageAdditions> {
+    const imageArchives = later.flatMap(({ release, bundle }) =>
+        releaseImages(release).map(({ name }) => path.join(bundle.directory, "images", `${name}.tar`)),
+    );
+    return { layers: [await ensureRepositoryLayer(first)], imageArchives };
 }
 
 /** Cilium's images must be on the hosts before `pulumi up`, which installs containerd and Cilium in one run. */

@@ -14,6 +14,12 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     "ssh-keygen": ["openssh-client"],
     systemctl: ["systemd"],
     unshare: ["util-linux"],
+    gpg: ["gpg"],
+    "gpg-agent": ["gpg-agent"],
+    dnf: ["dnf", "dnf-plugins-core"],
+    rpmbuild: ["rpm"],
+    createrepo_c: ["createrepo-c"],
+    cpio: ["cpio"],
     gcc: ["gcc", "libc6-dev"],
     chromium: ["chromium"],
     python3: ["python3"],
@@ -36,6 +42,9 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
 /** What a virtual machine needs in addition to {@link hostPrograms}. */
 export const vmPrograms: readonly string[] = ["qemu-system-x86_64", "mke2fs", "mkswap"];
 
+/** What the tests with a real dnf need. */
+export const dnfPrograms: readonly string[] = ["dnf", "rpmbuild", "createrepo_c", "cpio"];
+
 /** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
 const onDemand = [
     "gcc",
@@ -53,6 +62,7 @@ const onDemand = [
     "fish",
     "shellcheck",
     ...vmPrograms,
+    ...dnfPrograms,
 ];
 
 /** What hosts need of the machine. */

@@ -23,7 +23,7 @@ import { webManifest } from "./application";
 import { balancerScript, openHealthCheckPorts } from "./balancers";
 import { nodeName, onHost, putFile, renderSshConfig } from "./hostShell";
 import { caHashFrom, type InitChanges, newSecrets, podNetwork, renderInit, renderJoin } from "./kubeadmConfig";
-import { cniScript, nodeScript } from "./nodes";
+import { cniScript, nodeScript, usesDefaultTags } from "./nodes";
 import type { Part, Site } from "./part";
 import { downloadVariant, variantConfig, type VariantName, VARIANTS } from "./variants";
 
@@ -48,9 +48,10 @@ export async function ensureKubeadmCluster(
     const names = config.hosts.map(({ name }) => name);
     if (existsSync(started)) await progress.during("new hosts", () => resetHosts(names, image));
     await writeFile(started, "");
-    const bundle = releaseOnHost(await labReleaseName());
+    const release = await labReleaseName();
+    const bundle = releaseOnHost(release);
     const prepare = (host: HostConfig) =>
-        onHost(host, host.role === "load-balancer" ? balancerScript(config, host) : nodeScript(config, bundle));
+        onHost(host, host.role === "load-balancer" ? balancerScript(config, host) : nodeScript(config.hosts, release));
     await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
     await initAndJoin({ config, bundle, progress }, VARIANTS[variant].parts);
     await progress.during("pod network and applications", () => startWorkloads(config));
@@ -58,7 +59,8 @@ export async function ensureKubeadmCluster(
 }
 
 async function beforeInit(site: Site, parts: readonly Part[]): Promise<InitChanges> {
-    const all = { cluster: {}, kubelet: {} };
+    const cluster = usesDefaultTags(await labReleaseName()) ? { dns: {}, etcd: { local: {} } } : {};
+    const all = { cluster, kubelet: {} };
     for (const part of parts) {
         const changes = (await part.beforeInit?.(site)) ?? {};
         Object.assign(all.cluster, changes.cluster);

@@ -1,8 +1,8 @@
-import type { ClusterConfig } from "../../model/clusterConfig";
-import { pauseImage } from "../../steps/artifacts/catalogue";
+import type { HostConfig } from "../../model/clusterConfig";
+import { type ReleaseName, releaseVersions, upgradePath } from "../artifacts/labReleases";
+import { releaseOnHost } from "../image/hostImage";
 import { aptInstall, nodeName, putFile } from "./hostShell";
-
-const REPOSITORY = "/srv/kubernetes";
+import { installPackages } from "./repositories";
 
 const SYSCTLS = `net.ipv4.ip_forward = 1
 net.bridge.bridge-nf-call-iptables = 1
@@ -39,60 +39,38 @@ version = 3
   SystemdCgroup = $systemd
 END`;
 
-/** The files and variables are kubeadm's interface to the unit. */
-const KUBELET_UNIT = `[Unit]
-Wants=network-online.target
-After=network-online.target containerd.service
-StartLimitIntervalSec=0
+/** Gives the release's etcd and CoreDNS the tags that its kubeadm expects by default, unless an image has that tag. */
+function tagAsDefaults(release: ReleaseName): string {
+    const { kubernetes, etcd, coredns } = releaseVersions(release);
+    return `for image in $(${releaseOnHost(release)}/bin/kubeadm config images list --kubernetes-version v${kubernetes}); do
+    case $image in */etcd:*) tag=${etcd}-0 ;; */coredns:*) tag=v${coredns} ;; *) continue ;; esac
+    ctr -n k8s.io images list -q | grep -xF "$image" || ctr -n k8s.io images tag "\${image%:*}:$tag" "$image"
+done`;
+}
 
-[Service]
-EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
-ExecStart=/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
-Restart=always
-RestartSec=2
+/** A cluster that can be upgraded pins no image tag, so that kubeadm's upgrade replaces etcd and CoreDNS too. */
+export function usesDefaultTags(release: ReleaseName): boolean {
+    return upgradePath(release).length > 1;
+}
 
-[Install]
-WantedBy=multi-user.target`;
-
-/**
- * Installs revision 1 of the packages kubelet, kubeadm and kubectl, without a hold, and offers revision 2. They contain links to the
- * bundle, so that all hosts share one copy on disk and in memory.
- */
-const installPackages = (
-    bundle: string,
-    version: string,
-): string => `${putFile(`${REPOSITORY}/kubelet/usr/lib/systemd/system/kubelet.service`, KUBELET_UNIT)}
-cd ${REPOSITORY}
-for name in kubelet kubeadm kubectl; do
-    mkdir -p $name/DEBIAN $name/usr/bin
-    ln -s ${bundle}/bin/$name $name/usr/bin/
-    for revision in 1 2; do
-        printf 'Package: %s\\nVersion: ${version}-%s\\nArchitecture: all\\nMaintainer: lab\\nDescription: Kubernetes\\n' $name $revision >$name/DEBIAN/control
-        dpkg-deb -Znone --build $name $name-$revision.deb >/dev/null
-    done
-    file=$name-2.deb
-    printf '%s\\nFilename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' "$(dpkg-deb --field $file)" $file "$(stat -c %s $file)" "$(sha256sum $file | cut -d' ' -f1)"
-done >Packages
-printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" "$(sha256sum Packages | cut -d' ' -f1)" "$(stat -c %s Packages)" >Release
-echo 'deb [trusted=yes] file:${REPOSITORY} ./' >/etc/apt/sources.list.d/kubernetes.list
-dpkg --install ./*-1.deb`;
-
-/** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. @param bundle the directory of the binaries on the host */
-export function nodeScript({ versions, hosts }: ClusterConfig, bundle: string): string {
+/** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. @param hosts for /etc/hosts */
+export function nodeScript(hosts: readonly Pick<HostConfig, "name" | "address">[], release: ReleaseName): string {
+    const bundle = releaseOnHost(release);
     return [
         ...hosts.map((host) => `echo '${host.address} ${nodeName(host)}' >>/etc/hosts`),
         putFile("/etc/sysctl.d/k8s.conf", SYSCTLS),
         "sysctl --quiet --ignore --load=/etc/sysctl.d/k8s.conf || true",
-        installPackages(bundle, versions.kubernetes.bare),
+        installPackages(release),
         aptInstall("runc", "iptables", "conntrack", "curl", "ca-certificates"),
         "mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests",
         `ln -s ${bundle}/cni/* /opt/cni/bin/`,
         `ln -s ${bundle}/bin/{containerd,containerd-shim-runc-v2,ctr} /usr/local/bin/`,
-        configureContainerd(pauseImage(versions)),
+        configureContainerd(`registry.k8s.io/pause:${releaseVersions(release).pause}`),
         putFile("/etc/systemd/system/containerd.service", CONTAINERD_UNIT),
         "systemctl daemon-reload",
         "systemctl enable --now containerd",
         "systemctl enable kubelet",
+        ...(usesDefaultTags(release) ? upgradePath(release).map(tagAsDefaults) : []),
     ].join("\n");
 }
 

@@ -21,10 +21,10 @@ describe("lab: a cluster that quorate has not created", () => {
     const balancers = hostsWithRole(config, "load-balancer").map((host) => balancerScript(config, host));
 
     it("is set up by valid scripts that install nothing of quorate's", () => {
-        for (const input of [...balancers, nodeScript(config, "/opt/bundle"), cniScript("10.244.1.0/24")]) {
+        for (const input of [...balancers, nodeScript(config.hosts, "older"), cniScript("10.244.1.0/24")]) {
             const { status, stderr } = spawnSync("bash", ["-n"], { input, encoding: "utf8" });
             assert.deepEqual({ status, stderr }, { status: 0, stderr: "" });
-            assert.doesNotMatch(input, /quorate|etcdctl|stats socket|nopreempt/);
+            assert.doesNotMatch(input, /quorate(?!\/bundle)|etcdctl|stats socket|nopreempt/);
         }
         assert.deepEqual(
             balancers.map((script) => /state (\w+)/.exec(script)?.[1]),
