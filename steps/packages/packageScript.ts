@@ -42,7 +42,7 @@ export function packageScript(
         ...(hasClusterPackages ? protectedOn(host, balancer) : { protected_programs: [], protected_units: [] }),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    const texts = ["protect.sh", "packages.sh"].map((name) => loadScript(__dirname, name));
+    const texts = ["protect.sh", "keepStopped.sh", "packages.sh"].map((name) => loadScript(__dirname, name));
     return maintenanceScript("packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
 }
 

@@ -1,5 +1,5 @@
 # Lists or installs the updates of $scope, `security` or `all`. Of held packages, only those in $held, which quorate holds, are upgraded.
-# Needs packageManager.sh and protect.sh.
+# Needs packageManager.sh, protect.sh and keepStopped.sh.
 set -euo pipefail
 proxy=()
 [ ! -e /var/lib/quorate/proxy ] || mapfile -t proxy </var/lib/quorate/proxy

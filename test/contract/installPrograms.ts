@@ -4,13 +4,14 @@ import { missingForLab } from "../runner/steps";
 import { loginPrograms } from "./maintenance/loginServer";
 import { promtool } from "./maintenance/promtool";
 import { balancerPrograms } from "./steps/balancerPrograms";
+import { PACKAGE_PROGRAMS } from "./steps/packageHost";
 import { servicePrograms } from "./steps/servicePrograms";
 
 /** Gets every program that a contract test needs. Without Linux and root, those tests skip themselves. */
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await ensurePrograms(
-        ["zsh", "fish", "ip", "nft", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap"],
+        ["zsh", "fish", "ip", "nft", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap", ...PACKAGE_PROGRAMS],
         new Progress(),
     );
     await loginPrograms();

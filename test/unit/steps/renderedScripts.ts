@@ -65,6 +65,7 @@ import {
     rebootScript,
     restartObstaclesScript,
 } from "../../../steps/reboot/rebootScripts";
+import { kubernetesPackagesScript } from "../../../steps/packages/kubernetesScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
@@ -238,6 +239,7 @@ export const SENT: readonly string[] = [
     REBOOT_REQUIRED,
     SHOW_PACKAGE_STATE,
     SHOW_LOCK_HOLDER,
+    kubernetesPackagesScript("download", "v1.36.3"),
     STEP_UNDER_WAY,
     rebootScript(controlPlane),
     bootIdScript(kubeadm.hosts[0]!),

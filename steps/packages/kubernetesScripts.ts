@@ -1,0 +1,34 @@
+import { loadScript } from "../hostScript";
+import { maintenanceScript } from "../maintenanceScript";
+import { UPGRADE_LOCK } from "../release/releaseScripts";
+import { PACKAGE_MANAGER } from "./packageState";
+
+const CACHE = "/var/cache/quorate-kubernetes";
+const PARTS = ["keepStopped.sh", "kubernetesSource.sh", "kubernetesApt.sh", "kubernetesDnf.sh", "kubernetes.sh"];
+
+/** What {@link kubernetesPackagesScript} does. */
+export type PackagesVerb = "resolve" | "download" | "install-kubeadm" | "install-kubelet" | "roll-back";
+
+/** Where `resolve` and `download` put the new kubeadm. @param version such as `v1.36.3` */
+export function unpackedKubeadm(version: string): string {
+    return `${CACHE}/resolved/${version}/kubeadm`;
+}
+
+/**
+ * `resolve` and `download` print lines of `source FILE`, `package NAME INSTALLED TARGET` and `warning TEXT`. If they refuse, they print
+ * `refused REASON` and `advice TEXT`, and exit with 0.
+ */
+export function kubernetesPackagesScript(verb: PackagesVerb, version: string): string {
+    return script(verb, version);
+}
+
+/** Deletes the cache; with `resolved`, only if it holds no downloads. */
+export function cleanPackagesScript(scope: "resolved" | "all"): string {
+    return script(`clean-${scope}`, "");
+}
+
+function script(verb: string, version: string): string {
+    const settings = { verb, version: version.replace(/^v/, ""), cache: CACHE, unpacked: unpackedKubeadm(version) };
+    const texts = PARTS.map((name) => loadScript(__dirname, name));
+    return maintenanceScript("kubernetes-packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
+}
