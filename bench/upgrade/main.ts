@@ -5,11 +5,13 @@ import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { recordRounds } from "../rounds";
 import { measure } from "./benchmark";
+import { measureExisting } from "./existingCluster";
 import { type Figures, METHODS, type MethodName, renderReport } from "./report";
 
 interface Options {
     readonly rounds: number;
     readonly methods: readonly MethodName[];
+    readonly existing?: boolean;
     readonly json?: string;
 }
 
@@ -20,13 +22,13 @@ ${Object.entries(METHODS)
     .join("\n")}`;
 
 /** Reports what was measured, even after a failure or an interruption. */
-async function bench({ rounds, methods, json }: Options): Promise<void> {
+async function bench({ rounds, methods, existing, json }: Options): Promise<void> {
     const { stop, measured, done } = recordRounds<MethodName, Figures>(rounds);
     try {
-        await measure({ rounds, methods, stop, measured });
+        await (existing ? measureExisting : measure)({ rounds, methods, stop, measured });
     } finally {
         const versions = { from: releaseVersions("older"), to: releaseVersions("current") };
-        const record = { ...circumstances(), versions, rounds: done() };
+        const record = { ...circumstances(), versions, existing, rounds: done() };
         if (json !== undefined) await writeFile(json, `${JSON.stringify(record, undefined, 4)}\n`);
         if (record.rounds.length > 0) process.stdout.write(`${renderReport(record.rounds)}\n`);
     }
@@ -37,6 +39,7 @@ const program = new Command("npm run bench:upgrade --")
     .description(DESCRIPTION)
     .option("--rounds <number>", "how often each method is measured", roundCount, 1)
     .addOption(new Option("--methods <name...>", "which methods").choices(names).default(names))
+    .option("--existing", "upgrade only Kubernetes, on the kubeadm profile; without the method reboot")
     .option("--json <file>", "also write the results to this file")
     .action(bench);
 void runComparison(program).then((status) => process.exit(status));

@@ -29,13 +29,14 @@ export function renderReport(rounds: readonly Round[]): string {
         return `${sum("failed")} of ${sum("sent")}`;
     };
     const seconds = (name: MethodName): number[] => runsOf(name).map((run) => run.seconds);
+    const reference = names.includes("reboot") ? "reboot" : "kubeadm";
     const ratios = (name: MethodName): number[] =>
-        rounds.flatMap(({ reboot, [name]: run }) => (reboot && run ? [run.seconds / reboot.seconds] : []));
+        rounds.flatMap(({ [reference]: base, [name]: run }) => (base && run ? [run.seconds / base.seconds] : []));
     const rows = [
         ["failed ingress requests", ...names.map(failed("ingress"))],
         ["failed API requests", ...names.map(failed("api"))],
         ["wall time, seconds", ...names.map((name) => spreadText(seconds(name), 0))],
-        ["relative to the reboot", ...names.map((name) => spreadText(ratios(name), 2))],
+        [`relative to ${METHODS[reference]}`, ...names.map((name) => spreadText(ratios(name), 2))],
     ];
     const notes = names.flatMap((name) =>
         runsOf(name).flatMap(({ invalid }) => invalid.map((why) => `${METHODS[name]} is inconclusive: ${why}`)),
