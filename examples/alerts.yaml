@@ -49,3 +49,21 @@ groups:
             labels: { severity: warning }
             annotations:
                 summary: A certificate of {{ $labels.host }} in {{ $labels.cluster }} expires within 14 days. Run quorate certs list.
+          # Eight days allow for a weekly window. A gap in the metric does not restart the count.
+          - alert: QuorateRebootOverdue
+            expr: last_over_time(quorate_host_reboot_required[6h]) == 1
+            for: 8d
+            labels: { severity: warning }
+            annotations:
+                summary: "{{ $labels.host }} of {{ $labels.cluster }} has required a reboot for 8 days."
+          - alert: QuorateScheduleBlocked
+            expr: quorate_unattended_fault == 1 or on (cluster) time() - quorate_schedule_blocked_timestamp_seconds > 86400
+            labels: { severity: warning }
+            annotations:
+                summary: Unattended runs on {{ $labels.cluster }} are blocked. Run quorate status.
+          # For an hourly timer. An invocation also reports outside its window, and during a pause.
+          - alert: QuorateTimerStopped
+            expr: time() - quorate_schedule_seen_timestamp_seconds > 6 * 3600
+            labels: { severity: warning }
+            annotations:
+                summary: The timer for {{ $labels.schedule }} on {{ $labels.cluster }} has not reported for 6 hours.

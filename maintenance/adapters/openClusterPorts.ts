@@ -21,6 +21,7 @@ import type { Remote } from "./ssh/remote";
 import { openReplacementPods } from "./kubernetes/replacementPods";
 import { openRolloutControl } from "./kubernetes/rolloutControl";
 import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
+import { openUnattendedStore } from "./kubernetes/unattendedStore";
 import { openServiceReadings } from "./kubernetes/serviceReadings";
 import { sharedReads } from "./kubernetes/sharedReads";
 import { endpointPorts } from "../endpoints/endpoint";
@@ -65,6 +66,7 @@ export function openClusterPorts(
         lease: openRunLease(api),
         mirror: openRunMirror(api),
         faultRecord: openFaultStore(api),
+        unattended: openUnattendedStore(api),
         clock,
         at: (server) => openClusterPorts(remote, access, options, openServerCaller(access, server, timeout)),
         survey() {

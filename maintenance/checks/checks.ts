@@ -47,6 +47,7 @@ import { oneMember } from "./takeOut/oneMember";
 import { otherRebooters, toleratedRebooters } from "./takeOut/rebooters";
 import { rebootNeeds } from "./takeOut/rebootNeeds";
 import { unawaitedPods } from "./takeOut/unawaitedPods";
+import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";
 import { versions } from "./versions";
 import { virtualAddress } from "./virtualAddress";
@@ -90,6 +91,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     healthChecksRead,
     snapshots,
     backups,
+    unattendedRuns,
     outOfService,
 ];
 

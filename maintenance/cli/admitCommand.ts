@@ -28,6 +28,7 @@ export function describeLimits(command: Command): void {
     if (note !== undefined) command.summary(command.summary() || description).description(`${description}\n${note}`);
 }
 
-function nameOf(command: Command): string {
+/** Without the word `quorate`. */
+export function nameOf(command: Command): string {
     return command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
 }

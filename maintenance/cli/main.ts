@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { EXIT, exitCodeOf, messageOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
+import type { Notifier } from "../engine/notifier";
 import { admitCommand, describeLimits } from "./admitCommand";
 import { checkArguments } from "./checkArguments";
 import { bundleCommand } from "./commands/bundleCommand";
@@ -19,6 +20,7 @@ import { importCommand } from "./commands/importCommand";
 import { initCommand } from "./commands/initCommand";
 import { kubeconfigCommand } from "./commands/kubeconfigCommand";
 import { leaveCommand } from "./commands/leaveCommand";
+import { pauseCommand, unpauseCommand } from "./commands/pauseCommand";
 import { probeCommand } from "./commands/probeCommand";
 import { rebootCommand } from "./commands/rebootCommand";
 import { recoverCommand } from "./commands/recoverCommand";
@@ -29,6 +31,7 @@ import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { versionsCommand } from "./commands/versionsCommand";
+import { openNotifier } from "./notifyCommand";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 
@@ -59,6 +62,7 @@ export function program(io: Io): Command {
             "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],
         ],
+        ["Unattended runs:", [pauseCommand(io), unpauseCommand(io)]],
         ["Interrupted runs:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
         ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, QUORATE_VERSION)]],
     ] as const) {
@@ -94,17 +98,23 @@ export async function run(args: readonly string[], given: Io): Promise<number> {
     const { stdout, stderr, environment } = given;
     const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
     let code: number = EXIT.ok;
+    let notifier: Notifier | undefined;
     try {
         const quorate = program({ ...io, exit: (status) => (code = status) });
         checkArguments(quorate, args);
-        quorate.hook("preAction", (_, command) => admitCommand(command));
+        quorate.hook("preAction", (_, command) => {
+            notifier = openNotifier(command, io);
+            admitCommand(command);
+        });
         await quorate.parseAsync(args, { from: "user" });
-        return code;
     } catch (error) {
         const message = messageOf(error);
         if (message !== undefined) io.stderr.write(`${message}\n`);
-        return exitCodeOf(error);
+        notifier?.add(message?.replace(/^quorate: /, "") ?? "");
+        code = exitCodeOf(error);
     }
+    await notifier?.finish(code);
+    return code;
 }
 
 if (require.main === module) void runProcess((io) => run(process.argv.slice(2), io));

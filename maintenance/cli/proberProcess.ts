@@ -1,4 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { EventEmitter, once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -6,13 +7,16 @@ import type { Writable } from "node:stream";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import { streamedBytes } from "../base/textFile";
-import type { Prober } from "../engine/session";
+import type { Measured, Prober } from "../engine/session";
+import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
 import { availabilityDetails } from "../report/availabilityTable";
 import { noColours } from "../report/paint";
 import { runVerdict } from "../report/runVerdict";
 import { entryArguments } from "./installation";
 import type { RunOptions } from "./options/runOptions";
+
+const QUERY_TIMEOUT = Duration.seconds(30);
 
 /**
  * Starts the prober in a process of its own, so that what the run does cannot slow it down, and returns once it sends
@@ -48,17 +52,21 @@ export function startProber(
     const ended = new Promise<number>((resolve) => child.on("close", (code) => resolve(code ?? -1)));
     // Before its first request it does not look at its input.
     process.once("exit", () => child.kill("SIGTERM"));
+    const responses = new EventEmitter();
     return new Promise((resolve, reject) => {
         createInterface(child.stderr).on("line", (line) => {
+            if (line.startsWith(BUDGET_QUERY.prefix))
+                return void responses.emit("budget", line.slice(BUDGET_QUERY.prefix.length).trim());
             write(`${line}\n`);
             if (!line.includes("probing ")) return;
             resolve({
+                exceededSoFar: () => queryBudget(child, responses),
                 async stop() {
                     child.stdin.end();
                     const code = await ended;
                     return {
                         code,
-                        summary: summaryOf(join(out, "report.json"), options),
+                        ...resultOf(join(out, "report.json"), options),
                         report: join(out, "report.html"),
                     };
                 },
@@ -75,12 +83,22 @@ export function startProber(
     });
 }
 
-function summaryOf(path: string, { verbose }: RunOptions): string {
+async function queryBudget(child: ChildProcessWithoutNullStreams, responses: EventEmitter): Promise<string> {
+    if (!child.kill(BUDGET_QUERY.signal)) throw new Error("the prober has exited");
+    const signal = AbortSignal.timeout(QUERY_TIMEOUT.milliseconds);
+    const [exceeded] = (await once(responses, "budget", { signal }).catch(() => {
+        throw new Error(`the prober did not respond within ${QUERY_TIMEOUT}`);
+    })) as [string];
+    return exceeded;
+}
+
+function resultOf(path: string, { verbose }: RunOptions): Pick<Measured, "summary" | "exceeded"> {
     try {
         const report = parseProbeReport(readFileSync(path, "utf8"), path);
-        return `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;
+        const summary = `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;
+        return { summary, exceeded: report.exceeded.join("; ") };
     } catch (error) {
-        return `Availability is unknown: the prober left no readable report (${errorLine(error)})\n`;
+        return { summary: `Availability is unknown: the prober left no readable report (${errorLine(error)})\n` };
     }
 }
 

@@ -40,7 +40,7 @@ const RELAYED = "this machine reaches the API only through SSH or a proxy";
  * @throws ConfigError; RefusedError for a cluster file that does not match
  */
 export async function withCluster<T>(
-    options: ClusterOptions,
+    options: ClusterOptions & Pick<RunOptions, "notifier">,
     io: Io,
     work: (cluster: MaintenanceCluster) => Promise<T>,
     refuses: (typeof REFUSES)["all" | "none"] = REFUSES.all,
@@ -48,6 +48,7 @@ export async function withCluster<T>(
     const outputs = await readStackOutputs(outputsSource(options));
     const { inventory } = outputs;
     const { timeout } = options;
+    if (options.notifier) options.notifier.cluster = inventory.clusterName;
     let opened: ClusterAccess | undefined;
     const access = () => (opened ??= accessTo(outputs, options, io.environment, ssh));
     const ssh = await openRemote(options, io, inventory);
@@ -71,17 +72,26 @@ export async function withCluster<T>(
 
 /** How the options ask for a run. */
 export function sessionOf(options: SessionOptions, io: Io): Session {
-    const { dryRun = false, verbose = false, yes = false, takeOver = false, notify, probe = false } = options;
+    const {
+        dryRun = false,
+        verbose = false,
+        yes = false,
+        takeOver = false,
+        notifier,
+        supervisor,
+        probe = false,
+    } = options;
     const prober: Session["startProber"] = (folder, write) => startProber(folder, { ...options, probe }, write);
     const format = dataFormat(options);
     return {
         io,
-        stop: new StopRequest(),
+        stop: supervisor?.stop ?? new StopRequest(),
         dryRun,
         verbose,
         yes,
         takeOver,
-        notify,
+        notifier,
+        supervisor,
         format,
         startProber: probe ? prober : undefined,
     };
@@ -146,7 +156,8 @@ export async function renewCerts(
 ): Promise<number> {
     const request = withPoolHosts(options, cluster.inventory);
     refuseUnknownHosts(request.host, cluster.inventory);
-    if (await actions.needsExpiredRenewal(cluster, request.host))
+    // Renewing expired certificates restarts all control planes at once, so an operator has to start it.
+    if (!options.unattended && (await actions.needsExpiredRenewal(cluster, request.host)))
         return run(actions.expiredCertificatesJob(cluster, request), sessionOf({ ...options, probe: false }, io));
     if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
     return run(actions.certsJob(cluster, request, io), await probedSession(cluster, options, io));

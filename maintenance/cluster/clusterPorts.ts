@@ -17,6 +17,7 @@ import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
 import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
 import type { ServiceReadings } from "./services";
+import type { UnattendedStore } from "./unattended";
 
 /**
  * Everything of a cluster that maintenance talks to. Hosts are named as in the inventory; a node has its host's name. Readings
@@ -44,6 +45,7 @@ export interface ClusterPorts {
     readonly lease: RunLease;
     readonly mirror: RunMirror;
     readonly faultRecord: FaultStore;
+    readonly unattended: UnattendedStore;
     readonly clock: Clock;
     /** The same ports, with every API request sent to the server at this URL. */
     readonly at: (server: string) => ClusterPorts;

@@ -1,3 +1,4 @@
+import type { Duration } from "../../model/duration";
 import type { Phase } from "../base/phase";
 import type { HostPart, Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
@@ -33,6 +34,8 @@ export interface Action<C extends Context = RollingContext> {
     markPending?(run: PlanRun<C>, hosts: readonly string[], isPending: boolean): Promise<void>;
     /** Removes all those marks at the end of a run. */
     cleanUp?(run: PlanRun<C>): Promise<void>;
+    /** How long the run waits after each host but the last. */
+    hostDelay?(context: C): Duration | undefined;
     /** Waits until the cluster is ready for the next of these hosts, or a signal comes. Returns why it is not; empty when it is. */
     awaitNext?(run: PlanRun<C>, next: readonly string[]): Promise<string>;
     /** Whether a resumed run rolls back the hosts that it still can, so that it waits for the cluster before them again. */

@@ -23,17 +23,24 @@ import type { RunSettings } from "./settings";
 /** For pods that are starting, and for an API server that restarts. */
 const SETTLING = Duration.seconds(30);
 
+interface PlannedRun {
+    readonly noun: string;
+    readonly plan: Plan;
+    readonly accepted: readonly string[];
+    readonly unattended?: boolean | undefined;
+}
+
 /**
- * Keeps the faults of earlier runs out of the baseline of a new run that changes a node.
+ * Keeps the faults of earlier runs out of the baseline of a new run that changes a node or, unattended, any host.
  * @returns the runs whose faults are gone or accepted; the new run deletes their records
  * @throws RefusedError while any other run's fault remains
  */
 export async function refuseCausedFaults(
     { inventory, ports }: RollingContext,
-    { noun, plan, accepted }: { readonly noun: string; readonly plan: Plan; readonly accepted: readonly string[] },
+    { noun, plan, accepted, unattended }: PlannedRun,
     report: Report,
 ): Promise<string[]> {
-    if (plannedNodes(plan).length === 0) return [];
+    if ((unattended ? plannedHosts(plan) : plannedNodes(plan)).length === 0) return [];
     const record = await ports.faultRecord.read();
     const observe = async (): Promise<Map<string, string>> => {
         const found = new Map<string, string>();
@@ -55,10 +62,11 @@ export async function refuseCausedFaults(
     });
     if (open.size === 0) return Object.keys(record);
     const runs = Object.keys(record).filter((runId) => open.has(runId) || accepted.includes(runId));
+    const how = unattended ? "run `quorate reboot` or `quorate upgrade` on a node by hand," : "continue anyway";
     throw new RefusedError(
         noun,
         [...open.values()],
-        `nothing was changed, because the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or continue anyway with \`--accept-faults ${runs.join(",")}\``,
+        `nothing was changed, because the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or ${how} with \`--accept-faults ${runs.join(",")}\``,
     );
 }
 

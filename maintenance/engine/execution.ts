@@ -13,7 +13,7 @@ import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
-import { type Notice, notify } from "./notify";
+import type { Notice } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { RESUME } from "./rolling";
 import { type Display, openDisplay } from "./runDisplay";
@@ -53,10 +53,16 @@ const EXIT_OF: Readonly<Record<RunOutcome["kind"], number>> = {
     interrupted: EXIT.interrupted,
 };
 
+/** By the prober's exit status. */
+const VERDICTS = ["within budget", "over budget"] as const;
+
 /** Runs what is left of a plan and returns the exit status. @throws Error that says what to do when a host is stuck */
 export function carryOut<C extends Context>(execution: Execution<C>): Promise<number> {
     return execute(execution, "`quorate resume`, or `quorate abort` to roll back", async (run) => {
+        const { supervisor } = execution.session;
+        supervisor?.start(run);
         const outcome = await runPlan(run);
+        if (outcome.kind === "failed") supervisor?.fail(run.runId, outcome.why);
         const summary = run.action.summary?.(outcome);
         if (outcome.kind === "finished")
             return { state: "finished", text: summary ?? "", exitCode: outcome.unwell ? EXIT.unhealthy : EXIT.ok };
@@ -90,7 +96,7 @@ async function execute<C extends Context>(
     work: (run: PlanRun<C>) => Promise<Ended>,
 ): Promise<number> {
     const { action, inventory, session, runId, folder, journal, lock, plan } = execution;
-    const { io, stop } = session;
+    const { io, stop, notifier, supervisor } = session;
     const reporters: RunReporter[] = [];
     const reporter = tellAll(reporters);
     const guard: Guard = (change) => lock.guard(change);
@@ -100,10 +106,6 @@ async function execute<C extends Context>(
     const display = openDisplay({ folder, format: session.format, plan, sequences: run.sequences, isRolling }, io);
     const events = execution.nodeEvents && nodeEventReporter(execution.nodeEvents, execution);
     reporters.push(display.reporter, ...(events ? [events] : []));
-    const tell = async (state: Notice["state"], text: string) => {
-        if (session.notify === undefined) return;
-        await notify(session.notify, { cluster: inventory.clusterName, runId, state, text }, reporter.warn);
-    };
     io.onInterrupt?.(
         () => {
             reporter.line("stopping: what can still be rolled back is rolled back, and the rest is finished");
@@ -120,18 +122,16 @@ async function execute<C extends Context>(
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
-        await tell("started", started);
-        ended = await work({ ...run, beforeHosts: measure });
+        await notifier?.started(runId, started, reporter.warn);
+        ended = await work({ ...run, beforeHosts: measure, objection: async () => supervisor?.objection(prober) });
         await lock.release();
         measured = await prober?.stop();
         if (ended.text !== "") reporter.line(ended.text);
-        await tell(ended.state, ended.error ? errorLine(ended.error) : ended.text || `the ${action.noun} has finished`);
+        recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
     } catch (error) {
-        await prober?.stop();
-        if (!(error instanceof LockLostError)) {
-            if (isRolling) reporter.line(errorLine(error));
-            await tell("stopped", errorLine(error));
-        }
+        if (error instanceof TurnFailed) supervisor?.fail(runId, errorLine(error));
+        recordEnd(execution, "stopped", "", await prober?.stop());
+        if (isRolling && !(error instanceof LockLostError)) reporter.line(errorLine(error));
         throw withAdvice(error, run, next);
     } finally {
         stopObserving?.();
@@ -143,6 +143,19 @@ async function execute<C extends Context>(
     const why = session.startProber ? "the run resumed during its outage" : (session.whyUnmeasured ?? "--no-probe");
     if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
+}
+
+/** The final notice is sent when the command exits, with any error that it throws. */
+function recordEnd(
+    { session, runId }: Pick<Execution, "session" | "runId">,
+    state: Ended["state"],
+    text: string,
+    measured: Measured | undefined,
+): void {
+    if (measured?.exceeded) session.supervisor?.fail(runId, measured.exceeded);
+    // A drill judges its own measurement, and has no summary.
+    const verdict = measured?.summary ? (VERDICTS[measured.code] ?? "inconclusive") : "not measured";
+    session.notifier?.add(`${text}\n${measured?.summary ?? ""}`.trim(), { state, verdict });
 }
 
 /** A run does not continue without its prober, except to end its own outage. If no host is in progress, it leaves nothing behind. */

@@ -20,7 +20,10 @@ import type { Guard } from "./action";
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
 /** A new port does not compile until it has its line. */
-const READINGS: Record<Exclude<keyof ClusterPorts, "lease" | "components" | "clock" | "at" | "survey">, object> = {
+const READINGS: Record<
+    Exclude<keyof ClusterPorts, "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
+    object
+> = {
     balancers: {
         servers: true,
         unserved: true,

@@ -6,13 +6,18 @@ const TIMEOUT_MILLISECONDS = 5000;
 /** What a webhook is told. */
 export interface Notice {
     readonly cluster: string;
+    /** Empty if no run has started. */
     readonly runId: string;
     readonly state: "started" | "finished" | "refused" | "stopped";
     readonly text: string;
+    /** These three are only in the final notice. */
+    readonly command?: string;
+    readonly exitCode?: number;
+    readonly verdict?: "within budget" | "over budget" | "inconclusive" | "not measured";
 }
 
-/** POSTs a notice as JSON. Failures are warnings: a run must not depend on who listens. */
-export async function notify(url: string, notice: Notice, warn: (line: string) => void): Promise<void> {
+/** POSTs a notice as JSON, and returns whether it was accepted. Failures are warnings: a run must not depend on who listens. */
+export async function notify(url: string, notice: Notice, warn: (line: string) => void): Promise<boolean> {
     try {
         const { target, headers } = withBasicAuthentication(url);
         const answer = await fetch(target, {
@@ -22,8 +27,10 @@ export async function notify(url: string, notice: Notice, warn: (line: string) =
             signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
         });
         if (!answer.ok) warn(`the webhook responded with ${answer.status}; the notice "${notice.text}" may be lost`);
+        return answer.ok;
     } catch (error) {
         warn(`the webhook did not respond (${errorLine(error)}); the notice "${notice.text}" is lost`);
+        return false;
     }
 }
 

@@ -43,6 +43,7 @@ import type { PlanRun } from "./runPlan";
 import type { MaintenanceCluster } from "./session";
 import { readSettings, type RunSettings, writeSettings } from "./settings";
 import { settleAfter } from "./settle";
+import { longestWaitingFirst, type UnattendedRequest } from "./unattended/order";
 
 /** What `quorate resume` continues. */
 export const RESUME = "quorate resume";
@@ -60,6 +61,7 @@ export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): 
         journal: { write: writeSettings, read: readSettings },
         equip: equipRolling,
         verify: settleAfter,
+        hostDelay: ({ settings }: { readonly settings: RunSettings }) => settings.hostDelay,
         summary(outcome) {
             const { finished, left } = action.words;
             if (outcome.kind !== "finished") {
@@ -132,7 +134,12 @@ interface NewRun {
     readonly action: RollingAction;
     readonly settings: RunSettings;
     /** `host` has those that the operator has named. */
-    readonly request: Tolerance & { readonly host: readonly string[]; readonly acceptFaults?: readonly string[] };
+    readonly request: Tolerance &
+        UnattendedRequest &
+        Pick<RunSettings, "hostDelay"> & {
+            readonly host: readonly string[];
+            readonly acceptFaults?: readonly string[];
+        };
     /** Whether the run is meant to change this worker. Any other that is already down is skipped with a warning. */
     needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
 }
@@ -171,7 +178,10 @@ export function rollingJob(
         const planned = await makePlan(context, runId, report);
         if (planned.kind === "refused") return planned;
         const out = (context.inventory.outOfService ?? []).map((host) => ({ host, why: "out of service" }));
-        const plan = { ...planned.plan, skipped: [...planned.plan.skipped, ...out] };
+        const plan = {
+            ...longestWaitingFirst(planned.plan, wanted.request),
+            skipped: [...planned.plan.skipped, ...out],
+        };
         return { ...planned, plan, text: planText(plan, wanted.action, context.inventory), settings: wanted.settings };
     });
 }
@@ -219,8 +229,14 @@ export function leaseJob(
                 { ...context, settings: { ...context.settings, baseline }, action, plan },
                 drainFacts,
             );
-            const wanted = { noun: action.noun, plan, accepted: request.acceptFaults ?? [] };
-            const settledRuns = drainFacts && (await refuseCausedFaults(opened.context, wanted, report));
+            const wanted = {
+                noun: action.noun,
+                plan,
+                accepted: request.acceptFaults ?? [],
+                unattended: request.unattended,
+            };
+            const settledRuns =
+                drainFacts || request.unattended ? await refuseCausedFaults(opened.context, wanted, report) : undefined;
             const { reachable, objections, warnings } = await gatherReachable(
                 rest.inventory,
                 context.ports,
@@ -237,6 +253,7 @@ export function leaseJob(
                 reachable,
                 outOfService,
                 settledRuns,
+                hostDelay: request.hostDelay,
                 healthWarnings: health && healthWarnings(health),
             };
             return {

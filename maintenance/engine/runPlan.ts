@@ -6,6 +6,7 @@ import { isOpen, type Window } from "../base/window";
 import { type Context, newBatchScope, type RollingContext } from "../phases/hostScope";
 import { sequenceFor } from "./action";
 import { isInApiOutage } from "./downtime";
+import { delayNextHost } from "./hostDelay";
 import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
 import type { Journal } from "./journal/journal";
 import type { MirroredJournal } from "./journal/mirroredJournal";
@@ -20,10 +21,12 @@ export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
     readonly window?: Window | undefined;
     /** Called when the cluster is ready for the next hosts, and none is in progress. */
     readonly beforeHosts?: () => Promise<void>;
+    /** Why an unattended run may start no other host. */
+    readonly objection?: () => Promise<Stopped | undefined>;
 };
 
 /** Why a run has stopped early: a host was rolled back, or the next one was not started. */
-interface Stopped {
+export interface Stopped {
     readonly kind: "refused" | "failed" | "interrupted" | "window-closed";
     readonly why: string;
     readonly cause?: Error;
@@ -120,7 +123,7 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
         if (notReady !== undefined) return notReady;
         const batch = await nextBatch(run, left);
         const stopped =
-            (isBegun(run, batch) ? undefined : reasonNotToBegin(run)) ??
+            (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonNotToBegin(run))) ??
             (await judge(run, await runBatch(run, step, batch)));
         if (stopped !== undefined) return stopped;
         await run.action.markPending?.(run, batch, false);
@@ -134,7 +137,8 @@ async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promis
 }
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
-    const stopped = reasonNotToBegin(run);
+    const stopped =
+        reasonNotToBegin(run) ?? (await delayNextHost(run, run.action.hostDelay?.(run), () => reasonNotToBegin(run)));
     if (stopped !== undefined) return stopped;
     const why = await run.action.awaitNext?.(run, next);
     if (!why) await run.beforeHosts?.();

@@ -9,6 +9,8 @@ import type { LaneSources } from "../cluster/laneSources";
 import type { NodeEvents } from "../cluster/nodes";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { DataFormat } from "../report/dataText";
+import type { Notifier } from "./notifier";
+import type { Supervisor } from "./unattended/supervisor";
 
 /** How the operator has asked for a run. Made in `cli/`. */
 export interface Session {
@@ -23,8 +25,9 @@ export interface Session {
     readonly takeOver?: boolean;
     /** Of standard output; undefined for text. */
     readonly format?: DataFormat | undefined;
-    /** URL of a webhook. */
-    readonly notify?: string | undefined;
+    readonly notifier?: Notifier | undefined;
+    /** Only with `--unattended`. */
+    readonly supervisor?: Supervisor | undefined;
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
     /** Returns once the prober sends requests. @param folder of the run */
@@ -35,6 +38,8 @@ export interface Session {
 export interface Prober {
     /** Stops it and waits for its report. */
     stop(): Promise<Measured>;
+    /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
+    exceededSoFar?(): Promise<string>;
 }
 
 /** The prober's result. */
@@ -42,6 +47,8 @@ export interface Measured {
     /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
     readonly code: number;
     readonly summary: string;
+    /** How the error budget is exceeded, also in an inconclusive measurement. */
+    readonly exceeded?: string;
     /** Path of the report page. */
     readonly report: string;
 }

@@ -30,6 +30,7 @@ const written = z.object({
     outOfService: z.array(z.string()).optional(),
     healthWarnings: z.array(z.string()).optional(),
     settledRuns: z.array(z.string()).optional(),
+    hostDelay: storedDuration.optional(),
     window: z.string().optional(),
     hookBefore: z.string().optional(),
     hookAfter: z.string().optional(),
@@ -44,6 +45,7 @@ export interface RunSettings extends TakeOutSettings {
     readonly healthWarnings?: string[] | undefined;
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;
+    readonly hostDelay?: Duration | undefined;
     /** In the notation of windows. */
     readonly window?: string | undefined;
     readonly hookBefore?: string | undefined;
@@ -57,6 +59,7 @@ export function writeSettings(settings: RunSettings): unknown {
     return {
         ...settings,
         ...(settings.sigtermDelay && { sigtermDelay: settings.sigtermDelay.toString() }),
+        ...(settings.hostDelay && { hostDelay: settings.hostDelay.toString() }),
         deadlines: Object.fromEntries(deadlines.map(([name, value]) => [name, value.toString()])),
     };
 }

@@ -9,6 +9,7 @@ import type { LeaseFacts } from "../cluster/leaders";
 import type { NodeFacts } from "../cluster/nodes";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
+import type { UnattendedState } from "../cluster/unattended";
 import type { SnapshotLook } from "../cluster/snapshots";
 import { type Answer, valueOf } from "./answer";
 import type { FileDifference } from "../cluster/fileDifference";
@@ -47,6 +48,7 @@ export interface ClusterFacts {
     readonly hostLocks: ByHost<RestoreClaim | string | undefined>;
     /** The cluster lock's Lease. */
     readonly lease: Answer<LeaseRecord | undefined>;
+    readonly unattended: Answer<UnattendedState>;
     /** Whether a member's data is available; false for an unreachable host. */
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */

@@ -82,6 +82,7 @@ export async function gatherFacts(
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
         lease: fromApi((server) => server.lease.read()),
+        unattended: fromApi((server) => server.unattended.read()),
         componentCrashes: fromApi((server) => server.components.crashes()),
         sandboxFailures: fromApi((server) => server.components.sandboxFailures()),
     };

@@ -1,6 +1,7 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
 import { FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/runRecords";
+import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
 /** Kinds that no export holds, with their groups, and why. They are not even read. */
@@ -175,7 +176,10 @@ function isGivenIdentity({ kind, metadata: { name, namespace, managedFields = []
 function isOfMaintenance({ kind, metadata: { name, labels } }: ApiObject): boolean {
     return (
         kind === "ConfigMap" &&
-        (name === MIRROR_NAME || name === FAULTS_NAME || labels?.["app.kubernetes.io/name"] === "quorate-probe")
+        (name === MIRROR_NAME ||
+            name === FAULTS_NAME ||
+            name === UNATTENDED_NAME ||
+            labels?.["app.kubernetes.io/name"] === "quorate-probe")
     );
 }
 

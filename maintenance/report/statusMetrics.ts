@@ -3,10 +3,13 @@ import type { StatusReport } from "./statusShape";
 
 type Series = readonly [labels: Readonly<Record<string, string>>, value: number | boolean | null];
 
+/** `rebootRequired` lacks the hosts that cannot tell. */
+type MetricsInput = StatusReport & { readonly rebootRequired?: Readonly<Record<string, boolean>> };
+
 const epoch = (time: string | null) => (time === null ? 0 : Date.parse(time) / 1000);
 
 /** Name, help and series of each gauge. The names are public. */
-const GAUGES: readonly (readonly [string, string, (report: StatusReport) => readonly Series[]])[] = [
+const GAUGES: readonly (readonly [string, string, (report: MetricsInput) => readonly Series[]])[] = [
     ["status_timestamp_seconds", "When the cluster was observed.", ({ observedAt }) => [[{}, epoch(observedAt)]]],
     ["cluster_healthy", "Whether no check has found a problem.", ({ healthy }) => [[{}, healthy]]],
     [
@@ -47,10 +50,39 @@ const GAUGES: readonly (readonly [string, string, (report: StatusReport) => read
                 .filter(({ host }, index) => certificates[index - 1]?.host !== host)
                 .map(({ host, notAfter }) => [{ host }, epoch(notAfter)]),
     ],
+    [
+        "host_reboot_required",
+        "Whether a host's packages or kernel require a reboot.",
+        ({ rebootRequired = {} }) => Object.entries(rebootRequired).map(([host, isRequired]) => [{ host }, isRequired]),
+    ],
+    [
+        "unattended_paused",
+        "Whether an operator has paused unattended runs.",
+        ({ unattended }) => (unattended ? [[{}, unattended.pause !== null]] : []),
+    ],
+    [
+        "unattended_fault",
+        "Whether a failed host or an exceeded error budget stops unattended runs.",
+        ({ unattended }) => (unattended ? [[{}, unattended.fault !== null]] : []),
+    ],
+    [
+        "schedule_seen_timestamp_seconds",
+        "When an invocation with --unattended last reported.",
+        ({ unattended }) =>
+            (unattended?.schedules ?? []).map(({ name, seenAt }) => [{ schedule: name }, epoch(seenAt)]),
+    ],
+    [
+        "schedule_blocked_timestamp_seconds",
+        "Since when every invocation that was due has failed or been refused.",
+        ({ unattended }) =>
+            (unattended?.schedules ?? [])
+                .filter(({ blockedSince }) => blockedSince !== null)
+                .map(({ name, blockedSince }) => [{ schedule: name }, epoch(blockedSince)]),
+    ],
 ];
 
 /** The report in Prometheus's text format, for node_exporter's textfile collector. */
-export function statusMetrics(report: StatusReport): string {
+export function statusMetrics(report: MetricsInput): string {
     return GAUGES.flatMap(([name, help, series]) => [
         `# HELP quorate_${name} ${help}`,
         `# TYPE quorate_${name} gauge`,

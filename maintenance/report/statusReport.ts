@@ -14,6 +14,7 @@ import { sharedFacts } from "../facts/sharedFacts";
 import { listedCertificate } from "./certificateList";
 import { STATUS_SCHEMA_VERSION, type StatusReport } from "./statusShape";
 import { apiServerRows, balancerRows, etcdRows, hostRows, nodeRows } from "./statusRows";
+import { unattendedReport } from "./unattendedReport";
 
 /** The only version that did not record itself in the stack. */
 const UNRECORDED_VERSION = "0.1.0";
@@ -63,6 +64,7 @@ export function statusReport(observation: Observation): StatusReport {
             phase: last?.phase ?? null,
             takenAt: last?.startedAt.toISOString() ?? null,
         })),
+        unattended: facts.unattended.answered ? unattendedReport(facts.unattended.value, facts.observedAt) : null,
     };
 }
 

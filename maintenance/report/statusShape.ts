@@ -5,6 +5,7 @@ import type { HealthSummary } from "../cluster/health";
 import type { NodeFacts } from "../cluster/nodes";
 import type { ObservedVersion } from "../facts/observedVersions";
 import type { ListedCertificate } from "./certificateList";
+import type { UnattendedReport } from "./unattendedReport";
 import type { BalancerServer } from "../cluster/balancers";
 
 /** Version of the shape of `quorate status --json`; raised when a field changes its meaning or goes away. */
@@ -46,6 +47,7 @@ export interface StatusReport {
     readonly snapshots: readonly SnapshotRow[];
     /** Velero's schedules; empty without Velero. */
     readonly backups: readonly BackupRow[];
+    readonly unattended: UnattendedReport | null;
 }
 
 /** A finding; `message` is its sentence, made of subject, found, expected and next. */

@@ -45,6 +45,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
         leaders: { leases: kubernetes("leases") },
         health: { results: async () => given(facts.health) },
         lease: { read: async () => given(facts.lease) },
+        unattended: { read: async () => given(facts.unattended) },
         services: { movableIngress: async () => given(facts.movableIngress) },
         hosts: {
             services: async (host) => ({

@@ -153,6 +153,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`${podSubnet(index)}.1`])])),
         lease: answered(undefined),
+        unattended: answered({ schedules: {} }),
         health: answered([]),
         componentCrashes: answered([]),
         sandboxFailures: answered([]),

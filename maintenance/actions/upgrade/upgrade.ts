@@ -22,6 +22,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../engine/settings";
 import { settleBefore } from "../../engine/settle";
+import { longestWaitingFirst, type UnattendedRequest } from "../../engine/unattended/order";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
@@ -63,7 +64,7 @@ import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { upgradeText, WORDS } from "./upgradeText";
 
 /** What the operator asks of `quorate upgrade`. */
-export interface UpgradeRequest extends DrainRequest {
+export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
     readonly packages?: PackageScope;
     readonly reboot: RebootMode;
     readonly snapshot: boolean;
@@ -189,7 +190,11 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const { inventory, ports } = context;
         const named = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
         const selected = await withoutOwnNode(named, context, io);
-        const prepare = distributionOf(inventory).declaresVersions ? prepareWithRelease : prepareWithoutRelease;
+        // Only an operator activates a staged release.
+        const prepare =
+            distributionOf(inventory).declaresVersions && !request.unattended
+                ? prepareWithRelease
+                : prepareWithoutRelease;
         const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
@@ -205,13 +210,15 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const probed = [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])];
+        const ordered = longestWaitingFirst(planned.plan, request);
         return {
             ...planned,
+            plan: ordered,
             settings,
             baseline: found.baseline,
             drainFacts: found,
             probed,
-            text: upgradeText(planned.plan, inventory),
+            text: upgradeText(ordered, inventory),
         };
     });
 }

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { Duration } from "../../../model/duration";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
@@ -12,6 +13,7 @@ import {
     poolOption,
     RUN_OPTIONS,
     type RunOptions,
+    unattendedOptions,
     takeOverOption,
 } from "../options/runOptions";
 
@@ -57,6 +59,7 @@ function renewCommand(io: Io): Command {
             ),
         ]),
         ...NEW_RUN_OPTIONS,
+        ...unattendedOptions("--within defaults to 30d", { within: Duration.parse("30d") }),
         ...inGroup("The run:", [takeOverOption(), strictOption(), acceptDowntimeOption()]),
         ...inGroup("Verification and timeouts:", [
             limitOption(
@@ -71,11 +74,12 @@ function renewCommand(io: Io): Command {
         "after",
         examples(command, [
             ["--stack prod --dry-run", "show which hosts would be renewed"],
-            ["--stack prod --within 30d --yes", "for a timer: does nothing until a certificate is due"],
+            ["--stack prod --unattended", "for a timer: does nothing until a certificate is due"],
         ]),
     );
     return command.action(async (_hosts: unknown, options: CertsRequest & RunOptions) => {
-        const { renewCerts, withCluster } = require("../session") as typeof import("../session");
-        io.exit(await withCluster(options, io, (cluster) => renewCerts(cluster, options, io)));
+        const { renewCerts } = require("../session") as typeof import("../session");
+        const { runRolling } = require("../unattended") as typeof import("../unattended");
+        io.exit(await runRolling({ name: "certs", reboots: false, run: renewCerts }, options, io));
     });
 }

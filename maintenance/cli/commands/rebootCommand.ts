@@ -4,7 +4,14 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { addHostArguments, NEW_RUN_OPTIONS, poolOption, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+import {
+    addHostArguments,
+    NEW_RUN_OPTIONS,
+    poolOption,
+    RUN_OPTIONS,
+    type RunOptions,
+    unattendedOptions,
+} from "../options/runOptions";
 
 const REBOOT_OPTIONS: readonly Option[] = [
     ...inGroup("Which hosts:", [
@@ -13,6 +20,7 @@ const REBOOT_OPTIONS: readonly Option[] = [
         new Option("--only-required", "only hosts whose packages or kernel require a reboot").default(false),
     ]),
     ...NEW_RUN_OPTIONS,
+    ...unattendedOptions("implies --only-required", { onlyRequired: true }),
     ...drainOptions(
         policyOption("when pods cannot be evicted: stop, skip that host, or delete the pods", [
             "block",
@@ -38,11 +46,12 @@ export function rebootCommand(io: Io): Command {
             ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
             ["w1 --stack prod", "one host"],
             ["--stack prod --probe-ingress http://shop.example.org/", "all hosts, measured as users see them"],
-            ['--stack prod --role worker --only-required --yes --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
+            ['--stack prod --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
         ]),
     );
     return command.action(async (_hosts: unknown, options: RebootRequest & RunOptions) => {
-        const { rebootCluster, withCluster } = require("../session") as typeof import("../session");
-        io.exit(await withCluster(options, io, (cluster) => rebootCluster(cluster, options, io)));
+        const { rebootCluster } = require("../session") as typeof import("../session");
+        const { runRolling } = require("../unattended") as typeof import("../unattended");
+        io.exit(await runRolling({ name: "reboot", reboots: true, run: rebootCluster }, options, io));
     });
 }

@@ -9,11 +9,13 @@ import { messageOf } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
 import { type IngressRequests, readBody } from "../../probe/ingressRequests";
+import { BUDGET_QUERY, exceededSoFar } from "../../probe/interimBudget";
+import { preciseNow } from "../../probe/preciseClock";
 import { parseEvents, type MaintenanceEvents } from "../../probe/maintenanceEvents";
 import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
 import type { ProbeReport } from "../../probe/reportShape";
-import { openSampleLog } from "../../probe/sampleLog";
+import { openSampleLog, type SampleLog } from "../../probe/sampleLog";
 import { suggestApplication } from "../../probe/suggestApplication";
 import type { Target } from "../../probe/target";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
@@ -70,7 +72,10 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         maxInFlight: options.maxInFlight,
         log,
         stop: stop.signal,
-        started: (targets) => io.stderr.write(`quorate: ${startLine(targets, options)}\n`),
+        started(targets) {
+            if (options.untilInputEnds) answerBudgetQueries(targets, log, options, io);
+            io.stderr.write(`quorate: ${startLine(targets, options)}\n`);
+        },
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
     }).finally(() => log.close());
     const suggestedApplication =
@@ -92,6 +97,13 @@ function endWithInput(stop: AbortController, io: Io): void {
     void io.readStdin().then(end, end);
     const leaveIt = () => undefined;
     io.onInterrupt?.(leaveIt, leaveIt);
+}
+
+function answerBudgetQueries(targets: readonly Target[], { samples }: SampleLog, options: ProbeOptions, io: Io): void {
+    process.on(BUDGET_QUERY.signal, () => {
+        const soFar = { targets, samples, events: readEvents(options.events), end: preciseNow() };
+        io.stderr.write(`${BUDGET_QUERY.prefix} ${exceededSoFar(soFar, budgetOf(options)).join("; ")}\n`);
+    });
 }
 
 function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {

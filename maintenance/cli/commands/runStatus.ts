@@ -8,6 +8,8 @@ import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
 import { KUBECONFIG } from "../../cluster/certificates";
 import { answered } from "../../facts/answer";
 import { gatherFacts } from "../../facts/gatherFacts";
+import { requiredReboots } from "../../facts/requiredReboots";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
@@ -27,10 +29,18 @@ const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
 export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io): Promise<number> {
-    return withStatus(outputs, options, io, (report) => {
+    return withStatus(outputs, options, io, async (report, _remote, _access, { hosts }) => {
         const { format, json } = options;
         if (format === "prometheus") {
-            io.stdout.write(statusMetrics(report));
+            const reachable = outputs.inventory.hosts.filter(({ name }) =>
+                report.hosts.some((row) => row.name === name && row.reachable),
+            );
+            const rebootRequired = await requiredReboots(
+                { ...outputs.inventory, hosts: reachable },
+                hosts,
+                options.timeout,
+            );
+            io.stdout.write(statusMetrics({ ...report, rebootRequired }));
             // A collector must keep the metrics of an unhealthy cluster.
             return EXIT.ok;
         }
@@ -46,7 +56,7 @@ export async function withStatus<T>(
     outputs: StackOutputs,
     options: Omit<ClusterOptions, "format">,
     io: Io,
-    work: (report: StatusReport, remote: Remote, access: ClusterAccess) => T | Promise<T>,
+    work: (report: StatusReport, remote: Remote, access: ClusterAccess, ports: ClusterPorts) => T | Promise<T>,
 ): Promise<T> {
     // The kubeconfig is read first, so that a mistake in it shows before any password prompt.
     const tunnels: Tunnels = { connect: (...target) => remote.connect(...target) };
@@ -66,7 +76,7 @@ export async function withStatus<T>(
             ...facts.certificates,
             [KUBECONFIG]: answered(ownCertificates(access, inventory)),
         };
-        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access);
+        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access, ports);
     } finally {
         remote.close();
     }

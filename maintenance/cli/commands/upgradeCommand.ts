@@ -1,10 +1,18 @@
 import { Command, Option } from "commander";
+import { ConfigError } from "../../../model/configError";
 import type { UpgradeRequest } from "../../actions/upgrade/upgrade";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { addHostArguments, NEW_RUN_OPTIONS, poolOption, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+import {
+    addHostArguments,
+    NEW_RUN_OPTIONS,
+    poolOption,
+    RUN_OPTIONS,
+    type RunOptions,
+    unattendedOptions,
+} from "../options/runOptions";
 
 const WHAT: readonly Option[] = [
     new Option("--packages <scope>", "also install these updates of the operating system, with apt or dnf").choices([
@@ -16,6 +24,18 @@ const WHAT: readonly Option[] = [
         .default("required"),
     new Option("--no-snapshot", "take no etcd snapshot before a new version of Kubernetes or etcd"),
 ];
+
+/** @throws ConfigError for what a timer must not do */
+function requirePackagesOnly(options: UpgradeRequest): void {
+    const problems = [
+        options.packages === undefined && "needs --packages security or --packages all",
+        options.reboot === "always" &&
+            "with --reboot always, every invocation would reboot every host; remove one of them",
+        "kubernetes" in options &&
+            "only an operator changes the Kubernetes version; remove --kubernetes or --unattended",
+    ].flatMap((message) => (message ? [{ path: "--unattended", message }] : []));
+    if (problems.length > 0) throw new ConfigError("command line", problems);
+}
 
 /** `quorate upgrade`: activates the release that `pulumi up` has staged, and patches the operating system. */
 export function upgradeCommand(io: Io): Command {
@@ -32,6 +52,7 @@ export function upgradeCommand(io: Io): Command {
         ...inGroup("What to upgrade:", WHAT),
         ...inGroup("Which hosts:", [...selectionOptions(), poolOption()]),
         ...NEW_RUN_OPTIONS,
+        ...unattendedOptions("needs --packages, and installs nothing else"),
         ...drainOptions(policy),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
@@ -44,7 +65,15 @@ export function upgradeCommand(io: Io): Command {
         ]),
     );
     return command.action(async (_hosts: unknown, options: UpgradeRequest & RunOptions) => {
-        const { upgradeCluster, withCluster } = require("../session") as typeof import("../session");
-        io.exit(await withCluster(options, io, (cluster) => upgradeCluster(cluster, options, io)));
+        if (options.unattended) requirePackagesOnly(options);
+        const { upgradeCluster } = require("../session") as typeof import("../session");
+        const { runRolling } = require("../unattended") as typeof import("../unattended");
+        io.exit(
+            await runRolling(
+                { name: "upgrade", reboots: options.reboot === "required", run: upgradeCluster },
+                options,
+                io,
+            ),
+        );
     });
 }

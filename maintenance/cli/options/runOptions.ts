@@ -1,11 +1,13 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { Duration } from "../../../model/duration";
 import { parseNewWindow } from "../../base/window";
+import type { Notifier } from "../../engine/notifier";
+import type { Supervisor } from "../../engine/unattended/supervisor";
 import type { Method } from "../../probe/ingressRequests";
 import { servedStatuses } from "../../probe/servedStatuses";
 import { type BudgetOptions, budgetOptions } from "./budgetOptions";
 import { type ClusterOptions, inGroup } from "./commonOptions";
-import { addNames, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
+import { addNames, durationOption, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
 import { requestOptions } from "./requestOptions";
 
 /** Options of every command that changes a cluster. */
@@ -22,6 +24,11 @@ export type SessionOptions = ChangeOptions & Partial<RunOptions>;
 export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly pool?: readonly string[];
     readonly notify?: string;
+    /** Set by `openNotifier` before the command runs. */
+    readonly notifier?: Notifier;
+    readonly unattended?: boolean;
+    /** Set by `runRolling` for an unattended run. */
+    readonly supervisor?: Supervisor;
     readonly verbose?: boolean;
     readonly probe: boolean;
     readonly probeIngress?: string;
@@ -47,7 +54,7 @@ export function dryRunOption(): Option {
 
 /** `--notify` */
 export function notifyOption(): Option {
-    return new Option("--notify <url>", "webhook to notify of the start and end, with a JSON POST")
+    return new Option("--notify <url>", "webhook to notify of the start and the outcome, with a JSON POST")
         .argParser(webAddress)
         .env("QUORATE_NOTIFY");
 }
@@ -123,6 +130,17 @@ export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
     new Option("--hook-before <command>", "run on this machine before each host, with HOST, ROLE and QUORATE_RUN set"),
     new Option("--hook-after <command>", "run on this machine after each host"),
 ]);
+
+/** `--unattended` and `--host-delay`. @param selects what an unattended run of this command maintains */
+export function unattendedOptions(selects: string, implied: Readonly<Record<string, unknown>> = {}): readonly Option[] {
+    return inGroup("The run:", [
+        new Option(
+            "--unattended",
+            `for a timer: roll back a killed run, obey \`quorate pause\`, and stay stopped after a fault; ${selects}`,
+        ).implies(implied),
+        durationOption("--host-delay <duration>", "time to wait between hosts, e.g. 10m (default: none)"),
+    ]);
+}
 
 /** `--host`, for everything that goes from host to host. */
 export function hostOption(): Option {

@@ -10,7 +10,12 @@ import { operatorHome } from "../../base/operator";
  * @throws ConfigError when the user has no home
  */
 export function runsFolder(cluster: string, environment: NodeJS.ProcessEnv): string {
-    return join(environment.XDG_STATE_HOME || join(operatorHome(), ".local/state"), "quorate", cluster, "runs");
+    return join(stateFolder(environment), cluster, "runs");
+}
+
+/** Everything that quorate stores on this machine. @throws ConfigError when the user has no home */
+export function stateFolder(environment: NodeJS.ProcessEnv): string {
+    return join(environment.XDG_STATE_HOME || join(operatorHome(), ".local/state"), "quorate");
 }
 
 /** Sorts by time: `20261121-220000-9f3a`. */

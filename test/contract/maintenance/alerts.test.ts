@@ -15,7 +15,7 @@ const RULES = path.join(__dirname, "../../../examples/alerts.yaml");
 const healthy = statusReport(observation());
 const down = { answered: false, why: "no response" };
 
-/** By name: a report that stays the same for 70 minutes, and the alerts that fire then. */
+/** By name: a report that stays the same for its `minutes` (70 by default), and the alerts that fire then. */
 const CASES = {
     "a healthy cluster": [healthy, []],
     "no metrics": [undefined, ["QuorateStatusMissing"]],
@@ -38,7 +38,28 @@ const CASES = {
         { ...healthy, certificates: [{ host: "w1", notAfter: new Date(+NOW + 13 * 86_400_000).toISOString() }] },
         ["QuorateCertificateExpiring"],
     ],
+    "a reboot that has just become due": [{ ...healthy, rebootRequired: { w1: true } }, []],
+    "a reboot that has been due for nine days": [
+        { ...healthy, rebootRequired: { w1: true, w2: false }, minutes: 9 * 24 * 60 },
+        ["QuorateRebootOverdue"],
+    ],
+    "a schedule that was just refused": [withSchedule({ blockedSince: hoursAgo(0) }), []],
+    "a schedule that has been refused for a day": [
+        withSchedule({ blockedSince: hoursAgo(24) }),
+        ["QuorateScheduleBlocked"],
+    ],
+    "a failed unattended run": [withSchedule({}, { runId: "1", reason: "w1 failed" }), ["QuorateScheduleBlocked"]],
+    "a timer that has stopped": [withSchedule({ seenAt: hoursAgo(6) }), ["QuorateTimerStopped"]],
 };
+
+function hoursAgo(hours) {
+    return new Date(+NOW - hours * 3_600_000).toISOString();
+}
+
+function withSchedule(change, fault = null) {
+    const schedules = [{ name: "upgrade", seenAt: hoursAgo(0), blockedSince: null, ...change }];
+    return { ...healthy, unattended: { pause: null, fault, schedules } };
+}
 
 function withEtcd(unhealthy) {
     return { ...healthy, etcd: healthy.etcd.map((row, index) => ({ ...row, healthy: index >= unhealthy })) };
@@ -48,7 +69,10 @@ function withEtcd(unhealthy) {
 function seriesOf(report) {
     return [...(report ? statusMetrics(report) : "").matchAll(/^(quorate_\S+) (\S+)$/gm)].map(([, series, text]) => {
         const value = Number(text) - (series.includes("_timestamp_") ? +NOW / 1000 : 0);
-        return { series, values: `${value}+${series.startsWith("quorate_status_") && !report.isStale ? 60 : 0}x70` };
+        return {
+            series,
+            values: `${value}+${series.startsWith("quorate_status_") && !report.isStale ? 60 : 0}x${report.minutes ?? 70}`,
+        };
     });
 }
 
@@ -81,11 +105,14 @@ describe("the metrics and alerting rules, with promtool", function () {
         it(`fire ${firing.join(" and ") || "nothing"} for ${name}`, () => {
             const query = {
                 expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
-                eval_time: "70m",
+                eval_time: `${report?.minutes ?? 70}m`,
                 exp_samples: firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
             };
             const tests = [{ interval: "1m", input_series: seriesOf(report), promql_expr_test: [query] }];
-            writeFileSync(path.join(folder, "test.yaml"), stringify({ rule_files: [RULES], tests }));
+            writeFileSync(
+                path.join(folder, "test.yaml"),
+                stringify({ rule_files: [RULES], evaluation_interval: report?.minutes ? "1h" : "1m", tests }),
+            );
             succeeds(["test", "rules", path.join(folder, "test.yaml")]);
         });
     }

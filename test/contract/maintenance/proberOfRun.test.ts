@@ -117,12 +117,17 @@ describe("the prober beside a run", function () {
         assert.deepEqual([...seen], ["PUT text/plain order"]);
     });
 
-    it("ends with 1 over it", async () => {
+    it("ends with 1 over it, and says so already while it runs", async () => {
         const prober = await started(40);
         await untilMeasured();
+        assert.equal(await prober.exceededSoFar(), "");
         cluster.web.manner = badGateway;
         await untilMeasured();
-        assert.equal((await prober.stop()).code, 1);
+        assert.match(await prober.exceededSoFar(), /^\d+ failed requests; the error budget is 0$/);
+        const { code, exceeded } = await prober.stop();
+        assert.equal(code, 1);
+        assert.match(exceeded, /failed requests/);
+        await assert.rejects(prober.exceededSoFar(), /has exited/);
     });
 
     it("ends with 2 when it proves nothing", async () => {

@@ -28,6 +28,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     export: ["runExport.ts", "dataText"],
     import: ["runImport.ts", "dataText"],
     "member change --dry-run": "PlanSummary",
+    pause: "UnattendedReport",
     probe: ["runProbe.ts", "dataText"],
     "probe sample": "Sample",
     "restore --dry-run": "RestorePlan",

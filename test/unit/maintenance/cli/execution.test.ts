@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { UPGRADE } from "../../../../maintenance/actions/upgrade/upgrade";
@@ -201,31 +199,6 @@ describe("a run with everything around it", () => {
             execution.journal.entries.map((entry) => entry.kind === "end" && entry.outcome),
             ["stopped"],
         );
-    });
-
-    it("tells a webhook of start and end, and goes on when that does not answer", async () => {
-        const told: unknown[] = [];
-        const server = createServer((request, response) => {
-            let body = "";
-            request.on("data", (chunk) => (body += String(chunk)));
-            request.on("end", () => {
-                told.push((JSON.parse(body) as { state: string }).state);
-                response.writeHead(told.length === 1 ? 204 : 500).end();
-            });
-        });
-        await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-        const { port } = server.address() as AddressInfo;
-        try {
-            const { execution, printed } = await start(quietWorld(sampleInventory()), {
-                notify: `http://127.0.0.1:${port}/`,
-            });
-            assert.equal(await carryOut(execution), 0);
-            assert.deepEqual(told, ["started", "finished"]);
-            assert.match(printed().err, /warning: the webhook responded with 500/);
-        } finally {
-            server.closeAllConnections();
-            server.close();
-        }
     });
 });
 

@@ -18,7 +18,6 @@ import { simLaneSources } from "../probe/observe/simLaneSources";
 
 export interface Change {
     readonly interrupt?: true;
-    readonly notify?: string;
     readonly json?: true;
     readonly probe?: true;
     readonly hookBefore?: string;
@@ -49,8 +48,8 @@ export async function simExecution(world: World, folder: string, plan: RunPlan, 
         isAlive: () => false,
         hasEnded: () => false,
     });
-    const { notify, json = false, probe = false, hookBefore, hookAfter } = change;
-    const options = { cwd: "/", json, timeout: Duration.seconds(1), probe, ...(notify ? { notify } : {}) };
+    const { json = false, probe = false, hookBefore, hookAfter } = change;
+    const options = { cwd: "/", json, timeout: Duration.seconds(1), probe };
     const settings = { ...SETTINGS, hookBefore, hookAfter, window: change.window };
     const cluster = { ...simCluster(world, ports), ...change.cluster };
     const { context, window, lanes } = openRolling(cluster, "run-1", settings, io);

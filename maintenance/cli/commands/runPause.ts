@@ -1,0 +1,71 @@
+import { hostname } from "node:os";
+import { ConfigError } from "../../../model/configError";
+import { Duration } from "../../../model/duration";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { operatorName } from "../../base/operator";
+import { activePause, faultAdvice, faultText, pauseText, type UnattendedState } from "../../cluster/unattended";
+import { dataText } from "../../report/dataText";
+import { unattendedReport } from "../../report/unattendedReport";
+import { REFUSES } from "../matchClusterFile";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import { withCluster } from "../session";
+import type { PauseOptions, UnpauseOptions } from "./pauseCommand";
+
+const LONGEST = Duration.parse("365d");
+
+/** Stores a pause. @throws ConfigError */
+export async function runPause(options: PauseOptions, io: Io): Promise<void> {
+    const { for: length, reason } = options;
+    if (length.milliseconds <= 0 || length.isLongerThan(LONGEST))
+        throw new ConfigError("command line", [
+            { path: "--for", message: `is ${length}; expected more than 0s, and at most 365d` },
+        ]);
+    const by = `${operatorName(io.environment)}@${hostname()}`;
+    await update(options, io, (state, now) => ({
+        ...state,
+        pause: { by, reason, until: new Date(now.getTime() + length.milliseconds).toISOString() },
+    }));
+}
+
+/** Ends a pause or accepts a fault, but never both: they may be different operators' decisions. Returns the exit status. */
+export async function runUnpause(options: UnpauseOptions, io: Io): Promise<number> {
+    const { fault } = await update(options, io, (state) => {
+        if (options.acceptFaults === undefined) return { ...state, pause: undefined };
+        if (options.acceptFaults !== state.fault?.runId) return state;
+        const schedules = Object.entries(state.schedules).map(
+            ([name, each]) => [name, { ...each, blocked: undefined }] as const,
+        );
+        return { ...state, fault: undefined, schedules: Object.fromEntries(schedules) };
+    });
+    return fault ? EXIT.unhealthy : EXIT.ok;
+}
+
+/** Prints the new state. */
+function update(
+    options: ClusterOptions,
+    io: Io,
+    change: (state: UnattendedState, now: Date) => UnattendedState,
+): Promise<UnattendedState> {
+    return withCluster(
+        options,
+        io,
+        async (cluster) => {
+            const { unattended, clock } = cluster.ports(undefined, () => undefined);
+            const [now, format] = [clock.now(), dataFormat(options)];
+            const state = await unattended.update((found) => change(found, now));
+            io.stdout.write(format ? dataText(unattendedReport(state, now), format) : stateText(state, now));
+            return state;
+        },
+        REFUSES.none,
+    );
+}
+
+function stateText(state: UnattendedState, now: Date): string {
+    const [pause, { fault }] = [activePause(state, now), state];
+    const lines = [
+        ...(pause ? [pauseText(pause)] : []),
+        ...(fault ? [`${faultText(fault)}; ${faultAdvice(fault)}`] : []),
+    ];
+    return (lines.length === 0 ? ["allowed"] : lines).map((line) => `Unattended runs are ${line}\n`).join("");
+}

@@ -1,0 +1,163 @@
+import { errorLine } from "../base/errorLine";
+import { EXIT, exitCodeOf } from "../base/exitCodes";
+import type { Io } from "../base/io";
+import { RefusedError } from "../base/refusedError";
+import { isOpen, parseWindow } from "../base/window";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import { parseHolder } from "../cluster/lockHolder";
+import { activePause, faultAdvice, faultText, pauseText } from "../cluster/unattended";
+import { takeBack } from "../engine/execution";
+import { runsFolder } from "../engine/journal/runFolder";
+import { type Tolerance, withoutDeclared } from "../engine/outOfService";
+import type { MaintenanceCluster } from "../engine/session";
+import type { UnattendedRequest } from "../engine/unattended/order";
+import { OwnRuns } from "../engine/unattended/ownRuns";
+import { Supervisor } from "../engine/unattended/supervisor";
+import { workOnRun } from "./commands/runResume";
+import { REFUSES } from "./matchClusterFile";
+import type { RunOptions } from "./options/runOptions";
+import { withCluster } from "./session";
+
+interface Options extends RunOptions, UnattendedRequest, Tolerance {
+    readonly role?: readonly string[];
+    readonly window?: string | undefined;
+}
+
+/** A command that has `--unattended`. */
+interface RollingCommand<O> {
+    readonly name: string;
+    /** Whether it reboots every host that requires it. */
+    readonly reboots: boolean;
+    run(cluster: MaintenanceCluster, options: O, io: Io): Promise<number>;
+}
+
+/** Runs the command, with `--unattended` as one invocation of a timer. Returns the exit status. */
+export function runRolling<O extends Options>(command: RollingCommand<O>, options: O, io: Io): Promise<number> {
+    const start = (added: Partial<Options>) =>
+        withCluster(options, io, (cluster) => command.run(cluster, { ...options, ...added }, io));
+    if (!options.unattended) return start({});
+    const name = [command.name, ...(options.role ?? []), ...(options.pool ?? [])].join(".").replace(/[^\w.-]/g, "-");
+    // A cluster file that no longer matches prevents a new run, but not the rollback of the previous one.
+    return withCluster(
+        options,
+        io,
+        (cluster) => new Invocation(cluster, { ...command, name }, options, io, start).run(),
+        REFUSES.none,
+    );
+}
+
+class Invocation {
+    private readonly ports: ClusterPorts;
+    private readonly supervisor: Supervisor;
+
+    constructor(
+        private readonly cluster: MaintenanceCluster,
+        private readonly schedule: Omit<RollingCommand<Options>, "run">,
+        private readonly options: Options,
+        private readonly io: Io,
+        private readonly start: (added: Partial<Options>) => Promise<number>,
+    ) {
+        const warn = (line: string) => this.log(`warning: ${line}`);
+        const ownRuns = new OwnRuns(runsFolder(cluster.inventory.clusterName, io.environment));
+        this.ports = cluster.ports(undefined, warn);
+        this.supervisor = new Supervisor(this.ports, ownRuns, schedule, warn);
+    }
+
+    async run(): Promise<number> {
+        if (this.options.dryRun) return this.preview();
+        const earlier = this.supervisor.fault;
+        try {
+            await this.rollBackDeadRun();
+            const code = await this.startIfDue();
+            if (code === undefined) return EXIT.ok;
+            const isSuccess = code === EXIT.ok || code === EXIT.outsideWindow;
+            await this.finish(isSuccess ? undefined : (this.options.notifier?.text ?? ""));
+            this.announceFault();
+            if (!isSuccess) return code;
+            return this.supervisor.fault ? EXIT.unhealthy : EXIT.ok;
+        } catch (error) {
+            await this.finish(error instanceof Error ? error.message : String(error));
+            if (earlier === undefined && exitCodeOf(error) === EXIT.failed) this.announceFault();
+            throw error;
+        }
+    }
+
+    /** Shows the plan also outside the window, and writes nothing. */
+    private async preview(): Promise<number> {
+        const state = await this.ports.unattended.read();
+        const pause = activePause(state, this.ports.clock.now());
+        if (pause) this.log(`warning: unattended runs are ${pauseText(pause)}`);
+        this.refuseFault(state.fault);
+        return this.start({ waitingSince: state.schedules[this.schedule.name]?.waitingSince });
+    }
+
+    /** The lock refuses this while the run's process is alive. */
+    private async rollBackDeadRun(): Promise<void> {
+        const { cluster, options, supervisor, io } = this;
+        const runId = await this.ownRunWithLock();
+        if (runId === undefined || !supervisor.ownRuns.isUnfinished(runId)) return;
+        // A prober that cannot start must not keep a host out of service.
+        const abort = { ...options, run: runId, probe: false, supervisor };
+        await workOnRun(withoutDeclared(cluster, options), abort, io, async (execution) => {
+            if (!supervisor.ownRuns.isUnfinished(runId)) {
+                // It was alive, and has stopped while this process waited for the lock.
+                execution.journal.close();
+                if (execution.journal.entries.at(-1)?.kind === "end") await execution.lock.release();
+                return EXIT.ok;
+            }
+            this.announce(`the process of run ${runId} has died, so the run is rolled back`);
+            return takeBack({ ...execution, session: { ...execution.session, whyUnmeasured: "a rollback" } });
+        });
+    }
+
+    /** After `quorate unlock`, the operator has taken over. An API that is down may be the run's own outage. */
+    private ownRunWithLock(): Promise<string | undefined> {
+        const own = this.supervisor.ownRuns.list();
+        return this.ports.lease.read().then(
+            (lease) =>
+                own.find((runId) =>
+                    [lease?.holder, lease?.lender].some((holder) => parseHolder(holder ?? "")?.runId === runId),
+                ),
+            () => own[0],
+        );
+    }
+
+    /** @returns undefined outside the window and during a pause */
+    private async startIfDue(): Promise<number | undefined> {
+        const { supervisor, ports } = this;
+        const { window } = this.options;
+        if (window !== undefined && !isOpen(parseWindow(window), ports.clock.now())) {
+            await supervisor.report().catch((error: unknown) => this.log(`warning: ${errorLine(error)}`));
+            return this.log(`the window ${window} is closed`);
+        }
+        const state = await supervisor.report();
+        const pause = activePause(state, ports.clock.now());
+        if (pause) return this.log(`unattended runs are ${pauseText(pause)}`);
+        this.refuseFault(state.fault);
+        return this.start({ yes: true, supervisor, waitingSince: state.schedules[this.schedule.name]?.waitingSince });
+    }
+
+    private refuseFault(fault = this.supervisor.fault): void {
+        if (fault)
+            throw new RefusedError(this.schedule.name, [`unattended runs are ${faultText(fault)}`], faultAdvice(fault));
+    }
+
+    private async finish(refusal: string | undefined): Promise<void> {
+        const cause = await this.supervisor.finish(refusal);
+        if (this.options.notifier) this.options.notifier.cause = cause;
+    }
+
+    private announceFault(): void {
+        const { fault } = this.supervisor;
+        if (fault) this.announce(`unattended runs are ${faultText(fault)}; ${faultAdvice(fault)}`);
+    }
+
+    private announce(line: string): void {
+        this.log(line);
+        this.options.notifier?.add(line);
+    }
+
+    private log(line: string): undefined {
+        this.io.stderr.write(`quorate: ${line}\n`);
+    }
+}

@@ -1,0 +1,26 @@
+import { activePause, type Pause, type RunFault, type UnattendedState } from "../cluster/unattended";
+
+/** The state of unattended runs, as `-o json` prints it. Times are ISO 8601, UTC. */
+export interface UnattendedReport {
+    /** Null once it has expired. */
+    readonly pause: Pause | null;
+    readonly fault: RunFault | null;
+    readonly schedules: readonly {
+        readonly name: string;
+        readonly seenAt: string;
+        readonly blockedSince: string | null;
+    }[];
+}
+
+/** Pure. */
+export function unattendedReport(state: UnattendedState, now: Date): UnattendedReport {
+    return {
+        pause: activePause(state, now) ?? null,
+        fault: state.fault ?? null,
+        schedules: Object.entries(state.schedules).map(([name, { seenAt, blocked }]) => ({
+            name,
+            seenAt,
+            blockedSince: blocked?.since ?? null,
+        })),
+    };
+}
