@@ -33,7 +33,9 @@ const host = z.strictObject({
     address: addressSchema.describe("IPv4 address in the cluster's network."),
     ssh: z
         .strictObject({
-            address: destinationSchema.optional().describe("SSH alias, DNS name or address. By default, `address`."),
+            address: destinationSchema
+                .optional()
+                .describe("SSH alias, DNS name or address. By default, `address`, or `name` with `ssh.useNames`."),
             ...login,
             hostKey: hostKeySchema.optional().describe("The host's public key; needed only with `--ssh builtin`."),
         })
@@ -118,7 +120,16 @@ export const clusterFileSchema = z.strictObject({
         })
         .prefault({})
         .describe("The cluster's networks."),
-    ssh: z.strictObject(login).optional().describe("The SSH login of every host that does not set its own."),
+    ssh: z
+        .strictObject({
+            ...login,
+            useNames: z
+                .boolean()
+                .optional()
+                .describe("Whether SSH connects to each host's `name` instead of its `address`."),
+        })
+        .optional()
+        .describe("The SSH login of every host that does not set its own."),
     hosts: hosts.describe("Every node, etcd host and load balancer."),
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
     snapshots: z
@@ -169,6 +180,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         .map((each) => ({ host: each.name, ...defaultMember(each), ...each.etcd }));
     const outOfService = file.hosts.filter((each) => each.outOfService === true).map(({ name }) => name);
     const { ingressHosts, endpoint, ...balancers } = balancerInventory(file.balancers, file.hosts);
+    const { useNames, ...ssh } = file.ssh ?? {};
     const inventory = {
         clusterName: file.name,
         installer: file.installer,
@@ -178,7 +190,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         endpoint: { ...file.endpoint, ...endpoint },
         hosts: file.hosts.map((each) => ({
             ...each,
-            ssh: { ...file.ssh, ...each.ssh },
+            ssh: { ...ssh, ...(useNames && { address: each.name }), ...each.ssh },
             ingress: ingressHosts.includes(each.name),
         })),
         ...balancers,

@@ -3,6 +3,7 @@ import { RefusedError } from "../base/refusedError";
 import { withoutDefaults } from "./clusterFileText";
 import type { FoundHost } from "./findHosts";
 import { knownHost } from "./reachHosts";
+import { withoutRepeatedNames } from "./sshNames";
 
 /** A cluster file that discovery updates, as it is written; empty for a new one. */
 export type PreviousFile = Partial<ClusterFileInput>;
@@ -55,7 +56,7 @@ export function withFileSettings(file: ClusterFileInput, previous: PreviousFile)
     const isMissing = ({ name }: HostInput): boolean => !file.hosts.some((host) => host.name === name);
     const hosts = [...file.hosts, ...(hasHook(previous) ? balancerHosts(previous).filter(isMissing) : [])];
     const order = [...(previous.hosts ?? []), ...hosts].map(({ name }) => name);
-    return {
+    const merged = {
         ...previous,
         ...file,
         network: withoutDefaults({ pods: previous.network?.pods, ...file.network }, {}),
@@ -64,6 +65,7 @@ export function withFileSettings(file: ClusterFileInput, previous: PreviousFile)
             balancers: { ...hookBalancers(previous, hosts), keepalived: file.balancers?.keepalived },
         }),
     };
+    return withoutRepeatedNames(merged, previous);
 }
 
 function hookBalancers({ balancers }: PreviousFile, hosts: readonly HostInput[]): ClusterFileInput["balancers"] {

@@ -10,6 +10,7 @@ import { editYaml, entryKey, isMapping } from "../base/editYaml";
 import { RefusedError } from "../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../base/replaceFile";
 import { decodeText, encodeLike, readBytes } from "../base/textFile";
+import { withDestinations } from "./sshNames";
 
 /** The file of `quorate discover --save`. */
 export interface SavedFile {
@@ -36,7 +37,7 @@ export function openSavedFile(path: string): SavedFile {
     const isLegacy = text.includes("\uFFFD") && !isUtf8(bytes);
     const original = isLegacy ? Buffer.from(bytes.toString("latin1")) : bytes;
     return {
-        previous,
+        previous: withDestinations(previous),
         save(discovered) {
             if (!read().equals(bytes))
                 throw new RefusedError("discover", [`${path} was edited during discovery`], "run the command again");

@@ -3,6 +3,7 @@ import { nameSchema } from "../../../model/fields";
 import { inventoryHosts } from "../../../model/inventory";
 import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
+import { shellQuote } from "../../../steps/shellQuote";
 import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
 import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
@@ -30,13 +31,24 @@ const OPTIONS = z.object({
     "--ssh-address": z.record(z.string(), givenDestination),
 });
 
-const RENEWAL_STEPS = `this file serves only to renew expired certificates, and must list every control plane. Next:
-  1. Run \`quorate certs renew --cluster FILE\`.
+const renewalSteps = (
+    file: string,
+): string => `this file serves only to renew expired certificates, and must list every control plane. Next:
+  1. Run \`quorate certs renew --cluster ${file}\`.
   2. If your kubeconfig has expired too, copy /etc/kubernetes/admin.conf from a control plane.
-  3. Complete the file with \`quorate discover --save FILE\`.`;
+  3. Complete the file with \`quorate discover --save ${file}\`.`;
+
+/** The cluster file in a suggested command. */
+function fileWord({ save = "-" }: DiscoverOptions): string {
+    return save === "-" ? "FILE" : shellQuote(save);
+}
 
 /** Saves or prints the cluster file, and prints the findings on standard error. @throws ConfigError, RefusedError */
-export async function runDiscover(options: DiscoverOptions, io: Io): Promise<void> {
+export async function runDiscover(
+    options: DiscoverOptions,
+    io: Io,
+    open: typeof openRemote = openRemote,
+): Promise<void> {
     const { name, balancer, controlPlane, save, sshUser: user, sshAddress: destinations = {}, timeout } = options;
     const given = { "--name": name, "--balancer": balancer, "--ssh-user": user, "--ssh-address": destinations };
     parseConfig(OPTIONS, { ...given, "--control-plane": controlPlane }, "command line");
@@ -47,19 +59,22 @@ export async function runDiscover(options: DiscoverOptions, io: Io): Promise<voi
         controlPlane.length === 0
             ? throughApi(options, previous, io)
             : (login: Login) => discoverWithoutApi({ login, name, previous }, controlPlane);
-    const remote = await openRemote(options, io);
+    const remote = await open(options, io);
     try {
         const port = options.sshPort ?? (Number(previous.ssh?.port) || undefined);
         const ssh = { user: user ?? previous.ssh?.user, port };
         const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts }, remote);
         if (saved === undefined) io.stdout.write(found.text);
         else report(saved.save(found.text));
-        report(controlPlane.length === 0 ? summary(found) : RENEWAL_STEPS);
+        report(controlPlane.length === 0 ? summary(found) : renewalSteps(fileWord(options)));
         for (const warning of found.warnings) report(`warning: ${warning}`);
         if (controlPlane.length > 0) return;
         const gaps = await availabilityGaps(remote, found.inventory);
         if (gaps.length > 0) io.stderr.write(`\nRequests can fail during maintenance:\n\n${gapsText(gaps)}\n\n`);
-        report(`${saved ? "" : "save and "}review the file, then run \`quorate status --cluster FILE\``);
+        else report("found no availability gaps");
+        report(
+            `${saved ? "" : "save and "}review the file, then run \`quorate status --cluster ${fileWord(options)}\``,
+        );
     } finally {
         remote.close();
     }
@@ -88,8 +103,8 @@ function throughApi(
             // Behind a load balancer, expired certificates show only as a closed connection.
             const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
             const next = previous.hosts
-                ? "`quorate certs renew --cluster FILE`"
-                : "`quorate discover --control-plane HOST --save FILE` with every control plane";
+                ? `\`quorate certs renew --cluster ${fileWord(options)}\``
+                : `\`quorate discover --control-plane HOST --save ${fileWord(options)}\` with every control plane`;
             if (isDown)
                 error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
             if (error instanceof NoAnswerError)

@@ -71,7 +71,7 @@ export function shutdownGaps(
             edits,
             next:
                 "saving the file restarts the API server, so edit one host at a time, wait until " +
-                `\`quorate status --cluster FILE\` is healthy, and keep no backup in that directory; ${remedies.keepShutdownDelay}`,
+                `\`quorate status\` is healthy, and keep no backup in that directory; ${remedies.keepShutdownDelay}`,
         },
     ];
 }

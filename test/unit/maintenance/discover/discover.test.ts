@@ -197,8 +197,8 @@ describe("a cluster of another installer", () => {
 
         it("keeps an unreachable worker, with a warning and the others' kind of destination", async () => {
             for (const each of cluster.machines) each.reachedAt = each.role === "worker" ? [] : [each.name];
-            const { text, file, warnings, saved } = await discovered();
-            assert.deepEqual(file.hosts[3].ssh, { address: "w1.example.org" });
+            const { text, warnings, saved } = await discovered();
+            assert.equal(saved.hosts[3].ssh.address, "w1.example.org");
             assert.match(text, /# SSH did not reach this host.*\n.*w1\.example\.org/);
             assert.match(warnings.join(), /w1\.example\.org: no route to host; 192\.0\.2\.31: no route to host/);
             assert.equal(saved.outOfService, undefined);

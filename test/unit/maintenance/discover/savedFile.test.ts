@@ -6,10 +6,12 @@ import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCa
 import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
 import { editYaml } from "../../../../maintenance/base/editYaml";
+import { runDiscover } from "../../../../maintenance/cli/commands/runDiscover";
 import { run } from "../../../../maintenance/cli/main";
 import { discover } from "../../../../maintenance/discover/discover";
 import { openSavedFile } from "../../../../maintenance/discover/savedFile";
 import { discoverWithoutApi } from "../../../../maintenance/discover/withoutApi";
+import { clusterFileInventory, parseClusterFile } from "../../../../model/clusterFile";
 import { Duration } from "../../../../model/duration";
 import { startApiServer } from "../../../fakes/apiServer";
 import { CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";
@@ -57,6 +59,32 @@ describe("quorate discover --save", function () {
         const { io, printed } = fakeIo({ environment: { HOME: host().at("/") } });
         return { code: await run(args, io), ...printed() };
     }
+
+    it("says once that SSH uses the hosts' names, and keeps that while a worker is down", async () => {
+        for (const name of ["cp1", "cp2", "w1"]) cluster.machine(name).reachedAt = [`${name}.example.org`];
+        await save();
+        assert.doesNotMatch(text(), /address: \w+\.example/);
+        const { hosts } = clusterFileInventory(parseClusterFile(parse(text()), "test"), "test");
+        assert.deepEqual(
+            hosts.map(({ ssh }) => ssh.address),
+            ["cp1.example.org", "cp2.example.org", "192.0.2.23", "w1.example.org"],
+        );
+        cluster.machine("w1").reachedAt = [];
+        assert.match(await save(), /up to date/);
+    });
+
+    for (const [title, expected] of [
+        ["confirms that there are no gaps", () => "no availability gaps"],
+        ["names the file in the next command", () => `status --cluster ${path()}`],
+    ])
+        it(title, async () => {
+            await save();
+            writeFileSync(path(), text() + OWN_KEYS);
+            host().write("/.kube/config", kubeconfig(server.url));
+            const { io, printed } = fakeIo({ environment: { HOME: host().at("/") } });
+            await runDiscover({ balancer: [], controlPlane: [], save: path(), timeout }, io, async () => cluster);
+            assert.ok(printed().err.includes(expected()), printed().err);
+        });
 
     for (const [how, encode] of Object.entries({
         "UTF-8": (content) => Buffer.from(content),
