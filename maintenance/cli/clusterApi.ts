@@ -2,8 +2,10 @@ import { apiServers } from "../adapters/kubernetes/apiUrls";
 import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
+import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { accessTo } from "./clusterAccess";
 import { kubeconfigSource, outputsSource } from "./clusterSource";
+import { openRemote } from "./openRemote";
 import type { ClusterOptions } from "./options/commonOptions";
 import type { Io } from "../base/io";
 
@@ -13,19 +15,34 @@ export interface ClusterApi extends ApiCaller {
 }
 
 /**
- * The API of the cluster that the options name, without its hosts. A kubeconfig or a context alone is enough: it may be a cluster that quorate has
- * not made.
+ * Works on the API of the cluster that the options name. A kubeconfig or a context alone is enough: it may be any cluster. SSH is opened
+ * only for a tunnel.
  * @throws ConfigError
  */
-export async function openClusterApi(options: ClusterOptions, { environment }: Io): Promise<ClusterApi> {
+export async function withClusterApi<T>(
+    options: ClusterOptions,
+    io: Io,
+    work: (api: ClusterApi) => Promise<T>,
+): Promise<T> {
+    const { environment } = io;
     const described = options.cluster ?? options.outputs ?? options.stack;
     if ((options.kubeconfig ?? options.context) !== undefined && described === undefined) {
         const access = readKubeconfig(kubeconfigSource(options, { kubeconfig: undefined }, environment));
-        return open(access, [access.server], options);
+        return work(open(access, [access.server], options));
     }
     const outputs = await readStackOutputs(outputsSource(options));
-    const access = accessTo(outputs, options, environment);
-    return open(access, apiServers(access, outputs.inventory), options);
+    let remote: Promise<Remote & Tunnels> | undefined;
+    // A tunnel needs no sudo.
+    const { askSudoPassword, sudoPasswordFile, ...login } = options;
+    const tunnels: Tunnels = {
+        connect: async (...target) => (await (remote ??= openRemote(login, io, outputs.inventory))).connect(...target),
+    };
+    const access = accessTo(outputs, options, environment, tunnels, (line) => io.stderr.write(`quorate: ${line}\n`));
+    try {
+        return await work(open(access, apiServers(access, outputs.inventory), options));
+    } finally {
+        (await remote?.catch(() => undefined))?.close();
+    }
 }
 
 function open(access: ClusterAccess, servers: readonly string[], { timeout }: ClusterOptions): ClusterApi {

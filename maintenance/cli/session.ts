@@ -33,7 +33,8 @@ import type { MaintenanceCluster, Session, SshCluster } from "../engine/session"
 import type { Context } from "../phases/hostScope";
 
 const ROUTE_TIMEOUT = Duration.seconds(5);
-const RELAYED = "this machine reaches the API only through SSH or a proxy";
+/** Why the API cannot be measured. */
+export const RELAYED = "this machine reaches the API only through SSH or a proxy";
 
 /**
  * Works on the cluster that the options name, and then closes its connections. Its API is opened at first use.
@@ -100,14 +101,28 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
 /** The same, without probing the API through a tunnel: its host reboots too, and those failures would not be the cluster's. */
 export async function probedSession(cluster: MaintenanceCluster, options: SessionOptions, io: Io): Promise<Session> {
     const session = sessionOf(options, io);
-    if (session.startProber === undefined || !(await cluster.isApiRelayed?.())) return session;
-    io.stderr.write(
-        `quorate: warning: API availability will not be measured: ${RELAYED}; run \`quorate probe\` on a machine that reaches it\n`,
-    );
-    if (options.probeIngress === undefined) return { ...session, startProber: undefined, whyUnmeasured: RELAYED };
+    const { startProber: direct } = session;
+    if (direct === undefined) return session;
+    const ofApplication: Session["startProber"] =
+        options.probeIngress === undefined
+            ? undefined
+            : (folder, write) => startProber(folder, { ...options, probe: true }, write, ["--no-api"]);
+    const checkRoute = async (): Promise<boolean> => {
+        if (!(await cluster.isApiRelayed?.())) return false;
+        io.stderr.write(
+            `quorate: warning: API availability will not be measured: ${RELAYED}; run \`quorate probe\` on a machine that reaches it\n`,
+        );
+        return true;
+    };
+    if (await checkRoute()) return { ...session, startProber: ofApplication, whyUnmeasured: RELAYED };
+    let isIndirect = false;
     return {
         ...session,
-        startProber: (folder, write) => startProber(folder, { ...options, probe: true }, write, ["--no-api"]),
+        async startProber(folder, write) {
+            // A run that resumes during its outage learns the route only when the API is back.
+            isIndirect ||= await checkRoute();
+            return (isIndirect ? ofApplication : direct)?.(folder, write);
+        },
     };
 }
 

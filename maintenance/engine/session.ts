@@ -30,8 +30,9 @@ export interface Session {
     readonly supervisor?: Supervisor | undefined;
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
-    /** Returns once the prober sends requests. @param folder of the run */
-    readonly startProber?: ((folder: string, write: (text: string) => unknown) => Promise<Prober>) | undefined;
+    /** Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder of the run */
+    readonly startProber?:
+        ((folder: string, write: (text: string) => unknown) => Promise<Prober | undefined>) | undefined;
 }
 
 /** `quorate probe`, running concurrently with a run. */

@@ -50,10 +50,14 @@ export async function makeCanary(session: ApiSession, namespace: string): Promis
     const refused = answers.find(({ status }) => status !== 201);
     if (refused === undefined) return { selector: `${INSTANCE}=${instance}`, collection, nameAt, remove };
     await remove();
+    const cause =
+        refused.status === null
+            ? "that this machine has a direct route to the API (the prober uses no SSH tunnel or proxy)"
+            : "the kubeconfig's RBAC permissions";
     throw new Error(
         `cannot create the probe's ConfigMap ${namespace}/${refused.name} at ` +
-            `${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and the kubeconfig's ` +
-            "RBAC permissions, or skip the API with --no-api",
+            `${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and ${cause}, ` +
+            "or skip the API with --no-api",
     );
 }
 

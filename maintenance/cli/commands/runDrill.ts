@@ -8,6 +8,7 @@ import type { Drill } from "../../actions/drill/drills";
 import { judgeTrial, type Trial } from "../../actions/drill/verdict";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
@@ -20,7 +21,7 @@ import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { dataFormat } from "../options/commonOptions";
 import { startProber } from "../proberProcess";
-import { sessionOf, withCluster } from "../session";
+import { RELAYED, sessionOf, withCluster } from "../session";
 import type { DrillOptions } from "./drillCommand";
 
 /** Requests fail on purpose here: each drill has its own limits. A late request is still sent, and its wait counts from then. */
@@ -34,6 +35,12 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
     const seed = options.seed ?? randomInt(2 ** 31);
     return withCluster(options, io, async (cluster) => {
         const job = drillJob(cluster, { ...options, names, seed }, io);
+        if (!options.dryRun && (await cluster.isApiRelayed?.()))
+            throw new RefusedError(
+                "drill",
+                [`${RELAYED}, so it cannot measure what a fault does to clients`],
+                "nothing was changed; run it on a machine with a direct route to the endpoint",
+            );
         let page: string | undefined;
         const session: Session = {
             ...sessionOf(options, io),

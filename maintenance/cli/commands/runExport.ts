@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { STORED_FORMATS } from "../../../model/storedFormat";
-import { openClusterApi } from "../clusterApi";
+import { withClusterApi } from "../clusterApi";
 import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -18,7 +18,7 @@ import type { ExportOptions } from "./exportCommand";
 
 /** Writes the cluster's objects into a folder and returns the exit status. @throws ConfigError, RefusedError */
 export async function runExport(folder: string, options: ExportOptions, io: Io): Promise<number> {
-    return exportCluster(await openClusterApi(options, io), folder, options, io);
+    return withClusterApi(options, io, (api) => exportCluster(api, folder, options, io));
 }
 
 /** The same with an API that is open. */

@@ -1,5 +1,5 @@
 import { ConfigError } from "../../../model/configError";
-import { openClusterApi, type ClusterApi } from "../clusterApi";
+import { withClusterApi, type ClusterApi } from "../clusterApi";
 import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -24,7 +24,7 @@ export async function runImport(sources: readonly string[], options: ImportOptio
     const objects = found.flat();
     if (objects.length === 0)
         throw nothingToImport(sources.join(", "), "no objects found; expected YAML or JSON manifests");
-    return importInto(await openClusterApi(options, io), objects, options, io);
+    return withClusterApi(options, io, (api) => importInto(api, objects, options, io));
 }
 
 /** The same with an API that is open. */

@@ -23,6 +23,16 @@ describe("the prober of a run", () => {
         assert.ok(err.includes(`will not be measured: ${whyUnmeasured}`), err);
     });
 
+    it("does not start if the jump host shows only once the API is back", async () => {
+        const { io, printed } = fakeIo();
+        let isBack = false;
+        const { startProber } = await probedSession({ isApiRelayed: async () => isBack }, { probe: true }, io);
+        isBack = true;
+        for (let host = 0; host < 2; host++)
+            assert.equal(await startProber("/nonexistent", () => undefined), undefined);
+        assert.equal(printed().err.match(/will not be measured/g).length, 1);
+    });
+
     it("still measures an application there, and claims nothing about the API", async () => {
         assert.ok((await session(true, { probeIngress: "http://127.0.0.1/" })).startProber);
         const targets = [{ name: "ingress/new", kind: "ingress", counted: true, longestOutage: 0 }];
