@@ -22,6 +22,8 @@ export interface Phase<Scope> {
     deadline?(scope: Scope): Duration;
     /** Idempotent: running it again after an interruption finishes what is left. */
     run(scope: Scope): Promise<void>;
+    /** Of a change that stops nothing: accepted downtime does not excuse the requests that fail during it. */
+    readonly keepsServing?: true;
     /** From this phase on, a signal no longer stops the sequence. */
     readonly isFinal?: true;
     /**

@@ -1,3 +1,4 @@
+import type { ClusterInventory } from "../../model/inventory";
 import { RefusedError } from "../base/refusedError";
 import { type Outage, stopsApi } from "../cluster/outages";
 import { hostLocks, lockableHosts, servingHosts } from "../cluster/recoveryPorts";
@@ -16,14 +17,30 @@ export function rollingDowntime(outages: Downtime["outages"]): Downtime {
         outages,
         isAccepted: ({ settings }) => settings.acceptDowntime === true,
         async isApiDown({ inventory, ports: { hosts } }) {
-            const [serving, locks] = await Promise.all([
+            const [serving, locks, isConnected] = await Promise.all([
                 servingHosts(inventory, hosts),
                 hostLocks(lockableHosts(inventory), (name) => hosts.hostLock(name)),
+                reachesCluster(inventory, hosts),
             ]);
             // With a host lock, the outage is that of a restore or a recovery.
-            return serving.length === 0 && locks.length === 0;
+            return isConnected && serving.length === 0 && locks.length === 0;
         },
     };
+}
+
+/** Enough that some are up. */
+const WITNESSES = 5;
+
+/** Tells a host that is down from an operator who is cut off. With a single host, nothing can. */
+async function reachesCluster(
+    { hosts }: ClusterInventory,
+    control: RollingContext["ports"]["hosts"],
+): Promise<boolean> {
+    if (hosts.length === 1) return true;
+    return Promise.any(hosts.slice(0, WITNESSES).map(async ({ name }) => control.bootId(name))).then(
+        () => true,
+        () => false,
+    );
 }
 
 /** The outages of a whole plan, in its order. */
@@ -48,18 +65,21 @@ export async function isInApiOutage<C extends Context>(
 }
 
 /**
- * The outages that a new plan announces. An ingress server that is not known to be up is left out.
+ * The outages that a new plan announces. An ingress server that is known to be down is left out. One whose state no load balancer
+ * reports, as without an admin socket, needs no consent.
  * @throws RefusedError unless the operator has accepted them
  */
 export function acceptedOutages(run: PlannedRun<RollingContext>, facts: TakeOutFacts | undefined): Outage[] {
     const { action, settings } = run;
-    const up = facts?.balancers.flatMap(({ servers }) =>
-        servers.filter((each) => each.purpose === "ingress" && each.up),
-    );
+    const servers = facts?.balancers.flatMap((view) => view.servers.filter(({ purpose }) => purpose === "ingress"));
+    const isCertain = ({ part, host }: Outage) =>
+        part !== "ingress" || servers?.some((each) => each.host === host && each.up);
     const outages = plannedOutages(run).filter(
-        ({ part, host }) => part !== "ingress" || up?.some((each) => each.host === host),
+        (outage) => isCertain(outage) || servers?.every(({ host }) => host !== outage.host),
     );
-    const unaccepted = outages.filter(({ part }) => !settings.acceptDowntime && part !== action.downtime?.implied);
+    const unaccepted = outages
+        .filter(isCertain)
+        .filter(({ part }) => !settings.acceptDowntime && part !== action.downtime?.implied);
     if (unaccepted.length === 0) return outages;
     throw new RefusedError(
         action.noun,

@@ -257,7 +257,7 @@ export class HostTurn<C extends Context> {
     }
 
     private async tell(
-        { name, purpose, title, subjects }: Phase<HostScope<C>>,
+        { name, purpose, title, subjects, keepsServing }: Phase<HostScope<C>>,
         work: () => Promise<void>,
         { undone = false, deadlineMs, because }: Telling,
     ): Promise<void> {
@@ -265,7 +265,9 @@ export class HostTurn<C extends Context> {
         const { reporter, ports } = this.context;
         const host = this.subject;
         const named = subjects?.() ?? [];
-        const downtime = this.acceptedDowntime(undone || purpose === "change" || this.isPastReturn());
+        const downtime = this.acceptedDowntime(
+            !keepsServing && (undone || purpose === "change" || this.isPastReturn()),
+        );
         const event = (state: "started" | "finished" | "failed", detail: string) =>
             (named.length > 0 ? named : [host]).forEach((subject) =>
                 reporter.event({

@@ -124,6 +124,7 @@ export const prepareRelease: Phase<Scope> = {
 export const installPackages: Phase<Scope> = {
     name: "install-packages",
     purpose: "change",
+    keepsServing: true,
     title: ({ host }) => `install package updates on ${host.name}`,
     // Once the host is restarting, newer updates wait for the next upgrade.
     shouldRun: (scope) => workOf(scope).packages !== undefined && restartOf(scope) === undefined,

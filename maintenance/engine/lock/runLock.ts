@@ -11,6 +11,8 @@ import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 const LIFETIME = Duration.seconds(60);
 /** A renewal this old is no longer proof that the lock is ours. */
 const TRUSTED = LIFETIME.times(0.5);
+/** The API may only be unreachable from this machine, so an outage is checked again before each command. */
+const OUTAGE_TRUSTED = Duration.seconds(1);
 /** How long a mutation waits for an API server that can say whose the lock is. */
 const PATIENCE = LIFETIME.times(3);
 /** How long a release is tried. A lock that stays is free once its run has ended and it was silent for as long again. */
@@ -27,6 +29,8 @@ export class RunLock {
     private isGivenUp = false;
     private confirming: Promise<void> | undefined;
     private confirmed: ClockReading;
+    /** When the run's own outage was last seen; undefined once it is over. */
+    private outageSeen: ClockReading | undefined;
 
     private constructor(
         private readonly options: LockOptions,
@@ -46,7 +50,6 @@ export class RunLock {
      */
     static async acquire(options: LockOptions): Promise<RunLock> {
         // The API may return while a request to it times out.
-        const before = readClock(options.clock);
         const wasInOutage = options.isInOutage?.().catch(() => false);
         try {
             const { record, asked } = await take(options);
@@ -54,7 +57,7 @@ export class RunLock {
         } catch (error) {
             if (error instanceof LockHeldError || !((await wasInOutage) || (await options.isInOutage?.()))) throw error;
             options.watch?.report("the API is down because of this run; the Lease is taken over when it is back");
-            return new RunLock(options, holderText(options.holder), undefined, before);
+            return new RunLock(options, holderText(options.holder), undefined, readClock(options.clock));
         }
     }
 
@@ -123,7 +126,18 @@ export class RunLock {
     }
 
     private isTrusted(): boolean {
-        return ageOf(this.confirmed, this.options.clock) < TRUSTED.milliseconds;
+        const { clock } = this.options;
+        if (this.outageSeen && ageOf(this.outageSeen, clock) < OUTAGE_TRUSTED.milliseconds) return true;
+        return this.record !== undefined && ageOf(this.confirmed, clock) < TRUSTED.milliseconds;
+    }
+
+    /** Whether the run's own outage keeps everybody from the Lease. A result is stale if this process was suspended meanwhile. */
+    private async seesOutage(): Promise<boolean> {
+        const { clock } = this.options;
+        const asked = readClock(clock);
+        const isDown = this.isNamed() && (await this.options.isInOutage?.()) === true;
+        this.outageSeen = isDown && ageOf(asked, clock) < TRUSTED.milliseconds ? readClock(clock) : undefined;
+        return isDown;
     }
 
     private refuseWhenGone(): void {
@@ -132,6 +146,8 @@ export class RunLock {
     }
 
     private async confirmPatiently(): Promise<void> {
+        // A renewal would first have to time out.
+        if (this.outageSeen && (await this.seesOutage())) return;
         const { clock } = this.options;
         const end = clock.monotonic() + PATIENCE.milliseconds;
         for (;;) {
@@ -140,8 +156,7 @@ export class RunLock {
                 return await this.renew();
             } catch (error) {
                 if (error instanceof LockLostError) throw error;
-                const asked = readClock(clock);
-                if (this.isNamed() && (await this.options.isInOutage?.())) return void (this.confirmed = asked);
+                if (await this.seesOutage()) return;
                 if (isLast) {
                     throw this.lose(`no API server confirms it for ${PATIENCE} (${errorLine(error)})`);
                 }

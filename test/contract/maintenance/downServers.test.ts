@@ -60,6 +60,18 @@ describe("ingress servers of an existing cluster that are down before a run", fu
             await reboot({ host: ["w1"], acceptDowntime: true }, 0, [1, 0, 0]);
         });
 
+    it("announce the only server also without an admin socket, unless its port is closed", async () => {
+        await serving(["w1"], ["w1"]);
+        const { observe } = cluster.ports.balancers;
+        const closed = (await observe())[0].servers.filter(({ purpose }) => purpose === "ingress");
+        cluster.ports.balancers.observe = async () => (await observe()).map((view) => ({ ...view, servers: [] }));
+        for (const balancer of cluster.world.inventory.loadBalancers) balancer.kind = "hand-written";
+        cluster.ports.hosts.closedIngress = async () => [];
+        assert.match(await reboot({ dryRun: true }, 0, [0, 0, 0]), /Downtime:\n.*is down while w1/);
+        cluster.ports.hosts.closedIngress = async () => closed;
+        assert.doesNotMatch(await reboot({ dryRun: true }, 0, [0, 0, 0]), /Downtime:/);
+    });
+
     it("do not excuse one that fails during the run", async () => {
         await serving(["w1", "w2"]);
         cluster.operator = () => (cluster.firewalled = cluster.boots()[2] > 0 ? ["w2"] : []);

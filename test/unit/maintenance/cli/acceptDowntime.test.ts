@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { LockHeldError, LockLostError } from "../../../../maintenance/base/lockErrors";
 import { continueRun, workOnRun } from "../../../../maintenance/cli/commands/runResume";
-import { rebootCluster, renewCerts } from "../../../../maintenance/cli/session";
+import { rebootCluster, renewCerts, upgradeCluster } from "../../../../maintenance/cli/session";
 import { holderText } from "../../../../maintenance/cluster/lockHolder";
 import { carryOut } from "../../../../maintenance/engine/execution";
 import { runIds, runsFolder } from "../../../../maintenance/engine/journal/runFolder";
@@ -16,6 +16,7 @@ import { probeReport } from "../../../../maintenance/probe/probeReport";
 import { runVerdict } from "../../../../maintenance/report/runVerdict";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
+import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { REBOOT_W1 } from "../actions/reboot/sampleRebootOptions";
 import { ANN, BOB, setUp as lockInMemory } from "../engine/lock/lockInMemory";
 import { isApiDown } from "../engine/simulation/apiOutage";
@@ -23,6 +24,7 @@ import { assertNothingBroken, assertNothingLeft } from "../engine/simulation/inv
 import { random } from "../engine/simulation/random";
 import { shapedWorld } from "../engine/simulation/shapedWorld";
 import { simPorts } from "../engine/simulation/simPorts";
+import { stage } from "../engine/simulation/simReleases";
 import { openSession, planAll } from "../engine/simulation/simSession";
 import { INGRESS, measurement, sample } from "../probe/probeSamples";
 import { simCluster } from "./simExecution";
@@ -131,6 +133,20 @@ describe("--accept-downtime", () => {
             assert.equal(report.verdict, "over budget");
     });
 
+    it("excuses no failure while packages are installed", async () => {
+        const { world, io, file } = setUp(ONE);
+        world.inventory.installer = "kubeadm";
+        stage(world, OLD_RELEASE, OLD_RELEASE).hosts["cp1"]!.updates = ["openssl"];
+        const cluster = simCluster(
+            world,
+            simPorts(world, random(1), () => undefined),
+        );
+        await upgradeCluster(cluster, { ...ACCEPTED, host: ["cp1"], packages: "all", reboot: "always" }, io);
+        const { phases } = parseEvents(readFileSync(file("events.ndjson"), "utf8"));
+        const excused = (name: string) => phases.find(({ phase }) => phase === name)!.downtime;
+        assert.deepEqual([excused("install-packages"), excused("restart")], [undefined, ["api"]]);
+    });
+
     describe("while the API is down", () => {
         async function stoppedInOutage() {
             const all = setUp(ONE);
@@ -184,6 +200,28 @@ describe("--accept-downtime", () => {
             ports.hosts.hostLock = async () => ({ holder: holderText(BOB) });
             assert.equal(await isOwn(), false);
         });
+
+        it("an operator who reaches no host cannot tell that it is", async () => {
+            const { world, ports } = await stoppedInOutage();
+            for (const query of ["unreadyApiServer", "hostLock", "bootId"])
+                ports.hosts[query] = () => Promise.reject(new Error("no route to host"));
+            assert.equal(await REBOOT.downtime!.isApiDown({ inventory: world.inventory, ports }), false);
+        });
+
+        for (const changes of [0, 1])
+            it(`the Lease is checked as soon as the API is reachable, after ${changes} changes without it`, async () => {
+                const { store, clock, options } = lockInMemory();
+                await RunLock.acquire(options(BOB));
+                store.failures = Infinity;
+                const lock = await RunLock.acquire(options(ANN, { isInOutage: async () => store.failures > 0 }));
+                if (changes > 0) await clock.pause(60_000).then(() => lock.guard(async () => undefined));
+                store.failures = 0;
+                await clock.pause(1000);
+                await assert.rejects(
+                    lock.guard(async () => undefined),
+                    LockLostError,
+                );
+            });
 
         it("the lock lasts as long as the outage, and is lost if another run has the Lease afterwards", async () => {
             const { store, clock, options } = lockInMemory();
