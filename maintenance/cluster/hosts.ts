@@ -30,6 +30,8 @@ export interface IngressRoute {
     readonly hostHeader?: string | undefined;
     /** Starts with a slash. */
     readonly path: string;
+    /** From `--probe-ingress`, whose URL other ports may serve: its failure alone fails no check. */
+    readonly isOptional?: boolean | undefined;
 }
 
 /** What package updates have left undone on a host. */

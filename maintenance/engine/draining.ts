@@ -51,6 +51,8 @@ export interface DrainRequest
     readonly acceptFaults?: readonly string[];
     readonly ingressHost?: string;
     readonly ingressPath?: string;
+    readonly probeIngress?: string;
+    readonly probeIngressHost?: string;
     readonly sessionsTimeout: Duration;
     readonly drainTimeout: Duration;
     readonly volumesTimeout: Duration;
@@ -176,6 +178,13 @@ export function judgeDrains(
     };
 }
 
+/** Without the URL's query, which may hold a secret: the journal stores the route. */
+function probedRoute({ probeIngress = "", probeIngressHost }: DrainRequest): RunSettings["route"] {
+    if (!URL.canParse(probeIngress)) return undefined;
+    const { hostname, pathname } = new URL(probeIngress);
+    return { hostHeader: probeIngressHost?.replace(/:\d+$/, "") ?? hostname, path: pathname, isOptional: true };
+}
+
 /** The settings that a request asks for. */
 export function drainSettings(request: DrainRequest): RunSettings {
     const { window, hookBefore, hookAfter, ingressHost: hostHeader, ingressPath: path } = request;
@@ -189,7 +198,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         window,
         hookBefore,
         hookAfter,
-        route: (path ?? hostHeader) === undefined ? undefined : { path: path ?? "/", hostHeader },
+        route: (path ?? hostHeader) === undefined ? probedRoute(request) : { path: path ?? "/", hostHeader },
         deadlines: {
             sessions: request.sessionsTimeout,
             drain: request.drainTimeout,

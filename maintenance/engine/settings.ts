@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { IngressRoute } from "../cluster/hosts";
 import type { Duration } from "../../model/duration";
 import { storedDuration } from "../../model/storedValues";
 import { runBaselineSchema } from "../cluster/runBaseline";
@@ -34,7 +35,9 @@ const written = z.object({
     window: z.string().optional(),
     hookBefore: z.string().optional(),
     hookAfter: z.string().optional(),
-    route: z.object({ hostHeader: z.string().optional(), path: z.string() }).optional(),
+    route: z
+        .object({ hostHeader: z.string().optional(), path: z.string(), isOptional: z.boolean().optional() })
+        .optional(),
 });
 
 /** What a run keeps to from its first start on, however often it is resumed. */
@@ -50,7 +53,7 @@ export interface RunSettings extends TakeOutSettings {
     readonly window?: string | undefined;
     readonly hookBefore?: string | undefined;
     readonly hookAfter?: string | undefined;
-    readonly route?: { readonly hostHeader?: string | undefined; readonly path: string } | undefined;
+    readonly route?: IngressRoute | undefined;
 }
 
 /** For the journal. */

@@ -60,13 +60,21 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
     }
     const answered = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: answered };
+    const optional = await optionalProof(remote, options, host);
+    if (optional?.passed) return optional;
     const doubt = doubtOf(targets);
     return { passed: true, seen: `${answered}, but no route was verified: ${doubt}`, doubt };
 }
 
+/** Where comparing hosts verifies nothing, as behind a plain NodePort, a success of the application's own URL does. */
+async function optionalProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof | undefined> {
+    if (!options.route?.isOptional) return undefined;
+    return ingressProof(remote, { ...options, route: { ...options.route, isOptional: false } }, host);
+}
+
 /** Why the proof would pass with a doubt, as the cluster is now; empty when it would not. */
 export async function ingressDoubt(remote: Remote, options: IngressProofOptions): Promise<string> {
-    if (options.route !== undefined) return "";
+    if (options.route !== undefined && !options.route.isOptional) return "";
     const movable = await readMovable(options);
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);
     const host = servers.at(-1)?.name;
@@ -75,7 +83,7 @@ export async function ingressDoubt(remote: Remote, options: IngressProofOptions)
     if (targets.length === 0) return "";
     const script = ingressChoiceScript(targets);
     const output = await askedBy(askers(options.inventory, host), remote, script, "the ingress for a route");
-    return output.trim() === "told" ? "" : doubtOf(targets);
+    return output.trim() === "told" || (await optionalProof(remote, options, host))?.passed ? "" : doubtOf(targets);
 }
 
 /** The servers of verified backends that accept no connection from a load balancer. */
@@ -128,10 +136,11 @@ async function targetsOf(
     host: string,
     movable: readonly MovableIngress[],
 ): Promise<IngressTarget[]> {
-    if (route !== undefined) return ingressTargets(inventory, host, [route], true, movable, down);
+    if (route !== undefined && !route.isOptional) return ingressTargets(inventory, host, [route], true, movable, down);
     const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
     // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
-    return ingressTargets(inventory, host, [first, ...others, ...ofGateways], false, movable, down);
+    const routes = [first, ...(route ? [route] : []), ...others, ...ofGateways];
+    return ingressTargets(inventory, host, routes, false, movable, down);
 }
 
 function ingressBackends(

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { V1Ingress } from "@kubernetes/client-node";
 import { ingressDoubt, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { drainSettings } from "../../../../../maintenance/engine/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";
@@ -50,6 +51,26 @@ describe("the proof of a host's ingress without a given route", () => {
             both.asked.filter((line) => line.startsWith("cp2")),
             Array<string>(20).fill("cp2 /api"),
         );
+    });
+
+    describe("with --probe-ingress", () => {
+        const { route } = drainSettings({ probeIngress: "http://127.0.0.1/api?token=x", probeIngressHost: "web.test" });
+
+        it("compares that route, too", async () => {
+            const { seen } = await between({ cp1: LOADED, cp2: EMPTY }).prove([], route);
+            assert.match(seen, /^http:\/\/web\.test\/api through .* returns 404/);
+        });
+
+        it("verifies an application that serves every host name, as behind a NodePort", async () => {
+            const both = between({ cp1: () => 200, cp2: () => 200 });
+            assert.deepEqual([await both.doubt([], route), (await both.prove([], route)).doubt], ["", undefined]);
+        });
+
+        it("only warns if these ports do not serve that URL", async () => {
+            const both = between({ cp1: EMPTY, cp2: EMPTY });
+            assert.match(await both.doubt([], route), /cannot verify/);
+            assert.equal((await both.prove([], route)).passed, true);
+        });
     });
 
     it("fails for one answer of twenty that is another", async () => {
