@@ -8,6 +8,8 @@ export interface PodRisks {
     readonly unprobed: readonly string[];
     /** It exits when its work is done, like a Job's pod. */
     readonly runsToCompletion: boolean;
+    /** The pods on its node whose liveness probe rules out the SIGTERM delay, as `namespace/name`. */
+    readonly pauseBlockers?: readonly string[] | undefined;
     /** An annotation that asks not to evict it, with its value. */
     readonly doNotEvict?: string | undefined;
 }

@@ -17,7 +17,7 @@ export function planNotice(
     const healthChecks = healthSummaries(facts?.health ?? []);
     const lines = [
         ...outageLines(downtime),
-        ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings)),
+        ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
         ...healthChecks.map(healthLine),
         impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
     ];
@@ -37,13 +37,30 @@ function outageLines(outages: readonly Outage[]): string[] {
 }
 
 /** What happens to pods without a preStop hook, if the plan drains a node. */
-function sigtermLines(plan: Plan, { sigtermDelay }: TakeOutSettings): string[] {
+function sigtermLines(plan: Plan, { sigtermDelay }: TakeOutSettings, facts: TakeOutFacts | undefined): string[] {
     if (sigtermDelay === undefined || drainedHosts(plan).length === 0) return [];
     const result =
         sigtermDelay.milliseconds === 0
             ? "get SIGTERM at once, and may fail requests"
             : `keep serving for ${sigtermDelay} while kubelet is paused`;
-    return [`Evicted pods without a preStop hook ${result} (--sigterm-delay).`];
+    return [
+        `Evicted pods without a preStop hook ${result} (--sigterm-delay).`,
+        ...(facts && sigtermDelay.milliseconds > 0 ? undelayedLines(drainedHosts(plan), facts) : []),
+    ];
+}
+
+/** Names the nodes whose kubelet cannot be paused, if they have a pod that would need it. */
+function undelayedLines(drained: readonly string[], { pods, risks }: TakeOutFacts): string[] {
+    const affected = pods.filter(
+        ({ uid, node, serves, hasPreStop }) =>
+            risks?.[uid]?.pauseBlockers && serves && !hasPreStop && drained.includes(node),
+    );
+    if (affected.length === 0) return [];
+    const nodes = shortList([...new Set(affected.map(({ node }) => node))]);
+    const blockers = shortList([...new Set(affected.flatMap(({ uid }) => risks?.[uid]?.pauseBlockers ?? []))]);
+    return [
+        `  On ${nodes}, they get SIGTERM at once, because a pause could fail a liveness probe with failureThreshold: 1. Raise it in ${blockers}.`,
+    ];
 }
 
 /** What a health check has evaluated before a run. */

@@ -5,6 +5,7 @@ import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pause
 import type { KubeletControl, PauseResult } from "../../cluster/kubelets";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
+import { restartsAfterOneTimeout } from "../kubernetes/podRisks";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
@@ -47,13 +48,6 @@ export function openKubeletControl(remote: Remote, inventory: ClusterInventory, 
             await run(host, RESUME_KUBELET, "resuming kubelet");
         },
     };
-}
-
-/** A probe that is in flight when kubelet is paused times out. */
-function restartsAfterOneTimeout({ metadata, spec, status }: V1Pod): boolean {
-    if (status?.phase !== "Running" || metadata?.deletionTimestamp !== undefined) return false;
-    const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
-    return containers.some(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
 }
 
 /** The shortest of all controller managers, because any may lead. */

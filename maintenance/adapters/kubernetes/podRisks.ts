@@ -28,6 +28,7 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     const replicas = groupBy(owners, (key) => key);
     const byUid = new Map(all.map((pod) => [pod.metadata?.uid, pod as V1Pod]));
     const servicesIn = groupBy(services, ({ metadata }) => metadata?.namespace);
+    const fragile = groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);
     const risks: Record<string, PodRisks> = {};
     for (const { uid, namespace, owner } of pods) {
         const pod = byUid.get(uid);
@@ -38,10 +39,20 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
             localVolumes: (pod.spec?.volumes ?? []).flatMap((volume) => localVolume(pod, volume)),
             unprobed: unprobed(pod, servicesIn.get(namespace) ?? []).map(({ name }) => name),
             runsToCompletion: owner.startsWith("Job/") || (pod.spec?.restartPolicy ?? "Always") !== "Always",
+            pauseBlockers: fragile
+                .get(pod.spec?.nodeName)
+                ?.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
             doNotEvict: annotation && `${annotation[0].split("/")[1]}: "${annotation[1]}"`,
         };
     }
     return risks;
+}
+
+/** Whether a pause of kubelet could restart a container: a probe that is in flight then times out. */
+export function restartsAfterOneTimeout({ metadata, spec, status }: V1Pod): boolean {
+    if (status?.phase !== "Running" || metadata?.deletionTimestamp !== undefined) return false;
+    const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+    return containers.some(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
 }
 
 function runningContainers({ spec }: V1Pod): V1Container[] {

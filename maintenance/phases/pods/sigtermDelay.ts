@@ -18,6 +18,8 @@ const WITHDRAWAL_MILLISECONDS = 3000;
 const JOIN_MILLISECONDS = 4000;
 /** Between pauses, so that kubelet's overdue probes finish, and do not time out again. */
 const REST_MILLISECONDS = 2000;
+/** Bounds how long a slow rollout disturbs the other pods of the node. */
+const ROLLOUT_PAUSES = 4;
 
 interface QueuedEviction {
     readonly pod: EvictablePod;
@@ -68,6 +70,48 @@ export class SigtermDelay {
         });
     }
 
+    /**
+     * Keeps kubelet paused, with rests, until rollouts have deleted these pods. They choose the moment, so a pod can miss its delay,
+     * which is a warning.
+     * @param start starts the rollouts
+     * @param poll called while it waits
+     */
+    async duringRollouts(
+        pods: readonly EvictablePod[],
+        start: () => Promise<void>,
+        poll: () => Promise<void>,
+    ): Promise<void> {
+        const {
+            ports: { clock },
+            progress,
+        } = this.scope;
+        let routed = await this.stillRouted(pods.filter((pod) => this.delay > 0 && pod.serves && !pod.hasPreStop));
+        let end = routed.length > 0 ? await this.pause(Infinity) : undefined;
+        await start();
+        const missed = new Set(end === undefined ? [] : routed);
+        for (let pauses = 1; end !== undefined; pauses++) {
+            progress.report("kubelet is paused to delay SIGTERM for the pods that are being replaced");
+            if (pauses > 1) routed = await this.stillRouted(routed);
+            let resumeAt = 0;
+            while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt))) {
+                await clock.pause(POLL.milliseconds);
+                await poll();
+                const before = routed;
+                routed = await this.stillRouted(before);
+                for (const pod of before.filter((each) => !routed.includes(each))) {
+                    resumeAt = clock.monotonic() + this.delay;
+                    if (resumeAt <= end) missed.delete(pod);
+                }
+            }
+            await this.resume(end);
+            end = routed.length > 0 && pauses < ROLLOUT_PAUSES ? await this.pause(Infinity) : undefined;
+        }
+        if (missed.size > 0)
+            progress.warn(
+                `no pause covered the deletion of ${namesOf([...missed])} for the full SIGTERM delay; add a preStop hook`,
+            );
+    }
+
     /** Waits for the last pause. @throws after a signal or the loss of the lock; the host then resumes kubelet */
     async finish(): Promise<void> {
         await this.pausing;
@@ -88,12 +132,12 @@ export class SigtermDelay {
     }
 
     /** @returns the earliest time at which the host resumes kubelet; undefined if it is not paused */
-    private async pause(): Promise<number | undefined> {
+    private async pause(slack = JOIN_MILLISECONDS): Promise<number | undefined> {
         const { host, ports, progress } = this.scope;
         const { clock } = ports;
         await clock.pause(Math.max(0, this.restUntil - clock.monotonic()));
         const shortest = this.delay + WITHDRAWAL_MILLISECONDS;
-        const longest = Math.min(shortest + JOIN_MILLISECONDS, LONGEST_PAUSE.milliseconds);
+        const longest = Math.min(shortest + slack, LONGEST_PAUSE.milliseconds);
         let start = 0;
         const result = await untilOrLast<PauseResult>({
             deadline: PAUSE_TIMEOUT,
@@ -115,7 +159,7 @@ export class SigtermDelay {
     }
 
     private async evictPaused(end: number): Promise<void> {
-        const { host, ports, progress, settings } = this.scope;
+        const { ports, progress, settings } = this.scope;
         const { clock } = ports;
         progress.report(`delaying SIGTERM by ${settings.sigtermDelay} for pods without a preStop hook`);
         let routed = await this.evictQueued();
@@ -123,8 +167,7 @@ export class SigtermDelay {
         let resumeAt = 0;
         do {
             if (routed.length > 0) {
-                const services = await Promise.all(routed.map((pod) => this.servicesOf(pod)));
-                [last, routed] = [routed, routed.filter((_, index) => services[index]?.length !== 0)];
+                [last, routed] = [routed, await this.stillRouted(routed)];
                 resumeAt = clock.monotonic() + this.delay;
             }
             await clock.pause(POLL.milliseconds);
@@ -132,9 +175,14 @@ export class SigtermDelay {
             if (canJoin) routed = [...routed, ...(await this.evictQueued())];
         } while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt)));
         if (routed.length > 0 || resumeAt > end) {
-            const names = shortList(last.map(({ namespace, name }) => `${namespace}/${name}`));
-            progress.warn(`the endpoints of ${names} were withdrawn too late for the full SIGTERM delay`);
+            progress.warn(`the endpoints of ${namesOf(last)} were withdrawn too late for the full SIGTERM delay`);
         }
+        await this.resume(end);
+    }
+
+    private async resume(end: number): Promise<void> {
+        const { host, ports, progress } = this.scope;
+        const { clock } = ports;
         await ports.kubelets.resume(host.name).catch((error: unknown) => {
             progress.report(`waiting for the host to resume kubelet: ${unlessLockLost(error)}`);
             return clock.pause(Math.max(0, end - clock.monotonic()));
@@ -148,12 +196,21 @@ export class SigtermDelay {
         return (await Promise.all(evicted)).flat();
     }
 
+    private async stillRouted(pods: readonly EvictablePod[]): Promise<EvictablePod[]> {
+        const services = await Promise.all(pods.map((pod) => this.servicesOf(pod)));
+        return pods.filter((_, index) => services[index]?.length !== 0);
+    }
+
     /** The Services that have the pod as a ready endpoint; undefined if the query fails. */
     private async servicesOf({ namespace, uid }: EvictablePod): Promise<ReadyEndpoints | undefined> {
         const query = this.queries.get(namespace) ?? coalesced(() => this.scope.ports.pods.readyEndpoints(namespace));
         this.queries.set(namespace, query);
         return (await query().catch(() => undefined))?.filter((endpoints) => endpoints.has(uid));
     }
+}
+
+function namesOf(pods: readonly EvictablePod[]): string {
+    return shortList(pods.map(({ namespace, name }) => `${namespace}/${name}`));
 }
 
 function unlessLockLost(error: unknown): string {

@@ -10,6 +10,7 @@ import { retryWithdrawals } from "./moveTraffic";
 import { untilTaken } from "../untilTaken";
 import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
+import { SigtermDelay } from "./sigtermDelay";
 import { timeToEnd } from "./timeToEnd";
 import { workloadOf } from "../workloadRecord";
 
@@ -43,7 +44,11 @@ export const surge: Phase<HostScope> = {
         await orBlocked(scope, next, async () => {
             await awaitRollouts(scope, [...before, ...surgedBefore(scope)]);
             const pods = await remember(scope, await surgingPods(scope));
-            for (const pod of pods) await order(scope, pod);
+            const old = (await podsThere(scope)).filter(({ uid }) => pods.some((pod) => pod.uid === uid));
+            const start = async (): Promise<void> => {
+                for (const pod of pods) await order(scope, pod);
+            };
+            await new SigtermDelay(scope).duringRollouts(old, start, () => retryWithdrawals(scope));
             await awaitRollouts(scope, surgedBefore(scope), { gone: true });
         });
     }),

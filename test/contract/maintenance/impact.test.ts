@@ -37,6 +37,18 @@ describe("what a plan says that users will notice", () => {
         (await impact(options)).map(({ effect, detail }) => `${effect}: ${detail}`).join("\n");
     const TWO = ["w1", "w2"];
 
+    it("names a pod whose liveness probe rules out the SIGTERM delay on its node", async () => {
+        add("Deployment/web", TWO, listening());
+        add("DaemonSet/agent", ["w2", "w3"], {
+            ...listening({ livenessProbe: { failureThreshold: 1 } }),
+            status: { phase: "Running" },
+        });
+        const plan = async (delay) =>
+            (await cluster.reboot({ dryRun: true, sigtermDelay: Duration.parse(delay) })).text;
+        assert.match(await plan("5s"), /On w2, they get SIGTERM at once.*failureThreshold: 1.* in \w+\/agent-0\./);
+        assert.doesNotMatch(await plan("0s"), /failureThreshold/);
+    });
+
     for (const [title, owner, nodes, more, expected] of [
         ["replicas with a probe and no preStop hook", "Deployment", TWO, listening({ readinessProbe: {} }), /^$/],
         ["no readiness probe", "Deployment", TWO, listening(), /^fails-requests: container app$/],

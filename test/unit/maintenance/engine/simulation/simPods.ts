@@ -53,6 +53,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             })),
         ),
         readyEndpoints: request(() => {
+            settle(world);
             const ready = [...world.pods.values()].filter(({ node, readyAt }) => isServing(world, node, readyAt));
             return [...groupBy(ready, ({ owner }) => owner).values()].map((own) => new Set(own.map(({ uid }) => uid)));
         }),

@@ -7,6 +7,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
+import { settle } from "../../engine/simulation/simRollouts";
 import { quietWorld, type World } from "../../engine/simulation/world";
 import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
@@ -43,6 +44,38 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual(await ports.pods.evictable(["w1"]), []);
         assert.deepEqual([nodes(), leastReady(), world.restarts.length], [["w2"], 1, 1]);
     });
+
+    /** Returns for how long kubelet stays paused after the rollout has deleted the old pod. */
+    async function delayAfter(startup: number, pod = {}) {
+        const { world, ports, scope, warnings } = setUp();
+        const [{ restart }, { pause }, { evictable }] = [ports.rollouts, ports.clock, ports.pods];
+        ports.pods.evictable = async (nodes) => (await evictable(nodes)).map((each) => ({ ...each, ...pod }));
+        ports.rollouts.restart = async (...order) => {
+            await restart(...order);
+            world.pods.get("web-1")!.readyAt = world.now + startup;
+        };
+        let delay = 0;
+        ports.clock.pause = (milliseconds) => {
+            settle(world);
+            if (!world.pods.has("web-0") && world.now < (world.hosts.get("w1")!.pausedUntil ?? 0))
+                delay += milliseconds;
+            return pause(milliseconds);
+        };
+        await surge.run(scope);
+        assert.equal(world.hosts.get("w1")!.pausedUntil, undefined);
+        return { seconds: Math.round(delay / 1000), warnings: warnings.join() };
+    }
+
+    for (const startup of [3000, 30_000])
+        it(`gets SIGTERM 5 s after its deletion, if the new pod takes ${startup} ms`, async () =>
+            assert.deepEqual(await delayAfter(startup), { seconds: 5, warnings: "" }));
+
+    for (const startup of [18_000, 21_000, 100_000])
+        it(`is named in a warning if no pause covers its deletion after ${startup} ms`, async () =>
+            assert.match((await delayAfter(startup)).warnings, /web-0.*SIGTERM delay/));
+
+    it("needs no pause if it has a preStop hook", async () =>
+        assert.deepEqual(await delayAfter(3000, { hasPreStop: true }), { seconds: 0, warnings: "" }));
 
     it("is left to the drain where its owner cannot make the new one first", async () => {
         const { world, ports, notes, scope } = setUp();
