@@ -14,7 +14,20 @@ interface Limit {
 
 /** The commands that work on another installer's cluster. Every other one is refused, including any that is added later. */
 export const SUPPORTED_COMMANDS: readonly string[] = [
-    ...["status", "doctor", "probe", "reboot", "upgrade --packages", "resume", "abort", "unlock", "pause", "unpause"],
+    ...[
+        "status",
+        "doctor",
+        "probe",
+        "reboot",
+        "drain",
+        "undrain",
+        "upgrade --packages",
+        "resume",
+        "abort",
+        "unlock",
+        "pause",
+        "unpause",
+    ],
     ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
     ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
 ];

@@ -200,8 +200,23 @@ const pinnedSchema = schema.superRefine(({ installer, hosts }, context) => {
     });
 });
 
+/** A host that `quorate drain` has taken out of service. */
+export interface DrainedHost {
+    readonly host: string;
+    /** As in `ann@bastion`. */
+    readonly by: string;
+    readonly reason: string;
+    /** ISO 8601, UTC. */
+    readonly since: string;
+    readonly runId: string;
+    readonly duties: readonly ("control plane" | "etcd member" | "load balancer")[];
+}
+
 /** The contract between the stack that creates a cluster and the program that keeps it alive. Holds no secret. */
-export type ClusterInventory = z.output<typeof schema>;
+export type ClusterInventory = z.output<typeof schema> & {
+    /** Added by commands, and never stored. These hosts are also in `outOfService`, whatever their role. */
+    drained?: readonly DrainedHost[];
+};
 export type InventoryHost = ClusterInventory["hosts"][number];
 export type InventoryLoadBalancer = ClusterInventory["loadBalancers"][number];
 export type InventoryPound = Extract<InventoryLoadBalancer, { kind: "pound" }>;
@@ -233,7 +248,8 @@ export function parseInventory(input: unknown, subject = "stack output inventory
 }
 
 /**
- * The inventory without the workers that are out of service, which are then only named in `outOfService`. Never stored.
+ * The inventory without the hosts that are out of service, which are then only named in `outOfService`. Their etcd members stay,
+ * because they count toward quorum. Never stored.
  * @param more names of more such workers
  */
 export function inService(inventory: ClusterInventory, more: readonly string[] = []): ClusterInventory {
@@ -249,7 +265,7 @@ export function inService(inventory: ClusterInventory, more: readonly string[] =
         ...inventory,
         outOfService,
         hosts: hosts.filter(isIn),
-        loadBalancers: loadBalancers.map(served),
+        loadBalancers: loadBalancers.filter(({ host: name }) => isIn({ name })).map(served),
         ...(balancerHook && { balancerHook: served(balancerHook) }),
     };
 }

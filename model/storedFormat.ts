@@ -26,6 +26,7 @@ export const STORED_FORMATS = {
     runStatus: { field: ANNOTATION, version: 1 },
     faultRecord: { field: ANNOTATION, version: 1 },
     unattended: { field: ANNOTATION, version: 1 },
+    drainRecord: { field: ANNOTATION, version: 1 },
     hostLock: { field: "formatVersion", version: 1 },
     /** The host scripts steps.sh, accept.sh and reset.sh check it, too. */
     ownerFile: { field: "format", version: 1 },

@@ -9,6 +9,8 @@ import type { SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 import { CERTS, CERTS_IN_PLACE } from "./certs/certs";
 import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
+import { DRAIN_HOST } from "./drain/drain";
+import { UNDRAIN_HOST } from "./drain/undrain";
 import { COMPACT, compactJob, DEFRAG, defragJob } from "./etcd/defrag";
 import {
     MOVE_LEADER,
@@ -40,7 +42,14 @@ export { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
 export { upgradeJob } from "./upgrade/upgrade";
 
 /** The actions that are resumed from a journal, which names them. */
-export const ROLLING_ACTIONS: readonly RollingAction[] = [REBOOT, UPGRADE, CERTS, CERTS_IN_PLACE];
+export const ROLLING_ACTIONS: readonly RollingAction[] = [
+    REBOOT,
+    UPGRADE,
+    CERTS,
+    CERTS_IN_PLACE,
+    DRAIN_HOST,
+    UNDRAIN_HOST,
+];
 
 /** The actions that are resumed from the host lock, which names their command. */
 export const HOST_ACTIONS: readonly Action<Context>[] = [

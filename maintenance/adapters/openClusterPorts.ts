@@ -1,6 +1,7 @@
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
 import { openEtcd } from "./etcd/etcdctl";
+import { openDrainedServices } from "./host/drainedServices";
 import { openApiCaller, openServerCaller } from "./kubernetes/apiCaller";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
@@ -20,7 +21,7 @@ import { openPodControl } from "./kubernetes/podControl";
 import type { Remote } from "./ssh/remote";
 import { openReplacementPods } from "./kubernetes/replacementPods";
 import { openRolloutControl } from "./kubernetes/rolloutControl";
-import { openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
+import { openDrainStore, openFaultStore, openRunLease, openRunMirror } from "./kubernetes/runRecords";
 import { openUnattendedStore } from "./kubernetes/unattendedStore";
 import { openServiceReadings } from "./kubernetes/serviceReadings";
 import { sharedReads } from "./kubernetes/sharedReads";
@@ -65,6 +66,7 @@ export function openClusterPorts(
         releases: openReleaseControl(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
+        drains: { ...openDrainStore(api), ...openDrainedServices(remote, inventory) },
         faultRecord: openFaultStore(api),
         unattended: openUnattendedStore(api),
         clock,

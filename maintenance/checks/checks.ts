@@ -13,6 +13,7 @@ import { hostLocks, maintenanceLease } from "./clusterLock";
 import { cordons, excludedNodes } from "./cordons";
 import { daemonSets } from "./daemonSets";
 import { deployments } from "./deployments";
+import { drainedHosts } from "./drainedHosts";
 import { etcdAlarms } from "./etcdAlarms";
 import { etcdDatabase } from "./etcdDatabase";
 import { etcdDisks } from "./etcdDisks";
@@ -33,6 +34,7 @@ import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./takeOut/availabilityGaps";
 import { budgetsTogether, capacity } from "./takeOut/capacity";
+import { drainedPeers } from "./takeOut/drainedPeers";
 import {
     evictionsAfterCordon,
     evictionsPermitted,
@@ -53,7 +55,7 @@ import { versions } from "./versions";
 import { virtualAddress } from "./virtualAddress";
 
 /** What `quorate status` tells, in the order in which it is read: from the ground up. */
-export const STATUS: readonly Check<SharedFacts & Observation>[] = [
+export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfiltered?: SharedFacts }>[] = [
     hostsReachable,
     hostLocks,
     maintenanceLease,
@@ -93,6 +95,7 @@ export const STATUS: readonly Check<SharedFacts & Observation>[] = [
     backups,
     unattendedRuns,
     outOfService,
+    drainedHosts,
 ];
 
 /** What must hold after a run, whoever else works on the cluster. */
@@ -108,7 +111,7 @@ export const HEALTH: readonly Check<SharedFacts>[] = [
 ];
 
 /** What must hold each time before hosts go, also for one that is on its way out already. */
-export const GATE: readonly Check<SharedFacts>[] = [...HEALTH, cordons, otherRebooters, oneIngress];
+export const GATE: readonly Check<SharedFacts>[] = [drainedPeers, ...HEALTH, cordons, otherRebooters, oneIngress];
 
 /** What pods need to move at all. */
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];

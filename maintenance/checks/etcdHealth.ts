@@ -1,4 +1,5 @@
 import type { Remedies } from "../../model/remedies";
+import { drainOf } from "../cluster/drains";
 import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
 import { needsEveryMember } from "../cluster/outages";
 import { remediesFor } from "../distributions/distribution";
@@ -26,6 +27,8 @@ export const etcdHealth: Check<MemberFacts> = {
 
 interface Votes {
     readonly voters: number;
+    /** Of those, how many are not drained. A drained one may be turned off at any time. */
+    readonly inService: number;
     /** Those that go. */
     readonly out: readonly EtcdMemberView[];
     /** The first that stays and is not healthy. */
@@ -36,14 +39,22 @@ interface Votes {
     readonly needed: number;
 }
 
-function count(view: Going, { members }: EtcdView): Votes {
+function count(view: MemberFacts & Going, { members }: EtcdView): Votes {
     const voters = members.filter(({ learner }) => !learner);
     const out = voters.filter(({ host }) => !stays(view, host));
-    const healthy = voters.filter((member) => stays(view, member.host) && isHealthy(member)).length;
+    const inService = voters.filter(({ host }) => !drainOf(view.inventory, host));
+    const healthy = inService.filter((member) => stays(view, member.host) && isHealthy(member)).length;
     // One that leaves for good counts until it is removed, which a dead one does not help with (TRAPS 74).
     const counted = view.forGood && out.every(isHealthy) ? voters.length - out.length : voters.length;
-    const failed = voters.find((member) => stays(view, member.host) && !isHealthy(member));
-    return { voters: voters.length, out, failed, healthy, needed: Math.floor(counted / 2) + 1 };
+    const failed = inService.find((member) => stays(view, member.host) && !isHealthy(member));
+    return {
+        voters: voters.length,
+        inService: inService.length,
+        out,
+        failed,
+        healthy,
+        needed: Math.floor(counted / 2) + 1,
+    };
 }
 
 function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy, needed }: Votes): Finding[] {
@@ -51,7 +62,10 @@ function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy
     if (view.forGood && healthy >= needed && !out.every(isHealthy)) return [];
     return (
         members
-            .filter(({ host, started, learner }) => stays(view, host) && started && !learner)
+            .filter(
+                ({ host, started, learner }) =>
+                    stays(view, host) && started && !learner && !drainOf(view.inventory, host),
+            )
             // That there is one on no known host is told already, unless somebody leaves for good.
             .filter(({ host, unhealthy }) => unhealthy !== "" && (host !== "" || view.forGood))
             .map((member) =>
@@ -86,11 +100,11 @@ function leader({ leader: host }: EtcdView): Finding[] {
 
 function quorum(
     { going, inventory, allowsDowntime }: MemberFacts & Going,
-    { voters, out, failed, healthy, needed }: Votes,
+    { voters, inService, out, failed, healthy, needed }: Votes,
 ): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");
     if (allowsDowntime && needsEveryMember(inventory) && failed === undefined) return [];
-    const expected = going.length === 0 ? voters : needed;
+    const expected = going.length === 0 ? inService : needed;
     if (healthy >= expected) return [];
     const without = names && `without ${names}, `;
     return [

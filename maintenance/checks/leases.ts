@@ -1,4 +1,5 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { drainOf } from "../cluster/drains";
 import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
@@ -55,7 +56,7 @@ function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] 
     const host = holderHost(lease, inventory);
     // Other installers allow node names that are unrelated to the hostname.
     const isKnown = inventoryHosts(inventory, "control-plane").some(({ name }) => name === host);
-    if (!isKnown && distributionOf(inventory).pinsHosts) {
+    if (!isKnown && !drainOf(inventory, host) && distributionOf(inventory).pinsHosts) {
         return fault(
             `its lease is held by ${lease.holder}`,
             "find out what else runs it; only declared control planes should",

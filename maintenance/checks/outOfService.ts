@@ -1,3 +1,4 @@
+import { drainOf } from "../cluster/drains";
 import { remediesFor } from "../distributions/distribution";
 import { answered, type Answer } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
@@ -9,14 +10,16 @@ export const outOfService: Check<Pick<Observation, "inventory">> = {
     title: "every worker is in service",
 
     findings: ({ inventory }) =>
-        (inventory.outOfService ?? []).map((name) =>
-            warning({
-                subject: name,
-                found: "the worker is out of service and was not checked",
-                expected: "in service",
-                next: remediesFor(inventory).editKey("when it is back, remove its `outOfService` key"),
-            }),
-        ),
+        (inventory.outOfService ?? [])
+            .filter((name) => !drainOf(inventory, name))
+            .map((name) =>
+                warning({
+                    subject: name,
+                    found: "the worker is out of service and was not checked",
+                    expected: "in service",
+                    next: remediesFor(inventory).editKey("when it is back, remove its `outOfService` key"),
+                }),
+            ),
 };
 
 /** The observation without what the API and the load balancers report about such workers. */

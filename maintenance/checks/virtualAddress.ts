@@ -17,12 +17,15 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
     // One that cannot be asked may have it.
     const mayBeElsewhere = isNobody && vip?.candidates.some((host) => host in unreachable);
     if (vip === undefined || addressOwners.length === 1 || mayBeElsewhere) return [];
+    const drained = (inventory.drained ?? [])
+        .filter(({ duties }) => duties.some((duty) => duty === vip.words.candidate))
+        .map(({ host }) => `if the drained ${host} has taken it, run \`quorate drain ${host}\` again; otherwise `);
     return [
         problem({
             subject: `address ${inventory.endpoint.address}`,
             found: isNobody ? `no ${vip.words.candidate} owns it` : `${addressOwners.join(" and ")} own it at once`,
             expected: "one owner",
-            next: isNobody ? vip.words.withoutOwner : vip.words.withTwoOwners,
+            next: isNobody ? `${drained.join("")}${vip.words.withoutOwner}` : vip.words.withTwoOwners,
         }),
     ];
 }

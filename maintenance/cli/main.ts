@@ -13,6 +13,7 @@ import { completionCommand } from "./commands/completionCommand";
 import { diffCommand, reconcileCommand } from "./commands/diffCommand";
 import { discoverCommand } from "./commands/discoverCommand";
 import { doctorCommand } from "./commands/doctorCommand";
+import { drainCommand, undrainCommand } from "./commands/drainCommand";
 import { drillCommand } from "./commands/drillCommand";
 import { etcdCommand } from "./commands/etcdCommand";
 import { exportCommand } from "./commands/exportCommand";
@@ -56,7 +57,15 @@ export function program(io: Io): Command {
         ],
         [
             "Maintain hosts:",
-            [rebootCommand(io), upgradeCommand(io), reconcileCommand(io), certsCommand(io), etcdCommand(io)],
+            [
+                rebootCommand(io),
+                drainCommand(io),
+                undrainCommand(io),
+                upgradeCommand(io),
+                reconcileCommand(io),
+                certsCommand(io),
+                etcdCommand(io),
+            ],
         ],
         [
             "Back up and restore:",

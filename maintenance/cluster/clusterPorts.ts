@@ -1,6 +1,7 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { Clock } from "../base/clock";
 import type { ComponentReadings } from "./components";
+import type { DrainControl } from "./drains";
 import type { RunLease, RunMirror } from "./runStore";
 import type { AddressControl } from "./address";
 import type { BalancerControl } from "./balancers";
@@ -44,6 +45,7 @@ export interface ClusterPorts {
     readonly addons: AddonControl;
     readonly lease: RunLease;
     readonly mirror: RunMirror;
+    readonly drains: DrainControl;
     readonly faultRecord: FaultStore;
     readonly unattended: UnattendedStore;
     readonly clock: Clock;

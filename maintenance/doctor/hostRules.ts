@@ -10,6 +10,7 @@ import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { lacksFlannel } from "../adapters/kubernetes/node";
 import { isReady } from "../adapters/kubernetes/podView";
 import { dialAddress } from "../adapters/ssh/remote";
+import { drainedText, drainOf } from "../cluster/drains";
 import { remediesFor } from "../distributions/distribution";
 import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
@@ -277,18 +278,28 @@ const RULES: readonly Rule[] = [
 /** The rule that accounts for the pods of a worker that is known to be down. */
 export const OUT_OF_SERVICE = "out-of-service";
 
-const outOfService = ({ inventory }: Examination): Cause => ({
-    rule: OUT_OF_SERVICE,
-    cause: "the worker is out of service",
-    evidence: ["it is declared out of service, so it was not examined"],
-    next: remediesFor(inventory).editKey("repair the host, then remove its `outOfService` key"),
-});
+function outOfService({ inventory }: Examination, host: string): Cause {
+    const drained = drainOf(inventory, host);
+    if (drained !== undefined)
+        return {
+            rule: OUT_OF_SERVICE,
+            cause: "the host is drained",
+            evidence: [`it was ${drainedText(drained)}, so it was not examined`],
+            next: `after the repair, run \`quorate undrain ${host}\``,
+        };
+    return {
+        rule: OUT_OF_SERVICE,
+        cause: "the worker is out of service",
+        evidence: ["it is declared out of service, so it was not examined"],
+        next: remediesFor(inventory).editKey("repair the host, then remove its `outOfService` key"),
+    };
+}
 
 /** The first cause that a rule finds on a host. Pure. */
 export function hostCause(host: InventoryHost, cluster: Examination): Cause | undefined {
     const node = cluster.nodes.find(({ metadata }) => metadata?.name === host.name);
     if (cluster.inventory.outOfService?.includes(host.name))
-        return node && isReady(node) ? undefined : outOfService(cluster);
+        return node && isReady(node) ? undefined : outOfService(cluster, host.name);
     const state = cluster.hosts[host.name] ?? "it was not examined";
     if (typeof state === "string") {
         const next = `check its power, its console and the network to ${dialAddress(host)}`;

@@ -2,6 +2,7 @@ import type { AddressReadings } from "../cluster/address";
 import type { BalancerReadings } from "../cluster/balancers";
 import type { CertificateReadings } from "../cluster/certificates";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { DrainStore } from "../cluster/drains";
 import type { EtcdReadings } from "../cluster/etcd";
 import type { FaultStore } from "../cluster/faultRecord";
 import type { HealthReadings } from "../cluster/health";
@@ -86,6 +87,7 @@ const READINGS: Record<
     packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
     addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
     releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
+    drains: { read: true } satisfies Names<Pick<DrainStore, "read">>,
     faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
     mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
 };

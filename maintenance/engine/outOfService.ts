@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
 import { withoutName } from "../base/withoutName";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import { drainedText, drainOf } from "../cluster/drains";
 import { askEach } from "../facts/takeOut/gatherTakeOutFacts";
 import type { MaintenanceCluster } from "./session";
 
@@ -60,10 +61,12 @@ export async function downWorkers(inventory: ClusterInventory, { hosts, nodes }:
 }
 
 /** A warning for each worker that a run skips. */
-export function skipWarnings({ outOfService = [] }: ClusterInventory, down: readonly DownWorker[] = []): string[] {
-    return outOfService.map((name) => {
+export function skipWarnings(inventory: ClusterInventory, down: readonly DownWorker[] = []): string[] {
+    return (inventory.outOfService ?? []).map((name) => {
+        const drained = drainOf(inventory, name);
+        const state = drained ? drainedText(drained) : "out of service";
         const why = down.find((worker) => worker.name === name)?.why;
-        return `${name} is ${why === undefined ? "out of service" : `down (${why})`}: it is skipped, and counts for no capacity`;
+        return `${name} is ${why === undefined ? state : `down (${why})`}: it is skipped, and counts for no capacity`;
     });
 }
 

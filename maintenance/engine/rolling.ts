@@ -1,5 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { drainOf, type DrainRecord } from "../cluster/drains";
 import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
@@ -21,6 +22,7 @@ import { observeLanes } from "../probe/observe/observer";
 import type { Action, Guard } from "./action";
 import { refuseCausedFaults } from "./causedFaults";
 import { acceptedOutages } from "./downtime";
+import { readDrains, refuseChangedDrains, refuseWhileDrained, withoutDrained } from "./drained";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
@@ -52,10 +54,14 @@ export const RESUME = "quorate resume";
 export interface RollingAction extends Action {
     readonly journal: NonNullable<Action["journal"]> & { read(stored: unknown): RunSettings };
     readonly words: ActionWords;
+    /** Whether its own hosts may be drained ones. Other actions skip those. */
+    readonly takesDrainedHosts?: true;
 }
 
 /** Adds what all rolling actions share. */
-export function rollingAction(action: Omit<RollingAction, "goOn" | "journal">): RollingAction {
+export function rollingAction(
+    action: Omit<RollingAction, "goOn" | "journal"> & Partial<Pick<RollingAction, "journal">>,
+): RollingAction {
     return {
         goOn: RESUME,
         journal: { write: writeSettings, read: readSettings },
@@ -121,11 +127,11 @@ export function transientJob<C extends Context>(
         clock: ports.clock,
         lock: leaseRequest("transient", { inventory, ports }),
         checkLocked: () => refuseDuringUp({ inventory, ports }),
-        plan: async () => ({
-            ...(await propose(ports, (line) => stderr.write(`quorate: waiting: ${line}\n`))),
-            lanes: lanesOf(cluster),
-            nodeEvents: cluster.nodeEvents?.(),
-        }),
+        async plan() {
+            const proposal = await propose(ports, (line) => stderr.write(`quorate: waiting: ${line}\n`));
+            refuseWhileDrained(proposal.action.noun, proposal.plan, inventory);
+            return { ...proposal, lanes: lanesOf(cluster), nodeEvents: cluster.nodeEvents?.() };
+        },
     };
 }
 
@@ -193,17 +199,27 @@ export function leaseJob(
     io: Io,
     makePlan: Planner<Described | Extract<Planned, { kind: "refused" }>>,
 ): Job<RollingContext> {
-    const cluster = withoutDeclared(whole, request);
-    const { inventory } = cluster;
-    refuseUnknownHosts(request.host, inventory);
-    const { lock, warn, ...opened } = openRolling(cluster, action.command, settings, io);
-    const { ports } = opened.context;
+    const declared = withoutDeclared(whole, request);
+    refuseUnknownHosts(request.host, declared.inventory);
+    const { lock, warn, ...opened } = openRolling(declared, action.command, settings, io);
+    let drains: DrainRecord | undefined;
     return {
-        clusterName: inventory.clusterName,
-        clock: ports.clock,
+        clusterName: declared.inventory.clusterName,
+        clock: opened.context.ports.clock,
         lock,
-        checkLocked: () => refuseDuringUp(opened.context),
+        async checkLocked() {
+            await refuseDuringUp(opened.context);
+            if (drains !== undefined) await refuseChangedDrains(action.noun, drains, whole);
+        },
         async plan(_, runId) {
+            drains = await readDrains(whole);
+            const cluster = withoutDeclared(
+                withoutDrained(whole, drains, action.takesDrainedHosts && request.host),
+                request,
+            );
+            const { inventory } = cluster;
+            refuseUnknownHosts(request.host, inventory);
+            const ports = cluster.ports(settings.route, warn);
             const down = await downWorkers(inventory, ports);
             const needed = await Promise.all(down.map(async (worker) => request.strict || needs(worker, ports)));
             const excused = down.filter((_, index) => !needed[index]);
@@ -225,6 +241,7 @@ export function leaseJob(
                 throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
             }
             const { plan, text, baseline, probed = [], drainFacts } = planned;
+            refuseWhileDrained(action.noun, plan, inventory);
             const downtime = acceptedOutages(
                 { ...context, settings: { ...context.settings, baseline }, action, plan },
                 drainFacts,
@@ -236,7 +253,9 @@ export function leaseJob(
                 unattended: request.unattended,
             };
             const settledRuns =
-                drainFacts || request.unattended ? await refuseCausedFaults(opened.context, wanted, report) : undefined;
+                drainFacts || request.unattended
+                    ? await refuseCausedFaults({ inventory, ports, settings }, wanted, report)
+                    : undefined;
             const { reachable, objections, warnings } = await gatherReachable(
                 rest.inventory,
                 context.ports,
@@ -245,14 +264,17 @@ export function leaseJob(
             );
             if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
             [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
-            const { outOfService } = rest.inventory;
+            // A resumed run reads again which servers are drained.
+            const outOfService = rest.inventory.outOfService?.filter(
+                (name) => !drainOf(inventory, name)?.duties.length,
+            );
             const health = drainFacts?.health;
             const stored: RunSettings = {
                 ...planned.settings,
                 baseline,
                 reachable,
                 outOfService,
-                settledRuns,
+                ...(settledRuns && { settledRuns }),
                 hostDelay: request.hostDelay,
                 healthWarnings: health && healthWarnings(health),
             };
@@ -270,16 +292,17 @@ export function leaseJob(
 }
 
 /** @throws ConfigError naming every argument of `--host` that is no host */
-export function refuseUnknownHosts(
-    wanted: readonly string[],
-    { hosts, clusterName, outOfService }: ClusterInventory,
-): void {
+export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory): void {
+    const { hosts, clusterName, outOfService } = inventory;
     const names = hosts.map(({ name }) => name);
-    const skipped = "is out of service; return it to service first, or name another host";
+    const skipped = (name: string): string =>
+        drainOf(inventory, name)
+            ? `is drained; run \`quorate undrain ${name}\` first, or name another host`
+            : "is out of service; return it to service first, or name another host";
     const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
     const problems = wanted
         .filter((name) => !names.includes(name))
-        .map((name) => ({ path: `--host ${name}`, message: outOfService?.includes(name) ? skipped : unknown }));
+        .map((name) => ({ path: `--host ${name}`, message: outOfService?.includes(name) ? skipped(name) : unknown }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
 }
 

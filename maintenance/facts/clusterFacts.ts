@@ -3,6 +3,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import type { Release } from "../../model/release";
 import type { CertificateFacts } from "../cluster/certificates";
 import type { Readiness, ComponentCrash, SandboxFailure, ReplicaCount, BackupSchedule } from "../cluster/components";
+import type { DrainRecord } from "../cluster/drains";
 import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm, MemberDisk } from "../cluster/etcd";
 import type { PackageState, UnitStates, ControlPlaneServices } from "../cluster/hosts";
 import type { LeaseFacts } from "../cluster/leaders";
@@ -60,6 +61,7 @@ export interface ClusterFacts {
     /** Of the same hosts: the kubelet fields that wait for a drain. */
     readonly stagedKubeletFields: ByHost<readonly string[]>;
     readonly packages: ByHost<PackageState>;
+    readonly drains?: Answer<DrainRecord>;
     /** Queried only if a server of a load balancer is down. */
     readonly movableIngress?: Answer<readonly MovableIngress[]>;
     readonly componentCrashes: Answer<readonly ComponentCrash[]>;

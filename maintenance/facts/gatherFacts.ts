@@ -81,6 +81,7 @@ export async function gatherFacts(
         ...(ports.virtualAddress.obstacles && { vipObstacles: ask(ports.virtualAddress.obstacles, timeout) }),
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
+        drains: fromApi((server) => server.drains.read()),
         lease: fromApi((server) => server.lease.read()),
         unattended: fromApi((server) => server.unattended.read()),
         componentCrashes: fromApi((server) => server.components.crashes()),

@@ -1,6 +1,6 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/runRecords";
+import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/runRecords";
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
@@ -178,6 +178,7 @@ function isOfMaintenance({ kind, metadata: { name, labels } }: ApiObject): boole
         kind === "ConfigMap" &&
         (name === MIRROR_NAME ||
             name === FAULTS_NAME ||
+            name === DRAINED_NAME ||
             name === UNATTENDED_NAME ||
             labels?.["app.kubernetes.io/name"] === "quorate-probe")
     );

@@ -35,6 +35,7 @@ export function statusReport(observation: Observation): StatusReport {
         healthy: findings.every(({ severity }) => severity !== "problem"),
         findings,
         hosts: hostRows(observation),
+        drained: (inventory.drained ?? []).map(({ duties, ...drained }) => drained),
         etcd: etcdRows(observation),
         apiServers: apiServerRows(observation),
         balancerServers: balancerRows(observation),
@@ -71,6 +72,6 @@ export function statusReport(observation: Observation): StatusReport {
 /** Everything that is not as it should be, root causes first and problems before warnings. */
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
     const judged = observedInService(observation);
-    const view = { ...sharedFacts(judged), ...judged, going: [], runId: "" };
+    const view = { ...sharedFacts(judged), ...judged, unfiltered: sharedFacts(observation), going: [], runId: "" };
     return diagnose(judge(STATUS, view), view);
 }

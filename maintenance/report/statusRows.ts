@@ -1,6 +1,7 @@
 import { inventoryHosts, inventoryNodes } from "../../model/inventory";
 import { hostOfMember } from "../adapters/etcd/etcdViews";
 import type { Readiness } from "../cluster/components";
+import { drainOf } from "../cluster/drains";
 import type { EtcdMember } from "../cluster/etcd";
 import { valueOf, type Answer } from "../facts/answer";
 import { knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
@@ -40,7 +41,7 @@ export function etcdRows(observation: EtcdObservation): EtcdRow[] {
     return rows.sort((a, b) => place(a.host) - place(b.host));
 }
 
-function etcdRow({ facts }: EtcdObservation, host: string | null, member: EtcdMember | undefined): EtcdRow {
+function etcdRow({ inventory, facts }: EtcdObservation, host: string | null, member: EtcdMember | undefined): EtcdRow {
     const status = host === null ? undefined : valueOf(facts.etcd.status[host]);
     const health = host === null ? undefined : facts.etcd.health[host];
     return {
@@ -49,7 +50,10 @@ function etcdRow({ facts }: EtcdObservation, host: string | null, member: EtcdMe
         id: member?.id ?? null,
         role: roleOf(member, status?.leaderId),
         healthy: health?.answered === true && health.value.healthy,
-        reason: health?.answered === true ? health.value.reason : (health?.why ?? ""),
+        reason:
+            health?.answered === true
+                ? health.value.reason
+                : (health?.why ?? (drainOf(inventory, host ?? "") ? "drained" : "")),
         revision: status?.revision ?? null,
         revisionLag: host === null ? null : (revisionLag(facts.etcd, host) ?? null),
         raftLag: host === null ? null : (raftLag(facts.etcd, host) ?? null),

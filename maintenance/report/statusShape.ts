@@ -1,4 +1,5 @@
 import type { InventoryHost } from "../../model/inventory";
+import type { DrainedHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
 import type { ReplicaCount } from "../cluster/components";
 import type { HealthSummary } from "../cluster/health";
@@ -45,6 +46,8 @@ export interface StatusReport {
     readonly healthChecks: readonly HealthSummary[];
     /** The newest of each store, or of each control plane that keeps its own; empty without a policy. */
     readonly snapshots: readonly SnapshotRow[];
+    /** Hosts that `quorate drain` has taken out of service. They are not in `hosts`. */
+    readonly drained: readonly Omit<DrainedHost, "duties">[];
     /** Velero's schedules; empty without Velero. */
     readonly backups: readonly BackupRow[];
     readonly unattended: UnattendedReport | null;

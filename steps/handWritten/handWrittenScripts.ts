@@ -11,6 +11,8 @@ export const PROCESS = load("process.sh");
 /** The timer that starts keepalived again. */
 export const KEEPALIVED_RETURN = "quorate-keepalived-return";
 const TIMERS = { return_unit: KEEPALIVED_RETURN, early_unit: "quorate-keepalived-early" };
+/** Every timer that starts keepalived. */
+export const KEEPALIVED_TIMERS: readonly string[] = Object.values(TIMERS);
 /** Short, because the VIP may have found no other owner. */
 const EARLY_SECONDS = 15;
 const RETURN_SECONDS = 600;

@@ -14,6 +14,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             const version = async () => given(facts.apiServers.versions[hostOfServer(server)]);
             return { ...ports, components: { ...ports.components, version } };
         },
+        drains: { read: async () => given(facts.drains) },
         certificates: { onHost: byHost(facts.certificates) },
         etcd: Object.fromEntries(Object.entries(facts.etcd).map(([query, answers]) => [query, byHost(answers)])),
         components: {

@@ -152,6 +152,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),
         ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`${podSubnet(index)}.1`])])),
+        drains: answered({}),
         lease: answered(undefined),
         unattended: answered({ schedules: {} }),
         health: answered([]),

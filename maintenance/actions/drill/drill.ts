@@ -5,6 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
+import { refuseWhileDrained } from "../../engine/drained";
 import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
 import { transientJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
@@ -79,6 +80,8 @@ export function drillJob(
         const next = "drills break hosts on purpose; to allow them, set `allowDrills: true` and run `pulumi up`";
         throw new RefusedError("drill", [`the stack of ${inventory.clusterName} does not allow drills`], next);
     }
+    // A drill may choose any host.
+    refuseWhileDrained("drill", { steps: [{ hosts: inventory.hosts.map(({ name }) => name) }] }, inventory);
     const trials: Trial[] = [];
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };

@@ -2,8 +2,10 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { Clock } from "../../base/clock";
 import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
 import { StopRequest } from "../../base/stopRequest";
 import type { AddressChanges } from "../../cluster/address";
+import { drainedText, type DrainRecord, type DrainStore } from "../../cluster/drains";
 import type { RestoreTraces } from "../../cluster/restore";
 import type { RunLease } from "../../cluster/runStore";
 import { CHANGE_RUN } from "../../cluster/upRun";
@@ -18,6 +20,7 @@ export interface ChangedCluster {
     readonly lease: RunLease;
     /** As the last `pulumi up` left it; undefined when none has recorded it yet. */
     readonly recorded: ClusterInventory | undefined;
+    readonly drains: Pick<DrainStore, "read">;
     virtualAddress(inventory: ClusterInventory): Pick<AddressChanges, "retire">;
 }
 
@@ -33,7 +36,7 @@ export interface ChangeLooks extends ServingLooks {
  * address to one that stays first: new ones do not hear them, and would take it, too. A cluster that is not there yet, or has no API
  * server left that could say anything, is passed over: `pulumi up` may be what brings it.
  * @throws LockHeldError while a run of other maintenance is under way, or a restore, which broke off maybe
- * @throws RefusedError when no load balancer could have the virtual address meanwhile
+ * @throws RefusedError while a control plane or etcd host is drained, or when no load balancer could have the virtual address meanwhile
  */
 export async function admitChange(
     request: ChangeRequest,
@@ -51,13 +54,32 @@ export async function admitChange(
         progress.warn("no API server can tell whether the cluster is under maintenance; `pulumi up` continues");
         return;
     }
-    const { lease, recorded, virtualAddress } = await looks.reach([first, ...others]);
+    const { lease, recorded, drains, virtualAddress } = await looks.reach([first, ...others]);
     const holder = { clusterName: request.cluster.name, runId: CHANGE_RUN, isNew: true };
     const lock = new ClusterLock({ kind: "up", lease, refuseHostLock: refuse }, holder, { io, stop });
     await lock.hold(async () => {
+        refuseDrainedServers(hosts, recorded, await drains.read());
         const leaving = recorded ? await leavingBalancers(recorded, request, looks.traces) : [];
         if (recorded === undefined || leaving.length === 0) return;
         progress.report(`moving the VIP to a load balancer that stays: ${leaving.join(", ")} will be removed`);
         await lock.guard(() => virtualAddress(recorded).retire(leaving, (line) => progress.report(line)));
     });
+}
+
+/** The steps would start its services, or restart another member while it is off. Removing or replacing it stays possible. */
+function refuseDrainedServers(
+    hosts: readonly LeavingHost[],
+    recorded: ClusterInventory | undefined,
+    drains: DrainRecord,
+): void {
+    for (const [name, drain] of Object.entries(drains)) {
+        const [now, before] = [hosts, recorded?.hosts].map((all) => all?.find((host) => host.name === name));
+        if (now === undefined || now.address !== before?.address || now.ssh.hostKey !== before.ssh.hostKey) continue;
+        const next = `run \`quorate undrain ${name}\` first; if the host is permanently lost, remove or replace it in the configuration`;
+        throw new RefusedError(
+            "changing control planes and load balancers",
+            [`${name} was ${drainedText(drain)}`],
+            next,
+        );
+    }
 }

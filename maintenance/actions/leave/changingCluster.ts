@@ -7,7 +7,7 @@ import { parseTraces } from "../../adapters/host/restoreOutput";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
-import { openRunLease } from "../../adapters/kubernetes/runRecords";
+import { openDrainStore, openRunLease } from "../../adapters/kubernetes/runRecords";
 import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { ChangeLooks, ChangedCluster } from "./admitChange";
@@ -40,6 +40,7 @@ export class ChangingCluster implements ChangeLooks {
         const api = openApiCaller(access, access.forwards, API_TIMEOUT);
         return {
             lease: openRunLease(api),
+            drains: openDrainStore(api),
             recorded: await readInventoryRecord(api),
             virtualAddress: (inventory) =>
                 endpointPorts({ remote: this.remote, inventory, clock: systemClock, warn: this.warn }).virtualAddress,

@@ -5,31 +5,19 @@ import { bootObjections } from "../../checks/packages";
 import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
 import { rollingDowntime } from "../../engine/downtime";
-import {
-    DRAIN,
-    DRAINING,
-    type DrainRequest,
-    drainSettings,
-    isSelectedWorker,
-    selectedHosts,
-} from "../../engine/draining";
+import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../engine/draining";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../engine/planText";
 import { rollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";
+import { BEFORE_SHUTDOWN } from "../../engine/takeOut";
 import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
-import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
-import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
-import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { memberBack } from "../../phases/etcd/memberBack";
-import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
-import { gate } from "../../phases/gate/gate";
 import { rebootHost } from "../../phases/host/rebootHost";
-import { requireStartable } from "../../phases/host/requireStartable";
 import type { RollingContext } from "../../phases/hostScope";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
@@ -39,7 +27,6 @@ import { balancerBack } from "../../phases/traffic/balancerBack";
 import { proveIngress } from "../../phases/traffic/proveIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
-import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { planReboot } from "./planReboot";
 
 /** What the operator asks of `quorate reboot`. */
@@ -47,28 +34,15 @@ export interface RebootRequest extends DrainRequest {
     readonly onlyRequired: boolean;
 }
 
-const before = requireStartable(gate("gate"));
-const again = gate("gate-again", { afterDrain: true });
-
 /** What a reboot does with a host of each role. */
 export const REBOOT_SEQUENCES = {
     worker: {
-        away: [[before], ...DRAIN, [moveLeaderAway], [moveServiceAddresses], [again]],
+        away: BEFORE_SHUTDOWN.worker,
         change: rebootHost,
         back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [uncordon], [restoreIngress]],
     },
     "control-plane": {
-        away: [
-            [before],
-            // First: it reloads HAProxy on the host, which forgets then what servers are set to (TRAPS 20).
-            [handOverAddress],
-            ...DRAIN,
-            [moveLeaderAway, withdrawApi],
-            [moveVip],
-            [moveServiceAddresses],
-            [stopApiServer({ withIngress: true })],
-            [again],
-        ],
+        away: BEFORE_SHUTDOWN["control-plane"],
         change: rebootHost,
         back: [
             [nodeReady],
@@ -79,12 +53,12 @@ export const REBOOT_SEQUENCES = {
         ],
     },
     etcd: {
-        away: [[before], [moveLeaderAway], [again]],
+        away: BEFORE_SHUTDOWN.etcd,
         change: rebootHost,
         back: [[memberBack]],
     },
     "load-balancer": {
-        away: [[before], [handOverAddress], [again]],
+        away: BEFORE_SHUTDOWN["load-balancer"],
         change: rebootHost,
         back: [[balancerBack], [takeAddressBack]],
     },

@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
+import { drainOf } from "../../cluster/drains";
 import type { EtcdView, EtcdMember, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
 import { errorLine } from "../../base/errorLine";
 import type { Etcd } from "./etcdctl";
@@ -43,7 +44,9 @@ export class EtcdViews {
     /** The same, with what each member says when it is asked itself. */
     async view(askLast?: string): Promise<Asked & EtcdView> {
         const { on, members } = await this.list(askLast);
-        const addresses = members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+        // A drained member may be off, and would cost every poll a timeout.
+        const inService = members.filter((member) => !drainOf(this.inventory, hostOfMember(this.inventory, member)));
+        const addresses = inService.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
         const [health, { leaderId }, alarms] = await Promise.all([
             this.etcd.healthAt(on, addresses).catch(errorLine),
             this.etcd.status(on),

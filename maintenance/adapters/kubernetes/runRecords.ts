@@ -1,6 +1,7 @@
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
 import { V1MicroTime } from "@kubernetes/client-node/dist/types.js";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
+import { drainRecordSchema, type DrainStore } from "../../cluster/drains";
 import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
 import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
@@ -12,6 +13,10 @@ const LEASE_NAME = "quorate-maintenance";
 export const MIRROR_NAME = "quorate-run";
 /** The ConfigMap with the faults that runs have caused. */
 export const FAULTS_NAME = "quorate-faults";
+/** The ConfigMap with the hosts that are drained. */
+export const DRAINED_NAME = "quorate-drained";
+
+type ConfigMapFormat = "runStatus" | "faultRecord" | "drainRecord";
 
 /** Annotation of the Lease: its spec has no place for whom the holder has it from. */
 const LENDER = "quorate.dev/lender";
@@ -46,22 +51,38 @@ export function openRunMirror(api: ApiCaller): RunMirror {
 
 /** The faults that runs have caused, as a ConfigMap. */
 export function openFaultStore(api: ApiCaller): FaultStore {
-    const stored = configMapText(api, FAULTS_NAME, "runs", "faultRecord");
+    return configMapRecord(api, FAULTS_NAME, "runs", "faultRecord", faultRecordSchema);
+}
+
+/** The drained hosts, as a ConfigMap. */
+export function openDrainStore(api: ApiCaller): DrainStore {
+    return configMapRecord(api, DRAINED_NAME, "hosts", "drainRecord", drainRecordSchema);
+}
+
+function configMapRecord<T extends object>(
+    api: ApiCaller,
+    name: string,
+    key: string,
+    format: ConfigMapFormat,
+    schema: { parse(value: unknown): T },
+) {
+    const stored = configMapText(api, name, key, format);
     return {
-        async read() {
+        async read(): Promise<T> {
             const text = await stored.read();
             try {
-                return faultRecordSchema.parse(JSON.parse(text ?? "{}"));
+                return schema.parse(JSON.parse(text ?? "{}"));
             } catch {
-                const next = `check the cluster with \`quorate doctor\`, then run \`kubectl -n ${namespace} delete configmap ${FAULTS_NAME}\``;
-                throw new StoredFormatError(`ConfigMap ${namespace}/${FAULTS_NAME}`, "runs", `is damaged; ${next}`);
+                const next = `check the cluster with \`quorate doctor\`, then run \`kubectl -n ${namespace} delete configmap ${name}\``;
+                throw new StoredFormatError(`ConfigMap ${namespace}/${name}`, key, `is damaged; ${next}`);
             }
         },
-        write: (record) => (Object.keys(record).length === 0 ? stored.remove() : stored.write(JSON.stringify(record))),
+        write: (record: T) =>
+            Object.keys(record).length === 0 ? stored.remove() : stored.write(JSON.stringify(record)),
     };
 }
 
-function configMapText(api: ApiCaller, name: string, key: string, format: "runStatus" | "faultRecord"): RunMirror {
+function configMapText(api: ApiCaller, name: string, key: string, format: ConfigMapFormat): RunMirror {
     const metadata = { namespace, name, annotations: versionAnnotation(format) };
     const path = `${CONFIG_MAPS}/${name}`;
     return {
@@ -111,7 +132,7 @@ function leaseOf(record: Omit<LeaseRecord, "resourceVersion">, resourceVersion?:
     };
 }
 
-function versionAnnotation(format: "lease" | "runStatus" | "faultRecord"): Record<string, string> {
+function versionAnnotation(format: "lease" | ConfigMapFormat): Record<string, string> {
     const { field, version } = STORED_FORMATS[format];
     return { [field]: String(version) };
 }

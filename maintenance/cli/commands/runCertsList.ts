@@ -1,6 +1,8 @@
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { KUBECONFIG } from "../../cluster/certificates";
+import { markDrained } from "../../cluster/drains";
+import { knownDrains } from "../../engine/drained";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { MaintenanceCluster } from "../../engine/session";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
@@ -20,7 +22,8 @@ export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
 /** The same on a cluster that is open. */
 export async function listCerts(cluster: MaintenanceCluster, options: ClusterOptions, io: Io): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
-    const names = certifiedHosts(skipOutOfService(cluster.inventory, io)).map(({ name }) => name);
+    const inventory = markDrained(cluster.inventory, await knownDrains(cluster));
+    const names = certifiedHosts(skipOutOfService(inventory, io)).map(({ name }) => name);
     const found = { ...(await readCertificates(names, ports)), [KUBECONFIG]: cluster.ownCertificates() };
     const list = certificateList(cluster.inventory.clusterName, found, ports.clock.now());
     const format = dataFormat(options);

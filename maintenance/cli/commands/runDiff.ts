@@ -2,6 +2,8 @@ import { reconcileJob } from "../../actions/reconcile/reconcile";
 import { needsRepairWithoutApi, reconcileWithoutApiJob } from "../../actions/reconcile/withoutApi";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { markDrained } from "../../cluster/drains";
+import { knownDrains, readDrains, withoutDrained } from "../../engine/drained";
 import { withoutDeclared } from "../../engine/outOfService";
 import { refuseUnknownHosts } from "../../engine/rolling";
 import { run } from "../../engine/run";
@@ -19,7 +21,7 @@ import { skipOutOfService } from "../skippedWorkers";
 /** Prints the drift, and returns the exit status. @throws ConfigError */
 export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (cluster) => {
-        const inventory = skipOutOfService(cluster.inventory, io);
+        const inventory = skipOutOfService(markDrained(cluster.inventory, await knownDrains(cluster)), io);
         const { host } = withPoolHosts(options, inventory);
         refuseUnknownHosts(host, inventory);
         const ports = { drift: cluster.recovery.drift, nodes: cluster.ports(undefined, () => undefined).nodes };
@@ -47,6 +49,7 @@ export function runReconcile(options: RunOptions & HostSelection, io: Io): Promi
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
-        return run(reconcileJob(whole, io, request), await probedSession(whole, options, io));
+        const serving = withoutDrained(whole, await readDrains(whole));
+        return run(reconcileJob(serving, io, request), await probedSession(whole, options, io));
     });
 }

@@ -3,6 +3,7 @@ import type { Duration } from "../../../model/duration";
 import { inventoryMembers } from "../../../model/inventory";
 import type { Remote } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
+import { markDrained } from "../../cluster/drains";
 import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
 import { cpuRequestWarnings } from "../../doctor/cpuRequests";
@@ -37,8 +38,11 @@ export async function runDoctor(
     const focus = focusOf(kind, name, options.namespace);
     if (options.bundle !== undefined) refuseUnwritable(options.bundle, "--bundle");
     const outputs = await readStackOutputs(outputsSource(options));
-    const { inventory } = outputs;
     return withStatus(outputs, options, io, async (status, remote, access) => {
+        const inventory = markDrained(
+            outputs.inventory,
+            Object.fromEntries(status.drained.map((each) => [each.host, each])),
+        );
         const api = openApiCaller(access, apiServers(access, inventory), options.timeout);
         const cluster = await examine(inventory, remote, api);
         const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);

@@ -1,4 +1,5 @@
 import { openClusterPorts } from "../../adapters/openClusterPorts";
+import { gatherInService } from "../../facts/gatherInService";
 import { accessTo } from "../clusterAccess";
 import { openRemote } from "../openRemote";
 import { dataFormat, type ClusterOptions } from "../options/commonOptions";
@@ -21,7 +22,7 @@ import type { StatusOptions } from "./statusCommand";
 import { compareClusterFile } from "../matchClusterFile";
 import { statusReport } from "../../report/statusReport";
 import { statusTable } from "../../report/statusTable";
-import { inService } from "../../../model/inventory";
+import type { ClusterInventory } from "../../../model/inventory";
 import { systemClock } from "../../base/clock";
 
 /** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
@@ -64,11 +65,11 @@ export async function withStatus<T>(
     const dialTimeout = options.timeout.times(DIAL_SHARE);
     const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {
-        const inventory = inService(outputs.inventory);
-        const settings = { inventory, route: undefined, timeout: options.timeout, clock: systemClock };
-        const ports = openClusterPorts(remote, access, settings);
-        const [gathered, { differences }] = await Promise.all([
-            gatherFacts(inventory, ports, settings),
+        const settings = { route: undefined, timeout: options.timeout, clock: systemClock };
+        const portsFor = (inventory: ClusterInventory) => openClusterPorts(remote, access, { ...settings, inventory });
+        const gather = (inventory: ClusterInventory) => gatherFacts(inventory, portsFor(inventory), settings);
+        const [{ inventory, facts: gathered }, { differences }] = await Promise.all([
+            gatherInService(outputs.inventory, gather),
             compareClusterFile(outputs, remote, options, io),
         ]);
         const facts = { ...gathered, fileDifferences: differences };
@@ -76,7 +77,7 @@ export async function withStatus<T>(
             ...facts.certificates,
             [KUBECONFIG]: answered(ownCertificates(access, inventory)),
         };
-        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access, ports);
+        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access, portsFor(inventory));
     } finally {
         remote.close();
     }

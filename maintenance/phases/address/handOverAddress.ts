@@ -7,6 +7,7 @@ import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { type MovePoint, vipOf } from "../../endpoints/design";
+import { withdrawDrained } from "../traffic/withdrawDrained";
 
 /** In the notes of a load balancer that had the virtual address when its turn came. */
 export const HAD_ADDRESS = "had-address";
@@ -28,8 +29,9 @@ export const handOverAddress: Phase<HostScope> = {
     async run(scope) {
         const { host, ports, notes, progress } = scope;
         if ((await knownOwner(scope)) === host.name) await notes.write(HAD_ADDRESS, "yes");
-        if (notes.read(HAD_ADDRESS) !== undefined)
-            await ports.virtualAddress.handOver(host.name, (line) => progress.report(line));
+        if (notes.read(HAD_ADDRESS) === undefined) return;
+        await ports.virtualAddress.handOver(host.name, (line) => progress.report(line));
+        await withdrawDrained(scope);
     },
 
     async undo(scope) {

@@ -121,7 +121,7 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
  * A balancer that was reloaded since has forgotten that it must not send anything to the host (TRAPS 20), and etcd's leadership
  * may have come back while the API server stopped (TRAPS 3).
  */
-async function stayAway(scope: HostScope): Promise<void> {
+export async function stayAway(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     if (leavesIngressRotation(scope)) await ports.balancers.setIngress(host.name, "maint");
     if (apiBehindBalancers(scope)) await ports.balancers.setApi(host.name, "drain");

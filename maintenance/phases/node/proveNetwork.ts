@@ -4,8 +4,8 @@ import { RefusedError } from "../../base/refusedError";
 import type { Proof, Reachable } from "../../cluster/hosts";
 import { awaitProof, doubtOfProof } from "../awaitProof";
 
-/** Where older journals have what a host reached. */
-const NOTE = "reachable";
+/** Where older journals, and those of `quorate undrain`, have what a host reached. */
+export const REACHABLE_NOTE = "reachable";
 
 /** Pods of other nodes and the cluster's DNS answer the host, several times in a row (TRAPS 63, 64). */
 export const proveNetwork: Phase<HostScope> = {
@@ -30,7 +30,7 @@ export async function requireVerifiableNetwork(scope: HostScope): Promise<void> 
 
 /** One attempt of {@link proveNetwork}. */
 export function networkProof({ host, notes, ports, settings }: HostScope): Promise<Proof> {
-    const noted = notes.read(NOTE);
+    const noted = notes.read(REACHABLE_NOTE);
     const before = noted === undefined ? settings.reachable?.[host.name] : (JSON.parse(noted) as Reachable);
     return ports.hosts.podNetworkProof(host.name, before);
 }

@@ -1,6 +1,7 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { withdrawDrained } from "./withdrawDrained";
 
 /** Whether the host runs a load balancer of the cluster, by itself or beside other things. */
 export function runsBalancer({ host, inventory }: HostScope): boolean {
@@ -14,10 +15,12 @@ export const balancerBack: Phase<HostScope> = {
     title: ({ host }) => `wait for load balancer ${host.name}`,
     shouldRun: runsBalancer,
     deadline: ({ settings }) => settings.deadlines.ready,
-    run: (scope) =>
-        awaitNothingLeft(scope, {
+    async run(scope) {
+        await awaitNothingLeft(scope, {
             what: `load balancer ${scope.host.name} to serve`,
             deadline: scope.settings.deadlines.ready,
             missing: () => scope.ports.balancers.unserved(scope.host.name, scope.settings.baseline?.downServers),
-        }),
+        });
+        await withdrawDrained(scope);
+    },
 };

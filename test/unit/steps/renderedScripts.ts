@@ -8,6 +8,7 @@ import {
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
+import { holdScript, startUnitScript } from "../../../steps/drain/drainScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -242,6 +243,8 @@ export const SENT: readonly string[] = [
     kubernetesPackagesScript("download", "v1.36.3"),
     STEP_UNDER_WAY,
     rebootScript(controlPlane),
+    holdScript(["keepalived"]),
+    startUnitScript("keepalived"),
     bootIdScript(kubeadm.hosts[0]!),
     rebootObstaclesScript(controlPlane, ["kubelet"]),
     restartObstaclesScript(["kubelet"]),

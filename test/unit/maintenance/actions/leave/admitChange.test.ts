@@ -30,6 +30,8 @@ class ChangedSample {
     readonly restoring = new Set<string>();
     /** How long the API is down once the VIP has moved. */
     outageMs = 0;
+    drains = {};
+    readonly recorded = sampleInventory();
     private apiBackAt = 0;
     private isRenewed = false;
     private readonly world = quietWorld(sampleInventory());
@@ -38,7 +40,8 @@ class ChangedSample {
         restores: async ({ name }) => ({ claim: this.restoring.has(name) ? RESTORE : undefined, made: [], kept: [] }),
         reach: async () => ({
             lease: this.lease(),
-            recorded: sampleInventory(),
+            recorded: this.recorded,
+            drains: { read: async () => this.drains },
             virtualAddress: () => ({
                 retire: async (leaving) => {
                     this.retired.push(`${leaving.join()} by ${this.holder.split(" run ")[1]}`);
@@ -93,6 +96,19 @@ class ChangedSample {
 describe("before pulumi up changes balancers or control planes", () => {
     let cluster: ChangedSample;
     beforeEach(() => (cluster = new ChangedSample()));
+
+    it("refuses while a control plane is drained, unless it is replaced or removed", async () => {
+        const drain = { by: "ann@bastion", since: "today", reason: "" };
+        const cp2 = Object.assign(
+            cluster.recorded.hosts.find(({ name }) => name === "cp2")!,
+            cluster.hosts.host("cp2"),
+        );
+        cluster.drains = { w1: drain, cp4: drain, cp2: drain };
+        await assert.rejects(cluster.admit(["lb1", "lb2"]), /drained by ann[^]*quorate undrain cp2/);
+        assert.equal(cluster.holder, "");
+        cp2.ssh = { ...cp2.ssh, hostKey: "previous" };
+        await cluster.admit(["lb1", "lb2"]);
+    });
 
     it("a balancer that is to leave gives the virtual address away, under the lock of all maintenance", async () => {
         await cluster.admit(["lb1", "lb3"]);

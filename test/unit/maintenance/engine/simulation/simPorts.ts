@@ -1,4 +1,5 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import { drainRecordSchema } from "../../../../../maintenance/cluster/drains";
 import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
 import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
@@ -16,6 +17,7 @@ import {
     brokenByReset,
     degradedCopies,
     isApiStopped,
+    isBalancer,
     isBalancing,
     isIngressReady,
     isKeepalivedStopped,
@@ -67,7 +69,9 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                     if (server.startsWith(`${from}/`)) world.ingress.set(server, "ready");
             }),
             release: request((name: string, { now }: { readonly now: boolean }) => {
-                if (world.handWritten) world.handWritten.stoppedAt.clear();
+                // Only a keepalived whose timer is active starts.
+                if (world.handWritten)
+                    world.handWritten.stoppedAt.forEach((at, key, all) => at < Infinity && all.delete(key));
                 else if (now) world.addressOwner = name;
             }),
             retire: request(() => undefined),
@@ -132,6 +136,17 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         },
         certificates: certificates(world, request),
         lease: lease(world, request),
+        drains: {
+            read: async () => (alive(), world.drains ?? {}),
+            write: request((record) => void (world.drains = drainRecordSchema.parse(record))),
+            hold: request((name: string) => {
+                if (isApiStopped(world, host(name))) host(name).apiStoppedAt = Infinity;
+                if (isBalancer(world, host(name))) world.handWritten?.stoppedAt.set(name, Infinity);
+            }),
+            start: request((name: string, service: string) => {
+                if (service === "keepalived") world.handWritten?.stoppedAt.delete(name);
+            }),
+        },
         faultRecord: {
             read: request(() => world.faults ?? {}),
             write: request((record) => void (world.faults = record)),

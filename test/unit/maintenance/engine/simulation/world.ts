@@ -1,4 +1,5 @@
 import type { ServerAdminState } from "../../../../../maintenance/cluster/balancers";
+import type { DrainRecord } from "../../../../../maintenance/cluster/drains";
 import type { FaultRecord } from "../../../../../maintenance/cluster/faultRecord";
 import type { Resources } from "../../../../../maintenance/cluster/nodes";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
@@ -91,6 +92,7 @@ export interface World {
     controllers: string;
     lease: LeaseRecord | undefined;
     mirror: string | undefined;
+    drains?: DrainRecord;
     faults?: FaultRecord;
     /** Share of requests that fail for no reason. */
     apiErrors: number;

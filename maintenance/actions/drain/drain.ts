@@ -1,0 +1,131 @@
+import { hostname } from "node:os";
+import { isNode } from "../../../model/hosts";
+import type { Io } from "../../base/io";
+import { operatorName } from "../../base/operator";
+import { RefusedError } from "../../base/refusedError";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { GATE } from "../../checks/checks";
+import { reasons } from "../../checks/judge";
+import { bootObjections } from "../../checks/packages";
+import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { drainedText, markDrained } from "../../cluster/drains";
+import { outagesOf } from "../../cluster/outages";
+import type { Report } from "../../cluster/report";
+import { remediesFor } from "../../distributions/distribution";
+import { rollingDowntime } from "../../engine/downtime";
+import { DRAINING, type DrainRequest, drainSettings, judgeDrains } from "../../engine/draining";
+import { MOVE } from "../../engine/planText";
+import { rollingAction, rollingJob } from "../../engine/rolling";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import { writeSettings } from "../../engine/settings";
+import { settleBefore } from "../../engine/settle";
+import { BEFORE_SHUTDOWN } from "../../engine/takeOut";
+import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
+import type { RollingContext } from "../../phases/hostScope";
+import { drainSequence } from "./drainPhases";
+import { readDrainSettings } from "./record";
+
+/** What the operator asks of `quorate drain` and `quorate undrain`. */
+export interface HostRequest extends DrainRequest {
+    readonly reason?: string;
+}
+
+/** `quorate drain`: the first half of a reboot. */
+export const DRAIN_HOST = rollingAction({
+    ...DRAINING,
+    name: "drain",
+    noun: "drain",
+    command: "quorate drain",
+    takesDrainedHosts: true,
+    journal: { write: writeSettings, read: readDrainSettings },
+    sequences: Object.fromEntries(Object.entries(BEFORE_SHUTDOWN).map(([role, away]) => [role, drainSequence(away)])),
+    downtime: rollingDowntime(({ inventory, settings }, _, host) =>
+        outagesOf(inventory, host, ["ingress"], settings.baseline?.downServers),
+    ),
+    // Storage that misses a drained host stays degraded until it is back, and must not keep that host from being drained again.
+    async awaitNext(run, next) {
+        const record = await run.ports.drains.read();
+        return next.every((host) => Object.hasOwn(record, host)) ? "" : ((await DRAINING.awaitNext?.(run, next)) ?? "");
+    },
+    // The last gate has checked the cluster without the host.
+    verify: () => Promise.resolve(""),
+    cleanUp: async (run) =>
+        DRAINING.cleanUp?.({ ...run, inventory: markDrained(run.inventory, await run.ports.drains.read()) }),
+    words: {
+        would: "Would take out of service",
+        sequences: {
+            worker: [MOVE.pods, "and keep it out of rotation"],
+            "control-plane": [MOVE.pods, MOVE.api, "stop its API server, and keep it out of rotation"],
+            etcd: [MOVE.leadership, "and record it as drained"],
+            "load-balancer": [MOVE.vip, "and record it as drained"],
+        },
+        nothing: "Nothing to drain.",
+        finished: "the host is drained and can be shut down; `quorate undrain` returns it to service",
+        left: "do not shut down",
+    },
+});
+
+/** @throws ConfigError for an unknown host */
+export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {
+    const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: options.reason };
+    const settings = { ...drainSettings(options), drain };
+    const request = { ...options, host: [host] };
+    return rollingJob(
+        cluster,
+        { action: DRAIN_HOST, settings, request, needs: ({ name }) => name === host },
+        io,
+        (context, runId, report) => {
+            // By the declared shape: the gates explain what another drained host prevents.
+            const outages = outagesOf(cluster.inventory, host).filter(({ affects }) => affects.includes("api"));
+            if (outages.length === 0) return planDrain(context, host, runId, report);
+            const next =
+                "nothing was changed; no other host can take over, so announce the downtime and shut the host down by hand";
+            throw new RefusedError(
+                "drain",
+                outages.map(({ detail }) => detail),
+                next,
+            );
+        },
+    );
+}
+
+async function planDrain({ inventory, ports, settings }: RollingContext, name: string, runId: string, report: Report) {
+    const host = inventoryHost(inventory, name);
+    const steps = [{ role: host.role, hosts: [name] }];
+    const earlier = (await ports.drains.read())[name];
+    const drained = isNode(host) && earlier === undefined ? [name] : [];
+    const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report, strict: settings.strict } };
+    const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+    const facts = await (earlier ? gather() : settleBefore(gather, ports, report));
+    const failure = facts.unreachable[name];
+    if (failure !== undefined) {
+        const declare = remediesFor(inventory).editKey(
+            "if it is a worker that stays down, set its `outOfService: true`",
+        );
+        const next = earlier ? `it stays ${drainedText(earlier)}` : declare;
+        throw new RefusedError("drain", [failure], `only a running host can be drained; ${next}`);
+    }
+    const { objections, warnings } = earlier
+        ? {
+              objections: reasons(GATE, { ...facts, runId, going: [name], allowsDowntime: true }),
+              warnings: [`${name} was already ${drainedText(earlier)}; repeating the drain`],
+          }
+        : judgeDrains(steps, settings.surge ? withoutSurging(facts) : facts, { policy: settings.policy, runId });
+    const all = [...objections, ...(await rebootObstacles(ports.hosts, [name], []))];
+    if (all.length > 0) return { kind: "refused", objections: all } as const;
+    // The repair may be meant to fix these.
+    const atBoot = [
+        ...bootObjections(name, await ports.hosts.packageState(name)),
+        ...(await rebootObstacles(ports.hosts, [name])),
+    ];
+    const surged = settings.surge ? surgingPods(facts, [name]) : [];
+    return {
+        kind: "plan" as const,
+        plan: { steps, skipped: [], ...(surged.length > 0 && { surged }) },
+        warnings: [...warnings, ...atBoot],
+        baseline: facts.baseline,
+        ...(earlier === undefined && { drainFacts: facts, probed: drained }),
+    };
+}

@@ -1,0 +1,83 @@
+import { z } from "zod";
+import type { DrainRecord } from "../../cluster/drains";
+import { readSettings, type RunSettings } from "../../engine/settings";
+import type { HostScope } from "../../phases/hostScope";
+import { OWN_WORK_NOTE } from "../../phases/node/ownWorkNote";
+import { REACHABLE_NOTE } from "../../phases/node/proveNetwork";
+import { untilTaken } from "../../phases/untilTaken";
+import { parseWorkloads, WORKLOADS_NOTE } from "../../phases/workloadRecord";
+
+type Entry = DrainRecord[string];
+
+const ownSettings = z.object({ drain: z.object({ by: z.string(), reason: z.string().optional() }).optional() });
+/** With who takes the host out of service, and why. */
+type DrainSettings = RunSettings & z.output<typeof ownSettings>;
+
+/** From the journal. @throws ZodError */
+export function readDrainSettings(stored: unknown): DrainSettings {
+    return { ...readSettings(stored), ...ownSettings.parse(stored) };
+}
+
+/** Records the host as drained. A repeated drain keeps what the first one saw of the host in service. */
+export function recordDrain(scope: HostScope): Promise<void> {
+    const { host, ports, notes } = scope;
+    const { drain }: DrainSettings = scope.settings;
+    const ownWork = notes.read(OWN_WORK_NOTE);
+    return update(scope, async (earlier) => {
+        const entry = earlier ?? firstEntry(scope);
+        return {
+            ...entry,
+            reason: drain?.reason ?? entry.reason,
+            bootId: await ports.hosts.bootId(host.name),
+            notes: { ...entry.notes, ...(ownWork && { [OWN_WORK_NOTE]: ownWork }) },
+        };
+    });
+}
+
+function firstEntry({ host, ports, notes, settings, runId }: HostScope) {
+    const { drain, baseline, reachable }: DrainSettings = settings;
+    const reached = reachable?.[host.name];
+    // The other workloads have moved, and will have changed by the time the host returns.
+    const waiting = parseWorkloads(notes.read(WORKLOADS_NOTE)).filter(
+        (each) => each.bound.length > 0 || each.waitsForNode,
+    );
+    return {
+        by: drain?.by ?? "unknown",
+        reason: "",
+        since: ports.clock.now().toISOString().replace(/\.\d+/, ""),
+        runId,
+        unready: baseline?.unready[host.name] ?? [],
+        downIn: (baseline?.downServers ?? []).filter((each) => each.host === host.name).map(({ backend }) => backend),
+        notes: {
+            [WORKLOADS_NOTE]: JSON.stringify(waiting),
+            ...(reached && { [REACHABLE_NOTE]: JSON.stringify(reached) }),
+        },
+    };
+}
+
+/** Copies the drain's notes into this run's journal. @throws while the host or the API is unreachable */
+export async function restoreNotes({ host, ports, notes, settings }: HostScope): Promise<void> {
+    const { settledRuns }: RunSettings = settings;
+    const bootId = await ports.hosts.bootId(host.name);
+    const entry = (await ports.drains.read())[host.name];
+    if (entry === undefined || settledRuns?.includes(entry.runId)) return;
+    for (const [key, value] of Object.entries(entry.notes)) {
+        // That note requires new containers, which only a boot brings.
+        if (key !== OWN_WORK_NOTE || bootId !== entry.bootId) await notes.write(key, value);
+    }
+}
+
+/** Records the host as in service. */
+export function forgetDrain(scope: HostScope): Promise<void> {
+    return update(scope, () => Promise.resolve(undefined));
+}
+
+function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<Entry | undefined>): Promise<void> {
+    const { host, ports, settings } = scope;
+    const wait = { what: "the record of drained hosts to be written", deadline: settings.deadlines.ready };
+    return untilTaken(scope, wait, async () => {
+        const { [host.name]: before, ...others } = await ports.drains.read();
+        const after = await change(before);
+        await ports.drains.write({ ...others, ...(after && { [host.name]: after }) });
+    });
+}

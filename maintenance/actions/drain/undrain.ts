@@ -1,0 +1,96 @@
+import { isNode } from "../../../model/hosts";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import type { Io } from "../../base/io";
+import { drainedText, type DrainRecord } from "../../cluster/drains";
+import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
+import { distributionOf } from "../../distributions/distribution";
+import { awaitWorkloads } from "../../engine/awaitWorkloads";
+import { recordRemainingFaults } from "../../engine/causedFaults";
+import { drainSettings } from "../../engine/draining";
+import { hostsIn } from "../../engine/journal/runState";
+import { stepLines } from "../../engine/planLines";
+import { possibleSteps } from "../../engine/planText";
+import { leaseJob, rollingAction } from "../../engine/rolling";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import { settleAfter } from "../../engine/settle";
+import { readDownServers } from "../../facts/takeOut/readDownServers";
+import type { RollingContext } from "../../phases/hostScope";
+import type { HostRequest } from "./drain";
+import { UNDRAIN_SEQUENCES } from "./undrainPhases";
+
+/** `quorate undrain`: the second half of a reboot. It has no gate, because an unhealthy cluster needs its host all the more. */
+export const UNDRAIN_HOST = rollingAction({
+    name: "undrain",
+    noun: "return",
+    command: "quorate undrain",
+    takesDrainedHosts: true,
+    sequences: UNDRAIN_SEQUENCES,
+    verify: async (run, hosts) => (await settleAfter(run, hosts)) || awaitWorkloads(run, []),
+    async cleanUp(run) {
+        if (hostsIn(run.journal.entries, ["done"]).length > 0) await recordRemainingFaults(run);
+    },
+    words: {
+        would: "Would return to service",
+        sequences: {
+            worker: ["verify it, uncordon it, and return it to rotation"],
+            "control-plane": ["start its API server, verify it, uncordon it, and return it to rotation"],
+            etcd: ["wait until its member is healthy"],
+            "load-balancer": ["wait until it can serve again, and allow the VIP to fail over to it"],
+        },
+        nothing: "Nothing to do: the host is not drained.",
+        finished: "the host is back in service",
+        left: "still drained",
+    },
+});
+
+/** @throws ConfigError for an unknown host */
+export function undrainJob(
+    cluster: MaintenanceCluster,
+    host: string,
+    options: HostRequest,
+    io: Io,
+): Job<RollingContext> {
+    const settings = { ...drainSettings(options), sigtermDelay: undefined };
+    const request = { ...options, host: [host] };
+    const { words } = UNDRAIN_HOST;
+    return leaseJob(
+        cluster,
+        { action: UNDRAIN_HOST, settings, request, needs: ({ name }) => name === host },
+        io,
+        async (context) => {
+            const entry = (await context.ports.drains.read())[host];
+            const { role } = inventoryHost(context.inventory, host);
+            const plan = { steps: entry ? [{ role, hosts: [host] }] : [], skipped: [] };
+            const planned = { kind: "plan", plan, warnings: [], settings } as const;
+            if (entry === undefined) return { ...planned, text: words.nothing };
+            const isAccepted = options.acceptFaults?.includes(entry.runId) === true;
+            const lines = stepLines(plan.steps, () => `${host} (${role}): ${possibleSteps(words.sequences)[role]}`);
+            return {
+                ...planned,
+                text: [...lines, `It was ${drainedText(entry)}, in run ${entry.runId}.`].join("\n"),
+                baseline: await baselineFor(context, host, isAccepted ? undefined : entry),
+                ...(isAccepted && {
+                    settings: { ...settings, settledRuns: [entry.runId] },
+                    probed: isNode({ role }) ? [host] : [],
+                }),
+            };
+        },
+    );
+}
+
+/** The other hosts count as they are now. So does this one, unless `before` has its state before the drain. */
+async function baselineFor(
+    { inventory, ports }: RollingContext,
+    host: string,
+    before: DrainRecord[string] | undefined,
+): Promise<RunBaseline> {
+    const baseline = before
+        ? { ...baselineOf([]), unready: { [host]: before.unready } }
+        : baselineOf(await ports.pods.faults([host]));
+    if (!distributionOf(inventory).hasAvailabilityGaps) return baseline;
+    const down = await readDownServers(await ports.balancers.observe(), ports);
+    if (before === undefined) return { ...baseline, downServers: down };
+    const own = before.downIn.map((backend) => ({ backend, host }));
+    return { ...baseline, downServers: [...down.filter((server) => server.host !== host), ...own] };
+}

@@ -1,0 +1,111 @@
+import type { Phase } from "../../base/phase";
+import { vipOf } from "../../endpoints/design";
+import type { HostSequence, Sequences, Steps } from "../../engine/action";
+import { startApiServer } from "../../phases/apiServer/stopApiServer";
+import { memberBack } from "../../phases/etcd/memberBack";
+import { runsMember } from "../../phases/etcd/moveLeaderAway";
+import type { HostScope } from "../../phases/hostScope";
+import { releaseAddress } from "../../phases/address/releaseAddress";
+import { nodeBack } from "../../phases/node/nodeBack";
+import { nodeReady } from "../../phases/node/nodeReady";
+import { proveNetwork } from "../../phases/node/proveNetwork";
+import { uncordon } from "../../phases/node/uncordon";
+import { balancerBack, runsBalancer } from "../../phases/traffic/balancerBack";
+import { proveIngress } from "../../phases/traffic/proveIngress";
+import { restoreApi } from "../../phases/traffic/restoreApi";
+import { restoreIngress } from "../../phases/traffic/restoreIngress";
+import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
+import { untilTaken } from "../../phases/untilTaken";
+import { forgetDrain, restoreNotes } from "./record";
+
+const awaitHost: Phase<HostScope> = {
+    name: "await-host",
+    purpose: "check",
+    title: ({ host }) => `wait for ${host.name} to respond over SSH`,
+    deadline: ({ settings }) => settings.deadlines.boot,
+    run: (scope) =>
+        untilTaken(scope, { what: `${scope.host.name} to be turned on`, deadline: scope.settings.deadlines.boot }, () =>
+            restoreNotes(scope),
+        ),
+};
+
+const startMember: Phase<HostScope> = {
+    name: "start-member",
+    purpose: "control-plane",
+    title: ({ host }) => `make sure that etcd runs on ${host.name}`,
+    shouldRun: runsMember,
+    run: ({ host, ports }) => ports.drains.start(host.name, "etcd"),
+};
+
+/** Other hosts may have been drained or returned while this load balancer was out of service. */
+const startBalancer: Phase<HostScope> = {
+    name: "start-balancer",
+    purpose: "traffic",
+    title: ({ host }) => `update the server states of load balancer ${host.name}, and start its keepalived`,
+    shouldRun: runsBalancer,
+    async run(scope) {
+        const { host, ports, inventory } = scope;
+        const servers = (await ports.balancers.observe()).flatMap((view) => view.servers);
+        const others = servers.filter(({ balancer }) => balancer !== host.name);
+        const withdrawn = servers.filter((each) => each.balancer === host.name && each.administrative !== "ready");
+        for (const { host: name, purpose } of withdrawn) {
+            if (name === host.name || inventory.outOfService?.includes(name)) continue;
+            const same = others.filter((each) => each.host === name && each.purpose === purpose);
+            if (same.length > 0 && same.every(({ administrative }) => administrative === "ready"))
+                await ports.balancers[purpose === "api" ? "setApi" : "setIngress"](name, "ready");
+        }
+        await withdrawDrained(scope);
+        await ports.drains.start(host.name, "keepalived");
+    },
+};
+
+const rejoinVip: Phase<HostScope> = {
+    ...releaseAddress,
+    shouldRun: ({ host, inventory }) => vipOf(inventory)?.candidates.includes(host.name) === true,
+};
+
+/** The cordon is that of the drain, which was another run. One that an operator had set before the drain stays. */
+const uncordonDrained: Phase<HostScope> = {
+    ...uncordon,
+    async run(scope) {
+        const { host, ports, progress, settings, runId } = scope;
+        await untilTaken(
+            scope,
+            { what: `${host.name} to be uncordoned`, deadline: settings.deadlines.ready },
+            async () => {
+                const node = await ports.nodes.node(host.name);
+                await ports.nodes.uncordon(host.name, node?.cordonedByRun ?? runId);
+                if (node?.cordoned && node.cordonedByRun === undefined)
+                    progress.warn(
+                        `it stays cordoned, because quorate did not cordon it; run \`kubectl uncordon ${host.name}\``,
+                    );
+            },
+        );
+    },
+};
+
+const forget: Phase<HostScope> = {
+    name: "forget-drain",
+    purpose: "change",
+    title: ({ host }) => `record ${host.name} as in service`,
+    run: forgetDrain,
+};
+
+/** The verification precedes the change, so a host that is still broken stays drained and does not keep the cluster locked. */
+function sequenceOf(verification: Steps, change: Phase<HostScope>, back: Steps = []): HostSequence {
+    return { away: [[awaitHost], ...verification], change, back, rollback: "before-change" };
+}
+
+const NODE: Steps = [[nodeReady], [nodeBack, proveNetwork, proveIngress]];
+const BALANCER: Steps = [[startBalancer], [balancerBack], [rejoinVip]];
+
+/** What `quorate undrain` does with a host of each role, whether or not it has rebooted. */
+export const UNDRAIN_SEQUENCES: Sequences = {
+    worker: sequenceOf([[startMember], ...NODE, ...BALANCER], uncordonDrained, [[restoreIngress], [forget]]),
+    "control-plane": sequenceOf([[startMember], [startApiServer], ...NODE, ...BALANCER], uncordonDrained, [
+        [restoreIngress, restoreApi],
+        [forget],
+    ]),
+    etcd: sequenceOf([[startMember], [memberBack], ...BALANCER], forget),
+    "load-balancer": sequenceOf(BALANCER, forget),
+};

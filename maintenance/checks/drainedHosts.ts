@@ -1,0 +1,39 @@
+import { drainedText } from "../cluster/drains";
+import { isServing } from "../cluster/downServers";
+import type { SharedFacts } from "../facts/sharedFacts";
+import { type Check, listed, warning } from "./check";
+
+/** `unfiltered` still has what the cluster reports about hosts that are out of service. */
+export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
+    name: "drained",
+    title: "no host is drained",
+
+    findings: ({ unfiltered: facts }) =>
+        facts?.inventory.drained?.map((drained) => {
+            const { host } = drained;
+            const uses = usesOf(host, facts);
+            const undrain = `after the repair, run \`quorate undrain ${host}\``;
+            return warning({
+                subject: host,
+                found: `it was ${drainedText(drained)}${uses.length === 0 ? "" : `, but ${listed(uses)}`}`,
+                expected: "in service",
+                next:
+                    uses.length === 0
+                        ? undrain
+                        : `run \`quorate drain ${host}\` again before you shut it down; ${undrain}`,
+            });
+        }) ?? [],
+};
+
+function usesOf(host: string, { balancers, addressOwners, etcd, nodes }: SharedFacts): string[] {
+    const using = balancers.filter(({ servers }) =>
+        servers.some((server) => server.host === host && isServing(server)),
+    );
+    const isOpen = typeof nodes !== "string" && nodes.some(({ name, cordoned }) => name === host && !cordoned);
+    return [
+        ...using.map(({ balancer }) => `is in rotation on ${balancer}`),
+        ...(addressOwners.includes(host) ? ["holds the VIP"] : []),
+        ...(typeof etcd !== "string" && etcd.leader === host ? ["is the etcd leader"] : []),
+        ...(isOpen ? ["is not cordoned"] : []),
+    ];
+}

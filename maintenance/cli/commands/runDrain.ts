@@ -1,0 +1,20 @@
+import { drainJob, type HostRequest } from "../../actions/drain/drain";
+import { undrainJob } from "../../actions/drain/undrain";
+import type { Io } from "../../base/io";
+import { run } from "../../engine/run";
+import type { RunOptions } from "../options/runOptions";
+import { probedSession, withCluster } from "../session";
+
+const JOBS = { drain: drainJob, undrain: undrainJob };
+
+/** Drains a host or returns it to service, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
+export function runDrain(
+    verb: keyof typeof JOBS,
+    host: string,
+    options: HostRequest & RunOptions,
+    io: Io,
+): Promise<number> {
+    return withCluster(options, io, async (cluster) =>
+        run(JOBS[verb](cluster, host, options, io), await probedSession(cluster, options, io)),
+    );
+}

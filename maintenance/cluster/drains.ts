@@ -1,0 +1,84 @@
+import { z } from "zod";
+import { type ClusterInventory, type DrainedHost, hasApiServer, hasMember } from "../../model/inventory";
+
+/** By host, what `quorate drain` leaves for `quorate undrain`, which may run days later on another machine. */
+export const drainRecordSchema = z.record(
+    z.string(),
+    z.looseObject({
+        by: z.string(),
+        reason: z.string(),
+        since: z.string(),
+        runId: z.string(),
+        bootId: z.string(),
+        /** Its DaemonSet and static pods that were not ready before the drain. */
+        unready: z.array(z.string()),
+        /** The ingress backends in which it was down before the drain. */
+        downIn: z.array(z.string()),
+        /** The journal notes that the verification needs. */
+        notes: z.record(z.string(), z.string()),
+    }),
+);
+
+/** See {@link drainRecordSchema}. */
+export type DrainRecord = z.output<typeof drainRecordSchema>;
+
+/** ConfigMap `quorate-drained` in kube-system. Only the holder of the cluster lock writes it. */
+export interface DrainStore {
+    /** @throws StoredFormatError if it is damaged or newer */
+    read(): Promise<DrainRecord>;
+    /** An empty record deletes the ConfigMap. */
+    write(record: DrainRecord): Promise<void>;
+}
+
+/** The services of a drained host. */
+export interface DrainedServices {
+    /** Cancels its safety timers, and stops the etcd and keepalived units that others have set up. A boot starts everything again. */
+    hold(host: string): Promise<void>;
+    /** Starts such a unit, if the host has it. */
+    start(host: string, service: "etcd" | "keepalived"): Promise<void>;
+}
+
+/** The record of drained hosts, and their services. */
+export interface DrainControl extends DrainStore, DrainedServices {
+    /** Takes them out of rotation again: a load balancer that restarts forgets that. Only for a run that skips a drained host. */
+    withdraw?(): Promise<void>;
+}
+
+/** What a host runs of which the cluster can spare only one at a time. */
+export function dutiesOf(inventory: ClusterInventory, host: string): DrainedHost["duties"] {
+    return [
+        ...(hasApiServer(inventory, host) ? ["control plane" as const] : []),
+        ...(hasMember(inventory, host) ? ["etcd member" as const] : []),
+        ...(inventory.loadBalancers.some((each) => each.host === host) ? ["load balancer" as const] : []),
+    ];
+}
+
+/** Marks the drained hosts as out of service. Hosts that have left the inventory do not count. */
+export function markDrained(
+    inventory: ClusterInventory,
+    record: Readonly<Record<string, Omit<DrainedHost, "host" | "duties">>>,
+): ClusterInventory {
+    const { hosts, outOfService = [] } = inventory;
+    const drained = Object.entries(record)
+        .filter(([host]) => outOfService.includes(host) || hosts.some(({ name }) => name === host))
+        .map(([host, { by, reason, since, runId }]) => ({
+            host,
+            by,
+            reason,
+            since,
+            runId,
+            duties: dutiesOf(inventory, host),
+        }));
+    if (drained.length === 0) return inventory;
+    return { ...inventory, drained, outOfService: [...new Set([...outOfService, ...drained.map(({ host }) => host)])] };
+}
+
+/** Undefined unless the inventory marks the host as drained. */
+export function drainOf({ drained }: Pick<ClusterInventory, "drained">, name: string): DrainedHost | undefined {
+    return drained?.find(({ host }) => host === name);
+}
+
+/** As in `drained by ann@bastion at 2026-11-21T12:00:00Z (new disk)`. */
+export function drainedText({ by, since, reason }: Pick<DrainedHost, "by" | "since" | "reason">): string {
+    return `drained by ${by} at ${since}${reason && ` (${reason})`}`;
+}

@@ -1,0 +1,17 @@
+import { type ClusterInventory, inService } from "../../model/inventory";
+import { drainOf, markDrained } from "../cluster/drains";
+import { valueOf } from "./answer";
+import type { ClusterFacts, Observation } from "./clusterFacts";
+
+/** Observes the hosts that are in service. Only the cluster knows which are drained, so with any, it is observed twice. */
+export async function gatherInService(
+    whole: ClusterInventory,
+    gather: (inventory: ClusterInventory) => Promise<ClusterFacts>,
+): Promise<Observation> {
+    const all = await gather(inService(whole));
+    const inventory = inService(markDrained(whole, valueOf(all.drains) ?? {}));
+    if (inventory.drained === undefined) return { inventory, facts: all };
+    // These show whether a drained host gets traffic again.
+    const balancers = Object.fromEntries(Object.entries(all.balancers).filter(([host]) => !drainOf(inventory, host)));
+    return { inventory, facts: { ...(await gather(inventory)), balancers, balancerAddresses: all.balancerAddresses } };
+}

@@ -1,0 +1,17 @@
+import { DeadlineError } from "../../base/until";
+import type { HostScope } from "../hostScope";
+import { untilTaken } from "../untilTaken";
+import { CONVERGENCE } from "./entryPoint";
+
+/** Takes drained hosts out of rotation on a load balancer that has restarted. A failure must not keep this host out of service. */
+export async function withdrawDrained(scope: HostScope): Promise<void> {
+    const { inventory, ports, progress } = scope;
+    if (inventory.drained === undefined) return;
+    try {
+        const wait = { what: "the drained hosts to be out of rotation", deadline: CONVERGENCE };
+        await untilTaken(scope, wait, async () => ports.drains.withdraw?.());
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        progress.warn(`${error.message}; see \`quorate status\``);
+    }
+}

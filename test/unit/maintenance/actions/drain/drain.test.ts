@@ -1,0 +1,237 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { certsJob, rebootJob } from "../../../../../maintenance/actions/actions";
+import { drainJob } from "../../../../../maintenance/actions/drain/drain";
+import { undrainJob } from "../../../../../maintenance/actions/drain/undrain";
+import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
+import { program } from "../../../../../maintenance/cli/main";
+import { sessionOf } from "../../../../../maintenance/cli/session";
+import { markDrained } from "../../../../../maintenance/cluster/drains";
+import { refuseWhileDrained } from "../../../../../maintenance/engine/drained";
+import { run } from "../../../../../maintenance/engine/run";
+import { fakeIo } from "../../../../fakes/fakeIo";
+import { simCluster } from "../../cli/simExecution";
+import { mend } from "../../engine/simulation/drive";
+import { assertNothingBroken, assertNothingLeft, changeable } from "../../engine/simulation/invariants";
+import { random } from "../../engine/simulation/random";
+import { DAY, powerOff } from "../../engine/simulation/repair";
+import { shapedWorld } from "../../engine/simulation/shapedWorld";
+import { simPorts } from "../../engine/simulation/simPorts";
+import type { World } from "../../engine/simulation/world";
+
+describe("quorate drain and undrain", function () {
+    this.timeout(60_000);
+    let home: string;
+    let world: World;
+    let tamper: (ports) => void;
+    beforeEach(() => {
+        home = mkdtempSync(join(tmpdir(), "state-"));
+        world = shapedWorld("lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+");
+        tamper = () => undefined;
+    });
+    afterEach(() => rmSync(home, { recursive: true }));
+
+    /** Like the real ones, they know only the load balancers of their inventory. */
+    function ports(_route?, _warn?, { loadBalancers } = world.inventory) {
+        const inventory = { ...world.inventory, loadBalancers };
+        const seen = new Proxy(world, { get: (all, key) => (key === "inventory" ? inventory : all[key]) });
+        const opened = simPorts(seen, random(1), () => undefined);
+        tamper(opened);
+        return opened;
+    }
+
+    /** `undrain` runs on another machine. */
+    async function quorate(line: string, ask?) {
+        const [verb, ...words] = line.split(" ");
+        const { io, printed } = fakeIo({
+            ask,
+            environment: { XDG_STATE_HOME: join(home, verb === "undrain" ? "b" : "a") },
+        });
+        const top = program(io).commands.find((each) => each.name() === verb)!;
+        const command = top.commands.find((each) => each.name() === words[0]) ?? top;
+        const [host] = command.parseOptions([...words, "--no-probe"]).operands;
+        const [cluster, options] = [{ ...simCluster(world, ports()), ports }, command.opts()];
+        const job = () =>
+            ({ drain: drainJob, undrain: undrainJob })[verb]?.(cluster, host, options, io) ??
+            { reboot: rebootJob, certs: certsJob }[verb](cluster, options, io);
+        const code = await (verb === "resume"
+            ? continueRun(cluster, verb, options, io)
+            : run(job(), sessionOf(options, io)));
+        return { code, text: printed().out + printed().err };
+    }
+
+    async function succeeds(line: string): Promise<string> {
+        const { code, text } = await quorate(line);
+        assert.equal(code, 0, text);
+        return text;
+    }
+
+    function assertInService(): void {
+        assertNothingLeft(world);
+        assert.deepEqual(
+            [...world.hosts.values()].filter(({ cordonedBy }) => cordonedBy),
+            [],
+        );
+        assert.deepEqual([world.drains ?? {}, world.lease?.holder], [{}, ""]);
+    }
+
+    for (const [host, shape, others] of [
+        ["w1", "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", "control-plane,load-balancer"],
+        ["cp1", "lb1 lb2 cp1* cp2* cp3* w1+ w2+", "worker,load-balancer"],
+        ["cp1", "cp1* cp2* cp3* w1 w2", "worker"],
+        ["lb1", "lb1 lb2 cp1* cp2* cp3* w1+ w2+", "worker,control-plane"],
+        ["e1", "lb1 lb2 e1* e2* e3* cp1 cp2 w1+ w2+", "worker,control-plane"],
+        ["w1", "lb1 lb2 w1* cp1* cp2* w2+ w3+", "load-balancer"],
+    ])
+        it(`repairs ${host} of ${shape}, and reboots ${others} while it is off`, async () => {
+            world = shapedWorld(shape);
+            await succeeds(`drain ${host} --reason disk`);
+            world.now += DAY;
+            await powerOff(world, host);
+            assert.match(
+                await succeeds(`reboot --role ${others}`),
+                new RegExp(`${host} is drained by \\S+@.* \\(disk\\)`),
+            );
+            mend(world);
+            await succeeds(`undrain ${host}`);
+            assertNothingBroken(world);
+            assertInService();
+        });
+
+    for (const [first, second, shape] of [
+        ["cp1", "drain cp2", "lb1 lb2 cp1* cp2* cp3* w1+ w2+"],
+        ["cp1", "drain cp2", "lb1 lb2 cp1* cp2* cp3* cp4* cp5* w1+ w2+"],
+        ["cp1", "drain w1", "lb1 lb2 cp1* cp2* w1* w2+ w3+"],
+        ["cp1", "certs renew", "lb1 lb2 e1* e2* e3* cp1 cp2 w1+ w2+"],
+        ["lb1", "reboot --accept-downtime", "lb1 lb2 cp1* cp2* cp3* w1+ w2+"],
+    ])
+        it(`refuses ${second} while ${first} of ${shape} is drained, even if it runs again`, async () => {
+            world = shapedWorld(shape);
+            await succeeds(`drain ${first}`);
+            await powerOff(world, first);
+            mend(world);
+            const before = changeable(world);
+            await assert.rejects(quorate(second), new RegExp(`no second .*quorate undrain ${first}`));
+            assert.equal(changeable(world), before);
+        });
+
+    it("refuses a step for the whole cluster while a control plane is drained", async () => {
+        await succeeds("drain cp1");
+        const inventory = markDrained(world.inventory, world.drains!);
+        assert.throws(() => refuseWhileDrained("upgrade", { steps: [{ hosts: [] }] }, inventory), /undrain cp1/);
+    });
+
+    it("refuses a plan that waited for confirmation while another host was drained", async () => {
+        const ask = () => succeeds("drain lb1").then(() => "yes");
+        await assert.rejects(quorate("drain lb2", ask), /lb1 was drained or returned to service since the plan/);
+    });
+
+    it("stops an older run that is resumed after the drain", async () => {
+        const marker = join(home, "go");
+        const { text } = await quorate(`reboot --host lb2 --hook-before test\t-e\t${marker}`);
+        await succeeds("drain lb1");
+        const resumed = await quorate(`resume --run ${/run (\S+) on /.exec(text)![1]}`);
+        assert.match(resumed.text, /no second load balancer/);
+    });
+
+    it("refuses a host that nothing can replace, and one that is down", async () => {
+        await powerOff(world, "w1");
+        await assert.rejects(quorate("drain w1"), /only a running host[^]*outOfService/);
+        world = shapedWorld("lb1 lb2 cp1* w1+ w2+");
+        await assert.rejects(quorate("drain cp1 --accept-downtime"), /only control plane[^]*by hand/);
+    });
+
+    it("keeps the host out of rotation when a run reboots the load balancers", async () => {
+        await succeeds("drain w1");
+        tamper = ({ hosts }) => {
+            const { reboot } = hosts;
+            hosts.reboot = (name) => (world.ingress.set(`${name}/w1`, "ready"), reboot(name));
+        };
+        await succeeds("reboot --role load-balancer");
+        assert.deepEqual([world.ingress.get("lb1/w1"), world.ingress.get("lb2/w1")], ["maint", "maint"]);
+    });
+
+    it("tells a returning load balancer which hosts were drained and returned meanwhile", async () => {
+        for (const line of ["drain w1", "drain lb2", "undrain w1", "drain w2", "undrain lb2"]) await succeeds(line);
+        assert.deepEqual([world.ingress.get("lb2/w1"), world.ingress.get("lb2/w2")], ["ready", "maint"]);
+    });
+
+    it("drains a host again that has booted and become the leader", async () => {
+        await succeeds("drain cp1 --reason disk");
+        await succeeds("drain cp1");
+        await powerOff(world, "cp1");
+        mend(world);
+        world.leader = "cp1";
+        world.apiDrained.clear();
+        await succeeds("drain cp1");
+        await powerOff(world, "cp1");
+        assertNothingBroken(world);
+        assert.equal(world.drains!["cp1"].reason, "disk");
+    });
+
+    it("does not return the host when a repeated drain is rolled back", async () => {
+        await succeeds("drain w1");
+        tamper = ({ nodes }) => (nodes.cordon = () => Promise.reject(new Error("denied")));
+        assert.equal((await quorate("drain w1")).code, 4);
+        assert.equal(world.ingress.get("lb1/w1"), "maint");
+    });
+
+    it("rolls back if the record is rejected", async () => {
+        tamper = ({ drains }) => (drains.write = () => Promise.reject(new Error("denied")));
+        assert.match((await quorate("drain cp1")).text, /denied.*do not shut down: cp1/);
+        assertInService();
+    });
+
+    it("leaves a broken host drained, and the cluster unlocked", async () => {
+        await succeeds("drain w1");
+        tamper = ({ hosts }) => (hosts.podNetworkProof = async () => ({ passed: false, seen: "no route" }));
+        const { code, text } = await quorate("undrain w1");
+        assert.notEqual(code, 0);
+        assert.match(text, /no route.*still drained: w1/);
+        assert.deepEqual([world.ingress.get("lb1/w1"), world.lease?.holder], ["maint", ""]);
+        assert.ok(world.hosts.get("w1")!.cordonedBy && world.drains!["w1"]);
+    });
+
+    it("returns a host with a DaemonSet that has broken since only with --accept-faults", async () => {
+        await succeeds("drain w1");
+        tamper = ({ nodes, pods }) => {
+            pods.faults = async () => [{ node: "w1", key: "agent" }];
+            nodes.unreadyWork = async (_host, _before, excused) => (excused?.includes("agent") ? [] : ["agent"]);
+        };
+        const { text } = await quorate("undrain w1");
+        assert.match(text, /still drained/);
+        await succeeds(`undrain w1 --accept-faults ${/in run (\S+)\./.exec(text)![1]}`);
+        assertInService();
+    });
+
+    it("requires new containers only after a boot", async () => {
+        let before;
+        tamper = ({ nodes }) => (nodes.unreadyWork = async (_host, noted) => ((before = noted), []));
+        for (const boots of [false, true]) {
+            await succeeds("drain w1");
+            if (boots) await powerOff(world, "w1").then(() => mend(world));
+            await succeeds("undrain w1");
+            assert.equal(before !== undefined, boots);
+        }
+    });
+
+    it("does not count a pod that waits for the host as a fault, and waits for it afterwards", async () => {
+        world.pods.set("db", { uid: "db", owner: "db", storage: true, pinnedTo: "w1", node: "w1", readyAt: 0 });
+        tamper = ({ health }) => (health.results = async () => []);
+        await succeeds("drain w1");
+        await succeeds("reboot --host cp2");
+        await succeeds("undrain w1");
+        const pod = [...world.pods.values()].find(({ owner }) => owner === "db")!;
+        assert.ok(pod.node === "w1" && pod.readyAt <= world.now);
+    });
+
+    it("keeps an operator's cordon, and does nothing with a host that is not drained", async () => {
+        world.hosts.get("w1")!.cordonedBy = "human";
+        await succeeds("drain w1");
+        assert.match(await succeeds("undrain w1"), /kubectl uncordon w1/);
+        assert.match(await succeeds("undrain w1"), /not drained/);
+        assert.equal(world.hosts.get("w1")!.cordonedBy, "human");
+    });
+});

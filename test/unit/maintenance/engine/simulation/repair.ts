@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
+import { driveToTheEnd } from "./drive";
+import { random, type Random } from "./random";
+import { simPorts } from "./simPorts";
+import type { Fate } from "./simSession";
+import { handWrittenWorld, randomWorld, type World } from "./world";
+
+export const RUNS = Number(process.env["QUORATE_SIMULATIONS"] ?? 200);
+export const DAY = 86_400_000;
+
+/** Turns a host off, and notes what that breaks. `mend` turns it on. */
+export async function powerOff(world: World, name: string): Promise<void> {
+    world.hosts.get(name)!.trouble = "never-back";
+    await simPorts(world, random(1), () => undefined).hosts.reboot(name);
+}
+
+/** A random cluster, and a plan for one host: often the etcd leader or the VIP's owner. */
+export function randomRepair(seed: number) {
+    const dice = random(seed);
+    const world = dice.chance(0.5) ? randomWorld(dice) : handWrittenWorld(dice);
+    const name = dice.pick([world.leader, world.addressOwner, dice.pick(world.inventory.hosts).name]);
+    const plan = { steps: [{ role: world.hosts.get(name)!.host.role, hosts: [name] }], skipped: [] };
+    return { dice, world, name, plan };
+}
+
+/** Kills the first three processes, after a change or at a journal entry. */
+export function kills(dice: Random) {
+    return (attempt: number): Fate => {
+        assert.ok(attempt < 10, "the run never finishes");
+        if (attempt > 2) return {};
+        if (dice.chance(0.5)) return { killedAfterChange: dice.between(0, 25) };
+        return { killedAt: { entry: dice.between(0, 35), written: dice.chance(0.5) } };
+    };
+}
+
+/** The same, after the host's drain. */
+export async function drainedRepair(seed: number) {
+    const repair = randomRepair(seed);
+    const { world, dice, plan } = repair;
+    const meanwhile = () => void (world.now += dice.pick([0, DAY]));
+    await driveToTheEnd(world, dice, { plan, action: DRAIN_HOST, fates: kills(dice), meanwhile });
+    return repair;
+}

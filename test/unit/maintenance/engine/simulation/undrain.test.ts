@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { UNDRAIN_HOST } from "../../../../../maintenance/actions/drain/undrain";
+import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { assertNothingBroken, assertNothingLeft } from "./invariants";
+import { DAY, drainedRepair, kills, powerOff, RUNS } from "./repair";
+
+describe("an undrain that is killed @simulation", () => {
+    eachSeed("resumes and leaves nothing behind, whether or not the host was off", RUNS, async (seed) => {
+        const { world, dice, name, plan } = await drainedRepair(seed);
+        if (dice.chance(0.5)) await powerOff(world, name);
+        world.now += DAY;
+        mend(world);
+        await driveToTheEnd(world, dice, { plan, action: UNDRAIN_HOST, fates: kills(dice) });
+        assert.deepEqual(world.drains, {});
+        assertNothingBroken(world);
+        assertNothingLeft(world);
+    });
+});
