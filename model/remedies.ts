@@ -35,10 +35,6 @@ export const QUORATE_REMEDIES = {
     removeMember: (id: string) => `\`quorate etcd remove ${id}\``,
     replaceMember: (host: string, isCorrupt = false) =>
         `run \`quorate etcd replace ${host}${isCorrupt ? " --even-healthy" : ""}\``,
-    moveLeader: (host: string) => `run \`quorate etcd move-leader ${host}\``,
-    defragment: "run `quorate etcd defrag`; after a burst of writes, run `quorate etcd compact` first",
-    freeSpace: "run `quorate etcd repair`",
-    disarmAlarm: "run `quorate etcd repair`",
     recoverQuorum: "run `quorate recover`",
     recoverDamaged: "run `quorate recover --gone HOST`",
     restoreElsewhere: (cluster: string) => `run \`quorate restore NAME --from-cluster ${cluster}\``,
@@ -47,7 +43,6 @@ export const QUORATE_REMEDIES = {
 /** Every distribution words every remedy. */
 export type Remedies = Readonly<typeof QUORATE_REMEDIES>;
 
-const DEFRAGMENT = "`etcdctl defrag` on one member at a time, the leader last";
 const ETCD_RECOVERY = "follow the disaster recovery guide at etcd.io";
 
 /** For clusters that kubeadm has created. */
@@ -80,10 +75,6 @@ export const KUBEADM_REMEDIES: Remedies = {
     promoteMember: (_host, id) => `run \`etcdctl member promote ${id}\``,
     removeMember: (id) => `\`etcdctl member remove ${id}\``,
     replaceMember: (host) => `replace the member of ${host} with \`etcdctl member\` and kubeadm`,
-    moveLeader: (host) => `transfer leadership to ${host} with \`etcdctl move-leader\``,
-    defragment: `run ${DEFRAGMENT}; after a burst of writes, run \`etcdctl compact REVISION\` first`,
-    freeSpace: `run \`etcdctl compact REVISION\`, then ${DEFRAGMENT}, then \`etcdctl alarm disarm\``,
-    disarmAlarm: "run `etcdctl alarm disarm`",
     recoverQuorum: ETCD_RECOVERY,
     recoverDamaged: ETCD_RECOVERY,
     restoreElsewhere: () => "restore a downloaded snapshot as the disaster recovery guide at etcd.io describes",

@@ -9,9 +9,9 @@ function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: R
     if (found.host === UNIDENTIFIED_MEMBER)
         return "no majority of the members has the same data; restore a snapshot with `quorate restore`";
     if (isOrphaned(found, etcd))
-        return `${remedies.disarmAlarm}: the member has been removed, but etcd refuses writes until its alarm is cleared`;
+        return "run `quorate etcd repair`: the member has been removed, but etcd refuses writes until its alarm is cleared";
     if (found.alarm === "NOSPACE")
-        return `${remedies.freeSpace}: until then etcd refuses writes; do not restart its members`;
+        return "run `quorate etcd repair`: until then etcd refuses writes; do not restart its members";
     if (found.alarm === "CORRUPT")
         return `${corruptMemberAdvice(found.host, etcd, remedies)}; do not restart the member with its current data`;
     return "look the alarm up in the etcd documentation first";

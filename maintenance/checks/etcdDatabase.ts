@@ -1,5 +1,4 @@
 import { inventoryMembers } from "../../model/inventory";
-import { remediesFor } from "../distributions/distribution";
 import { revisionLag } from "../facts/etcdLag";
 import { valueOf } from "../facts/answer";
 import { problem, warning, type Check, type Finding } from "./check";
@@ -36,7 +35,7 @@ function lag({ facts }: Observation, host: string): Finding[] {
     ];
 }
 
-function quota({ inventory, facts }: Observation, host: string): Finding[] {
+function quota({ facts }: Observation, host: string): Finding[] {
     const status = valueOf(facts.etcd.status[host]);
     if (status === undefined) return [];
     const share = status.databaseBytes / (status.databaseQuotaBytes || DEFAULT_QUOTA_BYTES);
@@ -47,7 +46,7 @@ function quota({ inventory, facts }: Observation, host: string): Finding[] {
             subject: host,
             found: `its etcd database fills ${Math.round(share * 100)} % of the ${limit}`,
             expected: `less than ${QUOTA_SHARE * 100} %`,
-            next: remediesFor(inventory).defragment,
+            next: "run `quorate etcd defrag`; after a burst of writes, run `quorate etcd compact` first",
         }),
     ];
 }

@@ -1,7 +1,5 @@
 import { inventoryMembers } from "../../model/inventory";
-import type { Remedies } from "../../model/remedies";
 import type { MemberDisk } from "../cluster/etcd";
-import { remediesFor } from "../distributions/distribution";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
@@ -32,7 +30,7 @@ export const etcdDisks: Check<SharedFacts & Observation> = {
         const successor = others.toSorted((a, b) => (a.disk.usualSeconds ?? 0) - (b.disk.usualSeconds ?? 0))[0]?.host;
         return disks.flatMap(({ host, disk }) => [
             ...room(host, disk, inventory.etcd.topology === "stacked"),
-            ...speed(host, disk, host === leader ? successor : undefined, remediesFor(inventory)),
+            ...speed(host, disk, host === leader ? successor : undefined),
         ]);
     },
 };
@@ -64,9 +62,9 @@ function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages:
 }
 
 /** @param successor who could lead instead; undefined for a follower, whose disk holds up nobody */
-function speed(subject: string, disk: MemberDisk, successor: string | undefined, remedies: Remedies): Finding[] {
+function speed(subject: string, disk: MemberDisk, successor: string | undefined): Finding[] {
     const look = "check what else writes to its disk";
-    const next = successor === undefined ? look : `${remedies.moveLeader(successor)}, then ${look}`;
+    const next = successor === undefined ? look : `run \`quorate etcd move-leader ${successor}\`, then ${look}`;
     const expected = `${USUAL_SECONDS * 1000} ms at most`;
     if (isSlowNow(disk)) {
         const took = `its disk takes ${milliseconds(disk.nowSeconds)} for a write`;

@@ -23,7 +23,7 @@ interface Cause {
 }
 
 const ANY_CHANGE = /`(quorate (?!snapshot list)|pulumi up|etcdctl)/;
-const GATED_CHANGE = /`(quorate (certs renew|etcd defrag)|etcdctl defrag)/;
+const GATED_CHANGE = /`quorate (certs renew|etcd defrag)/;
 const ETCD = ["etcd-members", "etcd-health", "etcd-database"];
 const SERVERS = [...ETCD, "etcd-watchdog", "api-servers", "balancer-servers", "leases"];
 

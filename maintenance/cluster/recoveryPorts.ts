@@ -1,4 +1,4 @@
-import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { type ClusterInventory, hasMember, inventoryHosts } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import type { Clock } from "../base/clock";
 import { errorLine } from "../base/errorLine";
@@ -55,7 +55,15 @@ export interface Survey {
 }
 
 /** The hosts that may have a host lock. */
-export function lockableHosts({ hosts }: Pick<ClusterInventory, "hosts">): string[] {
+export function lockableHosts(inventory: Pick<ClusterInventory, "hosts" | "etcd">): string[] {
+    const servers = serverHosts(inventory);
+    return inventory.hosts
+        .map(({ name }) => name)
+        .filter((name) => servers.includes(name) || hasMember(inventory, name));
+}
+
+/** The control planes and the dedicated etcd hosts. */
+export function serverHosts({ hosts }: Pick<ClusterInventory, "hosts">): string[] {
     return hosts.filter(({ role }) => role === "control-plane" || role === "etcd").map(({ name }) => name);
 }
 

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { type EtcdHost, etcdMetricsCommand } from "./etcdctlCommand";
+import { etcdctl, type EtcdHost, etcdMetricsCommand, findEtcdctl } from "./etcdctlCommand";
 
 const DISK = loadScript(__dirname, "disk.sh");
 
@@ -10,7 +10,10 @@ const DISK = loadScript(__dirname, "disk.sh");
 const SECONDS = 120;
 
 /** Prints what etcd is full of. */
-export const SHOW_FILL = maintenanceScript("etcd-fill", { seconds: SECONDS }, loadScript(__dirname, "fill.sh"));
+export function showFillScript(host: EtcdHost): string {
+    const store = `${findEtcdctl(host)}store() { timeout ${SECONDS} ${etcdctl(host, 'get "$@"', undefined, SECONDS)}; }`;
+    return maintenanceScript("etcd-fill", {}, store, loadScript(__dirname, "fill.sh"));
+}
 
 /** Prints how full and how fast the disk of etcd's data is. */
 export function showDiskScript(host: EtcdHost): string {

@@ -1,7 +1,6 @@
 # Prints what etcd on this control plane is full of, the largest kind of object first: `fill COUNT BYTES PREFIX`. Bytes are reckoned up from
 # fifty of each kind, because no member can tell all of a full database at once.
-export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt ETCDCTL_CERT=/etc/kubernetes/pki/etcd/healthcheck-client.crt ETCDCTL_KEY=/etc/kubernetes/pki/etcd/healthcheck-client.key
-store() { timeout "$seconds" etcdctl --endpoints https://127.0.0.1:2379 --command-timeout="${seconds}s" get "$@"; }
+# Needs the function `store`, which runs `etcdctl get`.
 sample=50
 set -o pipefail
 # /registry/KIND/..., or /registry/GROUP/KIND/... for custom resources.

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { until } from "../../lab/wait";
 import { compactJob, defragJob } from "../../maintenance/actions/etcd/defrag";
+import { moveLeaderJob } from "../../maintenance/actions/etcd/members";
 import { repairJob } from "../../maintenance/actions/etcd/repair";
 import { EXIT } from "../../maintenance/base/exitCodes";
 import { InterruptedError } from "../../maintenance/base/interruptedError";
@@ -13,6 +14,7 @@ import { checkEtcd } from "../../maintenance/cli/commands/runEtcdCheck";
 import { listMembers } from "../../maintenance/cli/commands/runEtcdMembers";
 import { Duration } from "../../model/duration";
 import { loopbackEtcd } from "../contract/maintenance/loopbackEtcd";
+import { debianEtcdTools, etcdTools } from "../contract/steps/etcdTools";
 import { freePort } from "../contract/steps/freePort";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { fakeIo } from "../fakes/fakeIo";
@@ -23,9 +25,18 @@ const HOSTS = ["cp1", "cp2", "cp3"];
 const CLAIM = "/var/lib/quorate/restore";
 const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(60) };
 
-describe("the upkeep of etcd", function () {
-    this.timeout(20 * 60_000);
-    const etcd = loopbackEtcd(QUOTA);
+for (const [title, installer, tools] of [
+    ["etcd", undefined, etcdTools],
+    ["kubeadm's etcd 3.6", "kubeadm", etcdTools],
+    ["Kubespray's etcd 3.5", "kubespray", debianEtcdTools],
+] as const) {
+    describe(`the maintenance of ${title}`, function () {
+        this.timeout(20 * 60_000);
+        cases(loopbackEtcd(QUOTA, installer, tools), installer);
+    });
+}
+
+function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefined): void {
     const large = Buffer.alloc(500_000, "x");
     const put = (key: string, value: string | Buffer = large, name = "cp1") =>
         etcd().etcdctl(name, ["put", key], value);
@@ -53,26 +64,6 @@ describe("the upkeep of etcd", function () {
         etcd().etcdctl("cp1", ["txn"], `\n${puts.join("")}\n\n`);
     }
 
-    it("lists a voter that never started", async () => {
-        const add = ["member", "add", "fourth", `--peer-urls=http://127.0.0.24:${await freePort()}`];
-        // etcd refuses a new member until all others have been connected for 5 s.
-        await until({
-            what: "a new member",
-            deadlineMs: 60_000,
-            satisfied: (text) => text.includes("added to"),
-            describe: String,
-            observe: () =>
-                Promise.resolve()
-                    .then(() => etcd().etcdctl("cp1", add))
-                    .catch(String),
-        });
-        const { out } = await said((io) => listMembers(etcd().cluster, { ...OPTIONS, json: true }, io));
-        assert.deepEqual(
-            JSON.parse(out).members.map(({ role, healthy }) => healthy || role),
-            [true, true, true, "unstarted"],
-        );
-    });
-
     it("defragments one member after the other, the leader last, and tells what each has won", async () => {
         for (let count = 0; count < 6; count++) put("/registry/configmaps/default/a", large.subarray(0, 250_000));
         const leader = HOSTS.find((name) => {
@@ -89,7 +80,7 @@ describe("the upkeep of etcd", function () {
             [EXIT.ok, "no database has much free space; --force defragments all\n"],
         );
         const planned = await defrag({ force: true, dryRun: true });
-        assert.match(planned.out, /^(would defragment cp\d: \d\.\d MiB of \d\.\d MiB are free\n){3}$/);
+        assert.match(planned.out, /^(would defragment cp\d: \d\.\d MiB of \d\.\d MiB are free\n){3}API requests wait /);
 
         const { code, out } = await defrag({ force: true });
         assert.equal(code, EXIT.ok);
@@ -132,10 +123,8 @@ describe("the upkeep of etcd", function () {
         await start();
         const { code, out } = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.equal(code, EXIT.unhealthy);
-        assert.match(
-            out,
-            /^cp2: its etcd member has different data from most .*`quorate etcd replace cp2 --even-healthy`.*\n$/,
-        );
+        assert.match(out, /^cp2: its etcd member has different data from most .*\n$/);
+        assert.match(out, installer ? /replace the member of cp2 with/ : /`quorate etcd replace cp2 --even-healthy`/);
     });
 
     it("brings writes back after the quota was reached, also when it was interrupted before", async () => {
@@ -147,6 +136,48 @@ describe("the upkeep of etcd", function () {
         assert.match(out, /^(cp\d: from \S+ MiB to \S+ MiB, \S+ MiB freed\n){3}etcd accepts writes again\n$/);
         HOSTS.forEach((name) => put("/b", "b", name));
         assert.equal((await repair()).out, "etcd has no alarm, and nothing was changed\n");
+    });
+
+    it("says what fills the databases where they would be full again at once, and goes on once that is deleted", async () => {
+        fill(putEvents);
+        await assert.rejects(repair(), (error) => {
+            assert.ok(error instanceof RefusedError);
+            assert.match(error.message, /full again at once; most of it: \d{3} events with about \d\.\d MiB; delete/);
+            return true;
+        });
+        etcd().etcdctl("cp1", ["del", "/registry/events/", "--prefix"]);
+        assert.equal((await repair()).code, EXIT.ok);
+        put("/b", "b");
+    });
+
+    it("transfers leadership", async () => {
+        const { membership } = ssh().recovery;
+        const [next] = (await membership.leadership()).successors;
+        assert.equal((await runJob(moveLeaderJob(ssh(), next))).code, EXIT.ok);
+        assert.equal((await membership.leadership()).leader, next);
+    });
+
+    // The remaining cases depend on neither the version nor the layout.
+    if (installer !== undefined) return;
+
+    it("lists a voter that never started", async () => {
+        const add = ["member", "add", "fourth", `--peer-urls=http://127.0.0.24:${await freePort()}`];
+        // etcd refuses a new member until all others have been connected for 5 s.
+        await until({
+            what: "a new member",
+            deadlineMs: 60_000,
+            satisfied: (text) => text.includes("added to"),
+            describe: String,
+            observe: () =>
+                Promise.resolve()
+                    .then(() => etcd().etcdctl("cp1", add))
+                    .catch(String),
+        });
+        const { out } = await said((io) => listMembers(etcd().cluster, { ...OPTIONS, json: true }, io));
+        assert.deepEqual(
+            JSON.parse(out).members.map(({ role, healthy }) => healthy || role),
+            [true, true, true, "unstarted"],
+        );
     });
 
     it("says what to do about a member that is down, and changes nothing", async () => {
@@ -181,18 +212,6 @@ describe("the upkeep of etcd", function () {
         });
     }
 
-    it("says what fills the databases where they would be full again at once, and goes on once that is deleted", async () => {
-        fill(putEvents);
-        await assert.rejects(repair(), (error) => {
-            assert.ok(error instanceof RefusedError);
-            assert.match(error.message, /full again at once; most of it: \d{3} events with about \d\.\d MiB; delete/);
-            return true;
-        });
-        etcd().etcdctl("cp1", ["del", "/registry/events/", "--prefix"]);
-        assert.equal((await repair()).code, EXIT.ok);
-        put("/b", "b");
-    });
-
     it("leaves members alone while somebody else looks after etcd, and takes over from a dead process", async () => {
         const claimBy = (pid: number) => {
             const holder = `ann@${machineName()} pid ${pid} run etcd-0a`;
@@ -204,4 +223,4 @@ describe("the upkeep of etcd", function () {
         claimBy(2 ** 22 + 1);
         assert.equal((await defrag({ force: true })).code, EXIT.ok);
     });
-});
+}

@@ -1,6 +1,7 @@
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
+import { debianEtcdTools } from "../contract/steps/etcdTools";
 import { sshdRoot } from "../contract/steps/openSshServer";
 import { ensureS3Server } from "../contract/steps/s3Server";
 import { snapshotTools } from "../contract/steps/snapshotHost";
@@ -10,6 +11,7 @@ import { missingForLab } from "../runner/steps";
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await snapshotTools();
+    await debianEtcdTools();
     await sshdRoot();
     for (const artifact of clusterArtifacts.filter(({ name }) =>
         ["containerd", "kubernetes", "skipper"].includes(name),

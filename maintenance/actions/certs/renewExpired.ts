@@ -10,7 +10,7 @@ import { RefusedError } from "../../base/refusedError";
 import { until } from "../../base/until";
 import { parseWindow } from "../../base/window";
 import { type HostCertificates, NEEDED_TO_SERVE, SHOWN_BY_API } from "../../cluster/certificates";
-import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
+import { serverHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { remediesFor } from "../../distributions/distribution";
 import type { Action } from "../../engine/action";
@@ -153,7 +153,7 @@ export function expiredCertificatesJob(
 }
 
 async function findExpired({ inventory, recovery }: SshCluster, hosts: readonly string[]) {
-    const found = await readCertificates(lockableHosts(inventory), recovery);
+    const found = await readCertificates(serverHosts(inventory), recovery);
     const expired = expiredHosts(found, NEEDED_TO_SERVE, recovery.clock.now());
     return { found, expired: expired.filter((host) => hosts.length === 0 || hosts.includes(host)) };
 }

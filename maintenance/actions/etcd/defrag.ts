@@ -1,5 +1,6 @@
 import { Duration } from "../../../model/duration";
-import { hasApiServer } from "../../../model/inventory";
+import { layoutOf } from "../../../model/hostLayout";
+import { type ClusterInventory, hasApiServer, inventoryMembers } from "../../../model/inventory";
 import { mebibytes } from "../../../model/mebibytes";
 import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { errorLine } from "../../base/errorLine";
@@ -10,6 +11,7 @@ import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { settableBalancers } from "../../cluster/balancers";
 import type { MemberDatabase } from "../../cluster/etcdUpkeep";
+import { needsEveryMember } from "../../cluster/outages";
 import { type Action, singlePhase } from "../../engine/action";
 import { withLast } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
@@ -183,10 +185,24 @@ export function defragJob(
             settings: data,
             steps,
             text: lines.join("\n"),
+            notice: steps.length === 0 ? "" : waitingRequests(inventory),
             data: { members } satisfies DefragPlan,
             result: () => ({ text: data.members.map(freedText).join("\n") || nothing, data }),
         };
     });
+}
+
+/** Why API requests cannot be kept from a member that is being defragmented; empty if they can. */
+function waitingRequests(inventory: ClusterInventory): string {
+    const because = (why: string): string => `API requests wait while a member is defragmented, because ${why}.`;
+    if (needsEveryMember(inventory)) return because("etcd needs every member for quorum");
+    const isExternal = inventoryMembers(inventory).some(
+        (host) => host.role !== "control-plane" || layoutOf(host).etcdUnit !== undefined,
+    );
+    if (isExternal) return because("every API server uses every member");
+    const backends = settableBalancers(inventory).flatMap((balancer) => balancer.backends);
+    if (backends.some(({ purpose }) => purpose === "api")) return "";
+    return because("quorate controls no load balancer that could send them to another API server");
 }
 
 /** As etcd's own alert etcdDatabaseHighFragmentationRatio: less than half is in use, and at least 100 MiB is free. */

@@ -1,11 +1,13 @@
 import { Duration } from "../../../model/duration";
 import { mebibytes } from "../../../model/mebibytes";
+import type { Remedies } from "../../../model/remedies";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { until } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/judge";
 import { type EtcdMemberView, type EtcdView, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
+import { remediesFor } from "../../distributions/distribution";
 import { type Action, singlePhase } from "../../engine/action";
 import { withLast } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
@@ -32,10 +34,10 @@ const compactAll: Phase<Scope<RepairContext>> = {
     name: "compact",
     purpose: "change",
     title: () => "discard all old revisions",
-    async run({ together: hosts, ports: { etcd, upkeep, clock } }) {
+    async run({ together: hosts, inventory, ports: { etcd, upkeep, clock } }) {
         const [first = ""] = hosts;
         const view = await etcd.view();
-        refuseCorrupt(view);
+        refuseCorrupt(view, remediesFor(inventory));
         // What is left of CORRUPT belongs to removed members, and etcd refuses to compact while it has that alarm.
         if (view.alarms.some(({ alarm }) => alarm !== "NOSPACE")) await upkeep.disarm(first);
         await upkeep.compact(first, (await upkeep.database(first)).revision);
@@ -58,9 +60,10 @@ const checkSpace: Phase<HostScope<RepairContext>> = {
     name: "check-space",
     purpose: "proof",
     title: ({ host }) => `check that the database of ${host.name} is below its quota`,
-    async run({ host, ports: { upkeep } }) {
+    async run({ host, ports: { upkeep }, progress }) {
         const { bytesInUse, quotaBytes } = await upkeep.database(host.name);
-        if (quotaBytes === 0 || bytesInUse < quotaBytes * FULL_SHARE) return;
+        if (quotaBytes === 0) return progress.warn("its quota could not be read, so it may be full again soon");
+        if (bytesInUse < quotaBytes * FULL_SHARE) return;
         const kinds = (await upkeep.fill(host.name)).map(
             ({ prefix, count, bytes }) =>
                 `${count} ${prefix.replace(/^\/registry\//, "")} with about ${mebibytes(bytes)}`,
@@ -80,9 +83,9 @@ const disarm: Phase<Scope<RepairContext>> = {
     name: "disarm",
     purpose: "change",
     title: () => "clear the alarms, and check that each member accepts a write",
-    async run({ together: hosts, ports: { etcd, upkeep } }) {
+    async run({ together: hosts, inventory, ports: { etcd, upkeep } }) {
         // A member may have been found corrupt meanwhile, and disarming would clear that alarm too.
-        refuseCorrupt(await etcd.view());
+        refuseCorrupt(await etcd.view(), remediesFor(inventory));
         await upkeep.disarm(hosts[0] ?? "");
         for (const host of hosts) await upkeep.proveWrite(host);
     },
@@ -106,14 +109,13 @@ export function repairJob(cluster: SshCluster): Job<RepairContext> {
     const { inventory, recovery: ports } = cluster;
     return hostJob(cluster, { command: REPAIR.command, unblocks: /^quorate etcd replace/ }, async () => {
         const view = await requireQuorum(SUBJECT, { inventory, ports });
-        refuseCorrupt(view);
+        refuseCorrupt(view, remediesFor(inventory));
         const hasAlarm = view.alarms.length > 0;
         const unhealthy = hasAlarm ? [] : reasons(MEMBERSHIP, { inventory, etcd: view, going: [], runId: "" });
         if (unhealthy.length > 0)
             throw new RefusedError(SUBJECT, unhealthy, "etcd has no alarm, and nothing was changed");
-        const hosts = withLast(respondingHosts(view), view.leader).filter((host) =>
-            respondingHosts(view).includes(host),
-        );
+        const responding = respondingHosts(view, remediesFor(inventory));
+        const hosts = withLast(responding, view.leader);
         const isFull = view.alarms.some(({ alarm }) => alarm === "NOSPACE");
         const freeing = [
             { sequence: "compact", hosts },
@@ -139,22 +141,26 @@ export function repairJob(cluster: SshCluster): Job<RepairContext> {
     });
 }
 
-function refuseCorrupt(view: EtcdView): void {
+function refuseCorrupt(view: EtcdView, remedies: Remedies): void {
     const why = corruptHosts(view).map((host) =>
         host === UNIDENTIFIED_MEMBER
             ? "etcd has the alarm CORRUPT, and no majority of its members has the same data"
             : `the etcd member of ${host} has the alarm CORRUPT`,
     );
     if (why.length > 0)
-        throw new RefusedError(SUBJECT, why, `${alarmAdvice(view)}; do not restart a corrupt member with its data`);
+        throw new RefusedError(
+            SUBJECT,
+            why,
+            `${alarmAdvice(view, remedies)}; do not restart a corrupt member with its data`,
+        );
 }
 
 /** @throws RefusedError when they are no quorum */
-function respondingHosts({ members }: EtcdView): string[] {
+function respondingHosts({ members }: EtcdView, remedies: Remedies): string[] {
     const responds = (member: EtcdMemberView) => member.started && member.unhealthy === "";
     const voters = members.filter(({ learner }) => !learner);
     if (voters.filter(responds).length * 2 > voters.length)
         return members.filter((member) => responds(member) && member.host !== "").map(({ host }) => host);
     const why = voters.filter((member) => !responds(member)).map(({ host, unhealthy }) => `${host}: ${unhealthy}`);
-    throw new RefusedError(SUBJECT, why, `nothing was changed; ${noQuorumAdvice()}`);
+    throw new RefusedError(SUBJECT, why, `nothing was changed; ${noQuorumAdvice(remedies)}`);
 }

@@ -2,9 +2,7 @@ import { z } from "zod";
 import type { KindSize, MemberHash } from "../../cluster/etcdUpkeep";
 import { read } from "./etcdOutput";
 
-const hashListSchema = z.tuple([
-    z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number(), hash_revision: z.number() }) }),
-]);
+const hashListSchema = z.tuple([z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number() }) })]);
 const getSchema = z.object({
     kvs: z.array(z.object({ mod_revision: z.number(), value: z.string().default("") })).default([]),
 });
@@ -16,10 +14,14 @@ export interface StoredValue {
     readonly revision: number;
 }
 
-/** Reads `etcdctl endpoint hashkv -w json` of one endpoint. @throws Error naming the output that does not fit */
-export function parseHash(text: string): MemberHash {
+/**
+ * Reads `etcdctl endpoint hashkv -w json` of one endpoint.
+ * @param revision of the request; etcd 3.5 does not repeat it
+ * @throws Error naming the output that does not fit
+ */
+export function parseHash(text: string, revision: number): MemberHash {
     const [{ HashKV: said }] = read(hashListSchema, text, "endpoint hashkv");
-    return { hash: said.hash, revision: said.hash_revision, compactedTo: said.compact_revision };
+    return { hash: said.hash, revision, compactedTo: said.compact_revision };
 }
 
 /** The first that `etcdctl get -w json` prints; undefined when there is none. @throws Error naming the output that does not fit */

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { FILL_DEADLINE, SHOW_FILL } from "../../../steps/etcd/etcdScripts";
+import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
 import type { EtcdUpkeep, MemberDatabase } from "../../cluster/etcdUpkeep";
 import { runDetached } from "../ssh/detachedStep";
@@ -59,7 +59,7 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
             const command = `endpoint hashkv --rev=${revision} -w json`;
             const result = await exec(host, command, LONG);
             if (FUTURE.test(result.stderr) || COMPACTED.test(result.stderr)) return undefined;
-            return parseHash(succeeded(host, command, result));
+            return parseHash(succeeded(host, command, result), revision);
         },
         async revisionBefore(host, age) {
             const newest = await leaseAt(host, 0);
@@ -70,13 +70,11 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
                 );
             return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, revision));
         },
-        fill: async (host) =>
-            parseFill(
-                await execOk(remote, inventoryHost(inventory, host), SHOW_FILL, {
-                    timeout: FILL_DEADLINE,
-                    what: "measuring etcd's usage by resource",
-                }),
-            ),
+        async fill(host) {
+            const on = inventoryHost(inventory, host);
+            const what = "measuring etcd's usage by resource";
+            return parseFill(await execOk(remote, on, showFillScript(on), { timeout: FILL_DEADLINE, what }));
+        },
         async compact(host, revision) {
             const result = await exec(host, `compact ${revision} --physical`, LONG);
             if (!COMPACTED.test(result.stderr)) succeeded(host, "compact", result);

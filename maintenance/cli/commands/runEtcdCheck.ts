@@ -1,10 +1,12 @@
 import { inventoryMembers } from "../../../model/inventory";
+import type { Remedies } from "../../../model/remedies";
 import { openEtcdUpkeep } from "../../adapters/etcd/upkeepControl";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { type HostsOfCluster, withHosts } from "../hostsOfCluster";
+import { remediesFor } from "../../distributions/distribution";
 import { compareData, type Comparison } from "../../facts/compareData";
 import { dataText } from "../../report/dataText";
 
@@ -26,13 +28,13 @@ export async function checkEtcd(
         report: (line) => io.stderr.write(`quorate: ${line}\n`),
     });
     const format = dataFormat(options);
-    const text = () => `${inWords(comparison, hosts.length).join("\n")}\n`;
+    const text = () => `${inWords(comparison, hosts.length, remediesFor(inventory)).join("\n")}\n`;
     io.stdout.write(format === undefined ? text() : dataText(comparison, format));
     const isSame = comparison.different.length === 0 && Object.keys(comparison.silent).length === 0;
     return isSame ? EXIT.ok : EXIT.unhealthy;
 }
 
-function inWords({ revision, different, silent }: Comparison, all: number): readonly string[] {
+function inWords({ revision, different, silent }: Comparison, all: number, remedies: Remedies): readonly string[] {
     const unheard = Object.entries(silent).map(([host, why]) => `${host} did not respond: ${why}`);
     const heard = all - unheard.length;
     if (different.length === 0)
@@ -48,7 +50,7 @@ function inWords({ revision, different, silent }: Comparison, all: number): read
     return [
         ...different.map(
             (host) =>
-                `${host}: its etcd member has different data from most members at revision ${revision}; run \`quorate etcd replace ${host} --even-healthy\`, which replaces its data with theirs`,
+                `${host}: its etcd member has different data from most members at revision ${revision}; ${remedies.replaceMember(host, true)}, which replaces its data with theirs`,
         ),
         ...unheard,
     ];

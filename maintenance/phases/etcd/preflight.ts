@@ -1,19 +1,20 @@
 import { ConfigError } from "../../../model/configError";
 import type { ClusterInventory } from "../../../model/inventory";
-import { QUORATE_REMEDIES } from "../../../model/remedies";
+import { QUORATE_REMEDIES, type Remedies } from "../../../model/remedies";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { corruptMemberAdvice } from "../../checks/memberWords";
 import { endsBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
 import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
-import { lockableHosts } from "../../cluster/recoveryPorts";
+import { serverHosts } from "../../cluster/recoveryPorts";
+import { remediesFor } from "../../distributions/distribution";
 import { readCertificates } from "../../facts/takeOut/readCertificates";
 import type { RecoveryContext } from "../hostScope";
 
 /** What commands that change etcd check before they plan. Each refusal names the command that works instead. */
 
 /** For a cluster without quorum. */
-export const noQuorumAdvice = ({ recoverQuorum } = QUORATE_REMEDIES): string =>
+export const noQuorumAdvice = ({ recoverQuorum }: Remedies): string =>
     `bring the other etcd members back, or ${recoverQuorum} if they are permanently lost`;
 
 type Cluster = Omit<RecoveryContext<unknown>, "settings">;
@@ -32,13 +33,14 @@ export async function requireQuorum(subject: string, cluster: Cluster): Promise<
         return await cluster.ports.etcd.view();
     } catch (error) {
         await refuseExpired(subject, cluster);
-        throw new RefusedError(subject, [errorLine(error)], `nothing was changed; ${noQuorumAdvice()}`);
+        const next = `nothing was changed; ${noQuorumAdvice(remediesFor(cluster.inventory))}`;
+        throw new RefusedError(subject, [errorLine(error)], next);
     }
 }
 
 /** @throws RefusedError when a server that was stopped could not start again */
 export async function refuseExpired(subject: string, { inventory, ports }: Cluster): Promise<void> {
-    const found = await readCertificates(lockableHosts(inventory), ports);
+    const found = await readCertificates(serverHosts(inventory), ports);
     const hosts = expiredHosts(found, NEEDED_TO_SERVE, ports.clock.now());
     if (hosts.length === 0) return;
     const next = "nothing was changed; run `quorate certs renew` first";
@@ -59,12 +61,12 @@ export function corruptHosts(view: EtcdView): readonly string[] {
 }
 
 /** The command that clears etcd's alarms; undefined when it has none. */
-export function alarmAdvice(view: EtcdView): string | undefined {
+export function alarmAdvice(view: EtcdView, remedies: Remedies = QUORATE_REMEDIES): string | undefined {
     const corrupt = corruptHosts(view);
     if (corrupt.includes(UNIDENTIFIED_MEMBER)) return "restore a snapshot with `quorate restore`";
-    const advice = corrupt.map((host) => corruptMemberAdvice(host, view, QUORATE_REMEDIES));
+    const advice = corrupt.map((host) => corruptMemberAdvice(host, view, remedies));
     if (advice.length > 0) return [...new Set(advice)].join(", then ");
-    return view.alarms.length > 0 ? QUORATE_REMEDIES.freeSpace : undefined;
+    return view.alarms.length > 0 ? "run `quorate etcd repair`" : undefined;
 }
 
 /** Why the other members would have no quorum without this one; empty when they would. */

@@ -4,6 +4,7 @@ import type { HostsOfCluster } from "../../../maintenance/cli/hostsOfCluster";
 import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../model/inventory";
 import { DetachedHost } from "../../fakes/detachedHost";
+import { kubeadmInventory } from "../../fakes/kubeadmCluster";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { BashHost } from "../../unit/steps/bashHost";
 import { etcdTools } from "../steps/etcdTools";
@@ -32,6 +33,15 @@ arguments=("\${arguments[@]/#--endpoints=*/--endpoints=$up}")
 unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 exec ${program} --dial-timeout=60s --command-timeout=60s "\${arguments[@]}"`;
 
+const KUBESPRAY_LAYOUT = { etcdUnit: "etcd", etcdCaFile: "/etc/ssl/etcd/ssl/ca.pem" };
+
+type Installer = ClusterInventory["installer"];
+
+/** Accepts only the CA file of the host's layout. */
+const CHECK_LAYOUT = (program: string, installer: Installer) => `
+[ "$1" != version ] || exec ${program} version
+[[ $* == *${installer === "kubespray" ? "ssl/ca.pem" : "etcd/ca.crt"}* ]] || { echo "wrong CA file" >&2; exit 1; }`;
+
 interface Member {
     readonly host: BashHost;
     readonly address: string;
@@ -48,22 +58,32 @@ export class LoopbackEtcd {
         private readonly tools: ReadonlyMap<string, string>,
         private readonly members: ReadonlyMap<string, Member>,
         private readonly quotaBytes: number,
+        private readonly installer: Installer,
     ) {
         this.cluster = { inventory: this.inventory(), remote: this.remote() };
     }
 
-    static async start(tools: ReadonlyMap<string, string>, quotaBytes: number): Promise<LoopbackEtcd> {
+    static async start(
+        tools: ReadonlyMap<string, string>,
+        quotaBytes: number,
+        installer?: Installer,
+    ): Promise<LoopbackEtcd> {
         const members = new Map<string, Member>();
         for (const [index, name] of ["cp1", "cp2", "cp3"].entries()) {
             const address = `127.0.0.${21 + index}`;
             const [client, peer] = await Promise.all([freePort(), freePort()]);
             const host = new BashHost();
             const clientUrl = `http://${address}:${client}`;
-            host.fake("etcdctl", ETCDCTL(tools.get("etcdctl") ?? "", clientUrl));
-            host.fake("curl", "exit 7");
+            const etcdctl = tools.get("etcdctl") ?? "";
+            host.fake("etcdctl", (installer ? CHECK_LAYOUT(etcdctl, installer) : "") + ETCDCTL(etcdctl, clientUrl));
+            // etcd 3.5 reports its quota only in its metrics.
+            host.fake(
+                "curl",
+                `[[ $* == *:2379/metrics ]] || exit 7; command -p curl -s --noproxy '*' ${clientUrl}/metrics`,
+            );
             members.set(name, { host, address, clientUrl, peerUrl: `http://${address}:${peer}` });
         }
-        const started = new LoopbackEtcd(tools, members, quotaBytes);
+        const started = new LoopbackEtcd(tools, members, quotaBytes, installer);
         for (const name of members.keys()) started.startMember(name);
         for (const name of members.keys()) await started.answers(name);
         return started;
@@ -142,7 +162,9 @@ export class LoopbackEtcd {
     }
 
     private inventory(): ClusterInventory {
-        const inventory = sampleInventory();
+        const { installer } = this;
+        const layout = installer === "kubespray" ? KUBESPRAY_LAYOUT : {};
+        const inventory = installer ? { ...kubeadmInventory(layout), installer } : sampleInventory();
         const addressOf = (name: string, otherwise: string) => this.members.get(name)?.address ?? otherwise;
         return {
             ...inventory,
@@ -168,10 +190,10 @@ export class LoopbackEtcd {
 }
 
 /** A cluster for each test of a suite, which is skipped, with the reason, where its programs cannot be had. */
-export function loopbackEtcd(quotaBytes: number): () => LoopbackEtcd {
+export function loopbackEtcd(quotaBytes: number, installer?: Installer, programs = etcdTools): () => LoopbackEtcd {
     return startedForEachTest({
-        tools: etcdTools,
-        start: (tools) => LoopbackEtcd.start(tools, quotaBytes),
+        tools: programs,
+        start: (tools) => LoopbackEtcd.start(tools, quotaBytes, installer),
         stop: (etcd) => etcd.stop(),
     });
 }

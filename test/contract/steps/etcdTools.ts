@@ -1,6 +1,8 @@
 import path from "node:path";
 import { ensureArtifact } from "../../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../../lab/artifacts/catalogue";
+import { ensureDebianFiles } from "../../../lab/artifacts/debian";
+import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 
 /** Paths of etcd's programs by their names. */
@@ -10,4 +12,11 @@ export async function etcdTools(): Promise<ReadonlyMap<string, string>> {
         found.set(artifact.name, path.join(await ensureArtifact(artifact, new Progress()), artifact.name));
     }
     return found;
+}
+
+/** The same for etcd 3.5, which Debian packages. */
+export async function debianEtcdTools(): Promise<ReadonlyMap<string, string>> {
+    await ensurePrograms(["mmdebstrap", "unshare"], new Progress());
+    const root = await ensureDebianFiles("etcd-debian", ["etcd-server", "etcd-client"], new Progress());
+    return new Map(["etcd", "etcdctl"].map((name) => [name, path.join(root, "usr/bin", name)]));
 }

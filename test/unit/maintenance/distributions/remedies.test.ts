@@ -41,10 +41,11 @@ describe("users' text on an existing cluster", () => {
 
 /** Code that no existing cluster reaches, or that names such a command without advising it. */
 const MANAGED_ONLY = [
-    /^actions\/(accept|drill|etcd|leave|reconcile|recover)\//,
+    /^actions\/(accept|drill|leave|reconcile|recover)\//,
+    /^actions\/etcd\/members\.ts/,
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
     /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
-    /^cli\/(accept|main|commands\/(\w+Command|run(Diff|EtcdCheck|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
+    /^cli\/(accept|main|commands\/(\w+Command|run(Diff|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
     /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|upAtWork)\.ts/,
 ];
 
@@ -79,12 +80,12 @@ describe("remedies on an existing cluster", () => {
         const cp1 = answered({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
         const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
         const [{ next }] = judge([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
-        assert.match(next, /`etcdctl defrag` on one member at a time/);
+        assert.match(next, /`quorate etcd defrag`/);
     });
 
-    it("name every step that clears the alarm NOSPACE", () => {
+    it("name the command that clears the alarm NOSPACE", () => {
         const etcd = { members: [{ host: "cp1", id: "a" }], alarms: [{ host: "cp1", alarm: "NOSPACE" }] };
         const [{ next }] = judge([etcdAlarms], { inventory, etcd, going: [] });
-        assert.match(next, /etcdctl compact.*etcdctl defrag.*etcdctl alarm disarm/);
+        assert.match(next, /`quorate etcd repair`/);
     });
 });

@@ -5,6 +5,7 @@ import { repairJob } from "../../../../../maintenance/actions/etcd/repair";
 import type { SshCluster } from "../../../../../maintenance/engine/session";
 import { inventoryWithExternalEtcd, inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { EtcdWorld, failing, killAt } from "../../engine/simulation/etcdWorld";
+import { shapedWorld } from "../../engine/simulation/shapedWorld";
 
 const defrag = (cluster: SshCluster) => defragJob(cluster, { force: true });
 const traffic = (world: EtcdWorld, host: string) =>
@@ -76,6 +77,31 @@ describe("quorate etcd defrag", () => {
         world.serving!.alarms.push({ host: "cp1", alarm: "NOSPACE" });
         await world.run(repairJob);
         assert.equal(world.host("cp1").defragmentations, 1);
+    });
+});
+
+describe("etcd maintenance on an existing cluster", () => {
+    const worldOf = (shape) => new EtcdWorld({ ...shapedWorld(shape).inventory, installer: "kubespray" });
+
+    it("locks and resumes with most members on workers", async () => {
+        const world = worldOf("cp1* cp2 w1* w2* w3");
+        await killAt(world, defrag, /^defragment w2/);
+        assert.equal(world.locks.length, 3);
+        assert.equal((await world.continue("resume")).code, 0);
+        assert.deepEqual([world.host("cp1").defragmentations, world.locks], [1, []]);
+    });
+
+    it("says in the plan that the API waits for the only member", async () => {
+        const { out } = await worldOf("cp1* w1 w2").run(defrag, { options: { dryRun: true } });
+        assert.match(out, /API requests wait .* etcd needs every member/);
+    });
+
+    it("advises the installer's tools for a corrupt member and for a lost quorum", async () => {
+        const world = worldOf("cp1* cp2* cp3* w1");
+        world.serving!.alarms.push({ host: "cp2", alarm: "CORRUPT" });
+        assert.match((await world.run(repairJob)).error, /cp2 with Kubespray's remove-node\.yml/);
+        for (const host of ["cp1", "cp2"]) world.host(host).etcdRuns = false;
+        assert.match((await world.run(repairJob)).error, /recover-control-plane\.yml/);
     });
 });
 
