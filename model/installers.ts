@@ -29,6 +29,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "unpause",
     ],
     ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
+    ...["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
     ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
 ];
 
@@ -71,11 +72,6 @@ export const LIMITS: readonly Limit[] = [
             kubeadm: "follow the disaster recovery guide at etcd.io",
             kubespray: "run Kubespray's recover-control-plane.yml",
         },
-    },
-    {
-        commands: ["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
-        reason: "quorate does not maintain another installer's etcd",
-        instead: "use etcdctl as the maintenance guide at etcd.io describes",
     },
     {
         commands: ["drill"],

@@ -36,7 +36,7 @@ import { connectScript, dnsScript, examineScript, runtimeQueryScript } from "../
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
-import { SHOW_FILL, showDiskScript } from "../../../steps/etcd/etcdScripts";
+import { showDiskScript, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
@@ -227,7 +227,7 @@ export const SENT: readonly string[] = [
     balancer.installBalancerScript(sampleInventory().endpoint),
     etcdctlScript(kubeadm.hosts[0]!, "alarm list"),
     showDiskScript(controlPlane),
-    SHOW_FILL,
+    showFillScript({ name: "cp1" }),
     defragmentScript("cp1"),
     inPodScript("10.244.1.2", "true"),
     SHOW_SANDBOX_IMAGE,
