@@ -108,7 +108,7 @@ const fields = z.strictObject({
         .meta({ description: "Leader election of kube-scheduler and kube-controller-manager." }),
     healthChecks: healthChecksSchema.optional().meta({
         description:
-            "Conditions on Kubernetes objects that must hold before a node is drained. Checks for Rook-Ceph, " +
+            "Conditions on objects, alerts or pods that must hold before a node is drained. Checks for Rook-Ceph, " +
             "Longhorn and CloudNativePG are built in, and apply if their CRD exists.",
         later: "yes",
     }),

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { Duration } from "./duration";
 import { type Fields, fieldValue } from "./expression";
+import { gateKind, storedGate } from "./gates";
 import { parses, storedName, storedText } from "./storedValues";
 
 /** An entry of `healthChecks`, as the inventory stores it. */
@@ -15,6 +16,7 @@ export const storedResourceCheck = z.object({
     allowEmpty: z.boolean().exactOptional(),
     expression: z.string().exactOptional(),
     updateField: z.string().exactOptional(),
+    ...storedGate.shape,
     timeout: storedText("a duration", (text) => parses(() => Duration.parse(text))).exactOptional(),
 });
 
@@ -78,9 +80,9 @@ export const BUILT_IN_CHECKS: readonly Definition[] = [
     },
 ];
 
-/** The enabled checks of a cluster. An entry with the name of a built-in check overrides single fields of it. */
+/** The enabled checks on objects. An entry with the name of a built-in check overrides single fields of it. */
 export function resourceChecks(declared: readonly Declared[] = []): ResourceCheck[] {
-    const names = new Set([...BUILT_IN_CHECKS, ...declared].map(({ name }) => name));
+    const names = new Set([...BUILT_IN_CHECKS, ...declared.filter((each) => !gateKind(each))].map(({ name }) => name));
     return [...names].flatMap((name) => {
         const builtIn = BUILT_IN_CHECKS.find((check) => check.name === name);
         const own = declared.find((check) => check.name === name);

@@ -5,6 +5,7 @@ import { openDrainedServices } from "./host/drainedServices";
 import { openApiCaller, openServerCaller } from "./kubernetes/apiCaller";
 import { openCertificateControl } from "./host/certificateControl";
 import { openEtcdControl } from "./etcd/etcdControl";
+import { gateBlockers } from "./gates/gateBlockers";
 import { openHostControl } from "./host/hostControl";
 import { openKubeletControl } from "./host/kubeletControl";
 import { openPackageControl } from "./host/packageControl";
@@ -51,7 +52,10 @@ export function openClusterPorts(
         replacementPods: openReplacementPods(api),
         rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
-        health: { results: () => healthResults(api, inventory.healthChecks) },
+        health: {
+            results: () => healthResults(api, inventory.healthChecks),
+            blockers: gateBlockers(api, clock, timeout),
+        },
         components: {
             ...openComponents(api, inventory.outOfService),
             readiness: (path) => readReadiness(access, timeout, path),

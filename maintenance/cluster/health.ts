@@ -1,3 +1,4 @@
+import type { GateSource } from "../../model/gates";
 import { groupBy } from "../../model/groupBy";
 import type { ResourceCheck } from "../../model/resourceChecks";
 
@@ -13,10 +14,24 @@ export interface HealthResult {
     readonly updated?: string | undefined;
 }
 
+/** Those of a series or an alert. */
+export type Labels = Readonly<Record<string, string>>;
+
+/** An alert, series or pod that keeps a gate from passing. */
+export interface Blocker {
+    /** For example `alert DiskFull`. */
+    readonly name: string;
+    readonly labels?: Labels;
+    /** Only of a pod. */
+    readonly node?: string;
+}
+
 /** The cluster's health checks. */
 export interface HealthReadings {
-    /** Evaluates all of them. One whose objects cannot be read fails. @throws when no API server responds */
+    /** Evaluates those on objects. One whose objects cannot be read fails. @throws when no API server responds */
     results(): Promise<readonly HealthResult[]>;
+    /** Evaluates one gate. @throws Error, without credentials, if that is not possible */
+    blockers(gate: GateSource): Promise<readonly Blocker[]>;
 }
 
 /** A line for each failure. */

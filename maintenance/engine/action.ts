@@ -2,7 +2,8 @@ import type { Duration } from "../../model/duration";
 import type { Phase } from "../base/phase";
 import type { HostPart, Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
-import type { Step } from "./plan";
+import type { Gate } from "./gates";
+import type { Plan, Step } from "./plan";
 import type { PlanRun, RunOutcome } from "./runPlan";
 
 /** A kind of change to a cluster, as data. The engine runs all of them. */
@@ -38,6 +39,10 @@ export interface Action<C extends Context = RollingContext> {
     hostDelay?(context: C): Duration | undefined;
     /** Waits until the cluster is ready for the next of these hosts, or a signal comes. Returns why it is not; empty when it is. */
     awaitNext?(run: PlanRun<C>, next: readonly string[]): Promise<string>;
+    /** The operator's gates that must pass before each host. */
+    gates?(run: C & { readonly plan: Plan }): readonly Gate[];
+    /** Whether the steps depend on their order, so that only workers may overtake a worker that a gate defers. */
+    isOrdered?(run: PlanRun<C>): boolean;
     /** Whether a resumed run rolls back the hosts that it still can, so that it waits for the cluster before them again. */
     startsOver?(run: PlanRun<C>): Promise<boolean>;
     /** Which of a step's remaining hosts are changed next, concurrently. By default all of them. */

@@ -59,7 +59,7 @@ const READINGS: Record<
     replacementPods: { unscheduled: true, unschedulable: true, evidence: true } satisfies Names<ReplacementPodReadings>,
     rollouts: { singles: true, unfinished: true } satisfies Names<RolloutReadings>,
     services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
-    health: { results: true } satisfies Names<HealthReadings>,
+    health: { results: true, blockers: true } satisfies Names<HealthReadings>,
     leaders: { leases: true } satisfies Names<LeaderReadings>,
     etcd: { view: true, members: true, status: true, health: true, alarms: true } satisfies Names<EtcdReadings>,
     hosts: {

@@ -25,6 +25,7 @@ import { acceptedOutages } from "./downtime";
 import { readDrains, refuseChangedDrains, refuseWhileDrained, withoutDrained } from "./drained";
 import type { Execution } from "./execution";
 import { fencedPorts } from "./fencedPorts";
+import { checkGates, refuseUnknownGates } from "./gates";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "./journal/mirroredJournal";
 import { leaseRequest } from "./lock/clusterLock";
@@ -145,6 +146,7 @@ interface NewRun {
         Pick<RunSettings, "hostDelay"> & {
             readonly host: readonly string[];
             readonly acceptFaults?: readonly string[];
+            readonly ignoreGate?: readonly string[];
         };
     /** Whether the run is meant to change this worker. Any other that is already down is skipped with a warning. */
     needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
@@ -219,6 +221,8 @@ export function leaseJob(
             );
             const { inventory } = cluster;
             refuseUnknownHosts(request.host, inventory);
+            const { ignoreGate: ignoredGates } = request;
+            refuseUnknownGates(ignoredGates ?? [], inventory);
             const ports = cluster.ports(settings.route, warn);
             const down = await downWorkers(inventory, ports);
             const needed = await Promise.all(down.map(async (worker) => request.strict || needs(worker, ports)));
@@ -256,6 +260,8 @@ export function leaseJob(
                 drainFacts || request.unattended
                     ? await refuseCausedFaults({ inventory, ports, settings }, wanted, report)
                     : undefined;
+            const gated: RunSettings = { ...settings, ignoredGates };
+            const deferrals = await checkGates({ ...context, settings: gated, action, plan });
             const { reachable, objections, warnings } = await gatherReachable(
                 rest.inventory,
                 context.ports,
@@ -263,7 +269,7 @@ export function leaseJob(
                 report,
             );
             if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
-            [...planned.warnings, ...warnings].forEach((warning) => warn(warning));
+            [...planned.warnings, ...warnings, ...deferrals].forEach((warning) => warn(warning));
             // A resumed run reads again which servers are drained.
             const outOfService = rest.inventory.outOfService?.filter(
                 (name) => !drainOf(inventory, name)?.duties.length,
@@ -275,6 +281,7 @@ export function leaseJob(
                 reachable,
                 outOfService,
                 ...(settledRuns && { settledRuns }),
+                ignoredGates,
                 hostDelay: request.hostDelay,
                 healthWarnings: health && healthWarnings(health),
             };

@@ -5,6 +5,7 @@ import type { RunReporter } from "../base/runReporter";
 import { isOpen, type Window } from "../base/window";
 import { type Context, newBatchScope, type RollingContext } from "../phases/hostScope";
 import { sequenceFor } from "./action";
+import { awaitCluster, awaitDeferred, mayOvertake, withoutDeferred } from "./awaitGates";
 import { isInApiOutage } from "./downtime";
 import { delayNextHost } from "./hostDelay";
 import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
@@ -53,13 +54,11 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
     }
     const committed = plan.steps.filter(({ mode }) => mode === "finish");
     for (const key of leftOf(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
-    for (const step of plan.steps) {
-        const stopped = await (step.mode === "undo" ? undoStep(run, step) : runStep(run, step));
-        if (stopped !== undefined) {
-            const outcome = { ...stopped, left: leftOf(run) };
-            await leaveNothing(run, "stopped", outcome.why);
-            return outcome;
-        }
+    const stopped = await runSteps(run);
+    if (stopped !== undefined) {
+        const outcome = { ...stopped, left: leftOf(run) };
+        await leaveNothing(run, "stopped", outcome.why);
+        return outcome;
     }
     const unwell = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
     if (unwell !== "" && run.stop.reason !== undefined) {
@@ -108,6 +107,26 @@ export async function abortRun<C extends Context>(
     return { finished: finished.filter((key) => !failed.includes(key)), putBack: [...putBack, ...failed] };
 }
 
+/** In the plan's order, except that a step with a deferred host is tried again after the others. */
+async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | undefined> {
+    // An interrupted step may have overtaken earlier ones.
+    const begun = run.plan.steps.filter((step) => step.mode === undefined && isBegun(run, keysOf(run, step)));
+    let open = [...new Set([...begun, ...run.plan.steps])];
+    for (;;) {
+        const deferred: Step[] = [];
+        for (const step of [...open]) {
+            if (!mayOvertake(run, step, deferred)) break;
+            const result = await (step.mode === "undo" ? undoStep(run, step) : runStep(run, step));
+            if (result === "deferred") deferred.push(step);
+            else if (result !== undefined) return result;
+            else open = open.filter((other) => other !== step);
+        }
+        if (deferred.length === 0) return undefined;
+        const why = await awaitDeferred(run, leftOf(run, deferred));
+        if (why !== "") return run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
+    }
+}
+
 async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<undefined> {
     for (const key of keysOf(run, step)) {
         await new HostTurn(run, step, key, [key]).putBack().catch((error: unknown) => {
@@ -116,12 +135,13 @@ async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise
     }
 }
 
-async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<Stopped | undefined> {
+async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<Stopped | "deferred" | undefined> {
     await startOver(run, step);
     for (let left = leftOf(run, [step]); left.length > 0; left = leftOf(run, [step])) {
-        const notReady = isBegun(run, left) ? undefined : await awaitNext(run, left);
-        if (notReady !== undefined) return notReady;
-        const batch = await nextBatch(run, left);
+        const next = isBegun(run, left) ? left : await startable(run, left);
+        if (!Array.isArray(next)) return next;
+        if (next.length === 0) return "deferred";
+        const batch = await nextBatch(run, next);
         const stopped =
             (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonNotToBegin(run))) ??
             (await judge(run, await runBatch(run, step, batch)));
@@ -131,16 +151,24 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
     return undefined;
 }
 
+/** Waits until the cluster is ready, and returns the hosts that are not deferred. A Job may start during the wait. */
+async function startable<C extends Context>(run: PlanRun<C>, left: readonly string[]): Promise<string[] | Stopped> {
+    const next = await withoutDeferred(run, left);
+    return next.length === 0 ? next : ((await awaitNext(run, next)) ?? withoutDeferred(run, next));
+}
+
 async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promise<void> {
     const hosts = hostsIn(run.journal.entries, ["away"]).filter((key) => step.hosts.includes(key));
-    if (hosts.length > 0 && (await run.action.startsOver?.(run))) await undoStep(run, { ...step, hosts });
+    if (hosts.length === 0) return;
+    const isDeferred = (await withoutDeferred(run, hosts)).length < hosts.length;
+    if (isDeferred || (await run.action.startsOver?.(run))) await undoStep(run, { ...step, hosts });
 }
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
     const stopped =
         reasonNotToBegin(run) ?? (await delayNextHost(run, run.action.hostDelay?.(run), () => reasonNotToBegin(run)));
     if (stopped !== undefined) return stopped;
-    const why = await run.action.awaitNext?.(run, next);
+    const why = await awaitCluster(run, next);
     if (!why) await run.beforeHosts?.();
     return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
 }

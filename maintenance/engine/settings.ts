@@ -30,6 +30,7 @@ const written = z.object({
         .optional(),
     outOfService: z.array(z.string()).optional(),
     healthWarnings: z.array(z.string()).optional(),
+    ignoredGates: z.array(z.string()).optional(),
     settledRuns: z.array(z.string()).optional(),
     hostDelay: storedDuration.optional(),
     window: z.string().optional(),
@@ -49,6 +50,8 @@ export interface RunSettings extends TakeOutSettings {
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;
     readonly hostDelay?: Duration | undefined;
+    /** Names of the gates that the run does not evaluate. */
+    readonly ignoredGates?: readonly string[] | undefined;
     /** In the notation of windows. */
     readonly window?: string | undefined;
     readonly hookBefore?: string | undefined;

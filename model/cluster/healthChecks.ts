@@ -2,8 +2,10 @@ import { z } from "zod";
 import { optionalDuration } from "../duration";
 import { expressionProblem } from "../expression";
 import { nameSchema } from "../fields";
+import { gateKind } from "../gates";
 import { labelKeySchema, labelValueSchema } from "../labels";
 import { BUILT_IN_CHECKS, HEALTH_TIMEOUT, storedResourceCheck } from "../resourceChecks";
+import { gateKeys } from "./gates";
 
 const BUILT_IN = BUILT_IN_CHECKS.map(({ name }) => name);
 const MAX_EXPRESSION = 4096;
@@ -24,7 +26,7 @@ const expression = z
 
 const check = z.strictObject({
     name: nameSchema.meta({
-        description: `Name of the check. An entry named after a built-in check (${BUILT_IN.map((name) => `\`${name}\``).join(", ")}) overrides only the keys that it sets; any other needs \`apiVersion\`, \`kind\` and \`expression\`.`,
+        description: `Name of the check. An entry named after a built-in check (${BUILT_IN.map((name) => `\`${name}\``).join(", ")}) overrides only the keys that it sets; any other needs \`apiVersion\`, \`kind\` and \`expression\`, or is a gate with \`prometheus\`, \`alertmanager\` or \`pods\`.`,
         later: "yes",
     }),
     enabled: z.boolean().optional().meta({ description: "`false` disables the check.", later: "yes" }),
@@ -60,6 +62,7 @@ const check = z.strictObject({
                 "For a status that is refreshed periodically: a field that must change after a node's return before the expression counts.",
             later: "yes",
         }),
+    ...gateKeys,
     timeout: optionalDuration(HEALTH_TIMEOUT).meta({
         description: "How long a run waits for the check between two hosts.",
         later: "yes",
@@ -73,7 +76,14 @@ export const healthChecksSchema = z.array(check).superRefine((checks, context) =
             context.addIssue({ code: "custom", path: [index, key], message });
         const first = checks.findIndex(({ name }) => name === each.name);
         if (first < index) refuse("name", `${each.name} is already healthChecks[${first}]; each needs its own`);
-        if (BUILT_IN.includes(each.name)) return;
+        const kind = gateKind(each);
+        if (kind !== undefined) {
+            if (BUILT_IN.includes(each.name)) refuse("name", "is that of a built-in check; choose another");
+            for (const [key, value] of Object.entries(each))
+                if (value !== undefined && !["name", "enabled", "timeout", kind].includes(key))
+                    refuse(key, `does not apply to an entry with ${kind}; move or remove it`);
+        }
+        if (kind !== undefined || BUILT_IN.includes(each.name)) return;
         for (const key of ["apiVersion", "kind", "expression"] as const)
             if (each[key] === undefined) refuse(key, `is missing; only ${BUILT_IN.join(", ")} are built in`);
     }),

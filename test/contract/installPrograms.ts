@@ -2,6 +2,7 @@ import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { missingForLab } from "../runner/steps";
 import { loginPrograms } from "./maintenance/loginServer";
+import { monitoringPrograms } from "./maintenance/monitoring";
 import { promtool } from "./maintenance/promtool";
 import { balancerPrograms } from "./steps/balancerPrograms";
 import { PACKAGE_PROGRAMS } from "./steps/packageHost";
@@ -15,7 +16,7 @@ async function main(): Promise<void> {
         new Progress(),
     );
     await loginPrograms();
-    await Promise.all([balancerPrograms(), promtool(), servicePrograms()]);
+    await Promise.all([balancerPrograms(), promtool(), monitoringPrograms(), servicePrograms()]);
 }
 
 void main();

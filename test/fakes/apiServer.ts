@@ -11,6 +11,8 @@ export interface TestApiServer {
     readonly url: string;
     /** Authorization headers seen, in order. */
     readonly authorizations: readonly (string | undefined)[];
+    /** Paths with their queries, in order. */
+    readonly requests: readonly string[];
     close(): Promise<void>;
 }
 
@@ -26,8 +28,10 @@ export async function startApiServer(
     notAfter = new Date(Date.now() + 3600_000),
 ): Promise<TestApiServer> {
     const authorizations: (string | undefined)[] = [];
+    const requests: string[] = [];
     const server: Server = createServer(authority.issue("127.0.0.1", notAfter), (request, response) => {
         authorizations.push(request.headers.authorization);
+        requests.push(request.url ?? "");
         const answer = answers[pathOf(request.url ?? "")];
         if (answer === undefined) return;
         const isText = typeof answer.body === "string";
@@ -40,6 +44,7 @@ export async function startApiServer(
         port,
         url: `https://127.0.0.1:${port}`,
         authorizations,
+        requests,
         close: () =>
             new Promise((resolve) => {
                 server.close(() => resolve());

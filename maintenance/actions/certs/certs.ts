@@ -7,6 +7,7 @@ import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
 import { rollingDowntime } from "../../engine/downtime";
+import { declaredGates } from "../../engine/gates";
 import type { DownWorker, Tolerance } from "../../engine/outOfService";
 import { MOVE } from "../../engine/planText";
 import { rollingAction, type RollingAction, rollingJob } from "../../engine/rolling";
@@ -79,6 +80,9 @@ export const CERTS = rollingAction({
     noun: "certificate renewal",
     command: "quorate certs renew",
     downtime,
+    // An alert about expiry would block the renewal until the certificates have expired.
+    gates: (run) =>
+        declaredGates(run, ({ labels }) => /certificate/i.test(`${labels?.["alertname"]} ${labels?.["check"]}`)),
     sequences: {
         worker,
         etcd,

@@ -14,6 +14,8 @@ import type { Report } from "../../cluster/report";
 import { remediesFor } from "../../distributions/distribution";
 import { rollingDowntime } from "../../engine/downtime";
 import { DRAINING, type DrainRequest, drainSettings, judgeDrains } from "../../engine/draining";
+import { declaredGates } from "../../engine/gates";
+import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../engine/planText";
 import { rollingAction, rollingJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
@@ -46,9 +48,14 @@ export const DRAIN_HOST = rollingAction({
     ),
     // Storage that misses a drained host stays degraded until it is back, and must not keep that host from being drained again.
     async awaitNext(run, next) {
-        const record = await run.ports.drains.read();
-        return next.every((host) => Object.hasOwn(record, host)) ? "" : ((await DRAINING.awaitNext?.(run, next)) ?? "");
+        return (await areDrained(run, next)) ? "" : ((await DRAINING.awaitNext?.(run, next)) ?? "");
     },
+    // The same goes for the alerts about it.
+    gates: (run) =>
+        declaredGates(run).map((gate) => ({
+            ...gate,
+            blockers: async () => ((await areDrained(run, plannedHosts(run.plan))) ? [] : gate.blockers()),
+        })),
     // The last gate has checked the cluster without the host.
     verify: () => Promise.resolve(""),
     cleanUp: async (run) =>
@@ -66,6 +73,11 @@ export const DRAIN_HOST = rollingAction({
         left: "do not shut down",
     },
 });
+
+async function areDrained({ ports }: RollingContext, hosts: readonly string[]): Promise<boolean> {
+    const record = await ports.drains.read();
+    return hosts.every((host) => Object.hasOwn(record, host));
+}
 
 /** @throws ConfigError for an unknown host */
 export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {

@@ -6,6 +6,7 @@ import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
 import { rollingDowntime } from "../../engine/downtime";
 import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../engine/draining";
+import { declaredGates } from "../../engine/gates";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../engine/planText";
 import { rollingAction, rollingJob } from "../../engine/rolling";
@@ -71,6 +72,7 @@ export const REBOOT = rollingAction({
     noun: "reboot",
     command: "quorate reboot",
     sequences: REBOOT_SEQUENCES,
+    gates: declaredGates,
     downtime: rollingDowntime(({ inventory, settings }, _, host) =>
         outagesOf(inventory, host, undefined, settings.baseline?.downServers),
     ),

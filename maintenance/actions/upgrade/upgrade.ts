@@ -16,6 +16,8 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../engine/draining";
+import { declaredGates } from "../../engine/gates";
+import type { PlanRun } from "../../engine/runPlan";
 import { plannedHosts } from "../../engine/plan";
 import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
@@ -175,6 +177,10 @@ export const UPGRADE: RollingAction = {
         command: "quorate upgrade",
         sequences: SEQUENCES,
         words: WORDS,
+        gates: declaredGates,
+        isOrdered: ({ plan, settings }: PlanRun<UpgradeContext>) =>
+            plan.steps.some(({ role }) => role === undefined) ||
+            Object.values(settings.upgrade.hosts).some(({ from }) => from !== undefined),
         downtime: rollingDowntime(({ inventory, settings }, { sequence = "" }, host) =>
             outagesOf(inventory, host, STOPPED_IN_PLACE[sequence], settings.baseline?.downServers),
         ),

@@ -127,6 +127,9 @@ export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
     )
         .argParser((text) => orUsageError(() => parseNewWindow(text).text))
         .env("QUORATE_WINDOW"),
+    new Option("--ignore-gate <name>", "do not evaluate these gates of healthChecks, separated by commas").argParser(
+        addNames,
+    ),
     new Option("--hook-before <command>", "run on this machine before each host, with HOST, ROLE and QUORATE_RUN set"),
     new Option("--hook-after <command>", "run on this machine after each host"),
 ]);

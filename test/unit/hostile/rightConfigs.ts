@@ -179,6 +179,17 @@ export const rightClusters: readonly ClusterConfigInput[] = [
         hosts: cluster.hosts.filter(({ role }) => role !== "load-balancer"),
         endpoint: { ...cluster.endpoint, kind: "external" as const, balancerHook: "/usr/local/bin/own-balancer" },
     })),
+    ...[
+        { url: "https://monitoring.example.org", bearerTokenFile: "/etc/token", caFile: "/etc/ca.crt" },
+        { url: "https://monitoring.example.org", basicAuthFile: "/etc/login" },
+        { service: "monitoring/server:9090" },
+    ]
+        .flatMap((server): object[] => [
+            { prometheus: { ...server, query: "up == 0" } },
+            { alertmanager: { ...server, matchers: ['severity="critical"'] } },
+        ])
+        .concat({ pods: { namespace: "batch", selector: { app: "report" } } })
+        .map((gate) => ({ ...clusters[0]!, healthChecks: [{ name: "gate", ...gate }] })),
 ];
 
 /** The same for what stands on a cluster. */

@@ -117,6 +117,16 @@ describe("quorate drain and undrain", function () {
             assert.equal(changeable(world), before);
         });
 
+    it("stops at a gate, but not for a repeated drain or the return", async () => {
+        const healthChecks = [{ name: "alerts", alertmanager: { service: "monitoring/alertmanager:9093" } }];
+        Object.assign(world, {
+            inventory: { ...world.inventory, healthChecks },
+            blockers: () => [{ name: "alert A" }],
+        });
+        await assert.rejects(quorate("drain w1"), /--ignore-gate alerts/);
+        for (const line of ["drain w1 --ignore-gate alerts", "drain w1", "undrain w1"]) await succeeds(line);
+    });
+
     it("refuses a step for the whole cluster while a control plane is drained", async () => {
         await succeeds("drain cp1");
         const inventory = markDrained(world.inventory, world.drains!);

@@ -87,6 +87,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         },
         services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {
+            blockers: request((gate) => world.blockers?.(gate, world) ?? []),
             results: request(() => {
                 settle(world);
                 const check = { name: "storage", timeout: HEALTH_TIMEOUT };

@@ -59,6 +59,8 @@ export interface SimBudget {
 
 /** A cluster in memory. Time passes only when somebody waits. */
 export interface World {
+    /** Evaluates a gate of the inventory. */
+    blockers?: (gate: object, world: World) => readonly object[] | Promise<readonly object[]>;
     readonly inventory: ClusterInventory;
     readonly hosts: Map<string, SimHost>;
     readonly pods: Map<string, SimPod>;

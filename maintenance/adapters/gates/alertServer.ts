@@ -1,0 +1,62 @@
+import { get as getHttp, type IncomingMessage } from "node:http";
+import { get as getHttps } from "node:https";
+import type { Duration } from "../../../model/duration";
+import type { AlertServer } from "../../../model/gates";
+import { readTextFile } from "../../base/textFile";
+import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
+import { readBody } from "../kubernetes/apiRead";
+
+const MAX_MIB = 32;
+/** The statuses whose body says what is wrong with a query or a matcher. */
+const INVALID_QUERY = [400, 422];
+
+/** The body of a GET request to Prometheus or Alertmanager. @throws Error without credentials */
+export async function readServer(
+    api: ApiCaller,
+    server: AlertServer,
+    path: string,
+    timeout: Duration,
+): Promise<string> {
+    if (server.service !== undefined) return readService(api, server.service, path);
+    const signal = AbortSignal.timeout(timeout.milliseconds);
+    return readUrl(server, path, signal).catch((error: unknown) => {
+        throw signal.aborted ? new Error(`no response within ${timeout}`) : error;
+    });
+}
+
+async function readService(api: ApiCaller, service: string, path: string): Promise<string> {
+    const [namespace, name, ...prefix] = service.split("/");
+    const base = ["/api/v1/namespaces", namespace, "services", name, "proxy", ...prefix].join("/");
+    try {
+        return (await readBody(api, { path: base + path })).toString();
+    } catch (error) {
+        // A Service without endpoints gets 503 from healthy API servers.
+        throw (error instanceof NoAnswerError && error.refusals[0]) || error;
+    }
+}
+
+/** Follows no redirect, so the credentials go only to this URL. Rereads the files, because tokens rotate. */
+async function readUrl(server: AlertServer, path: string, signal: AbortSignal): Promise<string> {
+    const [token, login, ca] = (["bearerTokenFile", "basicAuthFile", "caFile"] as const).map((source) => {
+        const file = server[source];
+        return file && readTextFile(file, { source, maxMiB: 1 }).trim();
+    });
+    const secret = token ?? (login && Buffer.from(login).toString("base64"));
+    const headers = secret ? { authorization: `${token ? "Bearer" : "Basic"} ${secret}` } : {};
+    const url = (server.url ?? "").replace(/\/$/, "") + path;
+    const get: typeof getHttps = url.startsWith("https:") ? getHttps : getHttp;
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        get(url, { headers, ca, signal, agent: false }, resolve).on("error", reject);
+    });
+    let body = "";
+    for await (const chunk of response.setEncoding("utf8")) {
+        body += chunk;
+        if (body.length > MAX_MIB * 2 ** 20) throw new Error(`the response is larger than ${MAX_MIB} MiB`);
+    }
+    const { statusCode = 0 } = response;
+    if (statusCode === 200) return body;
+    if (!INVALID_QUERY.includes(statusCode)) throw new Error(`HTTP ${statusCode}`);
+    // A proxy may quote the request.
+    for (const text of [secret, login?.slice(login.indexOf(":") + 1)]) if (text) body = body.replaceAll(text, "***");
+    throw new Error(`HTTP ${statusCode}: ${body.trim().slice(0, 300)}`);
+}

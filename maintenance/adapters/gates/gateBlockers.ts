@@ -1,0 +1,51 @@
+import type { V1Pod } from "@kubernetes/client-node";
+import type { Duration } from "../../../model/duration";
+import { type AlertServer, type GateSource, NEVER_BLOCKING } from "../../../model/gates";
+import type { Clock } from "../../base/clock";
+import type { Blocker, HealthReadings, Labels } from "../../cluster/health";
+import type { ApiCaller } from "../kubernetes/apiCaller";
+import { readBody } from "../kubernetes/apiRead";
+import { selectorText } from "../kubernetes/labelSelector";
+import { listPages } from "../kubernetes/listPages";
+import { activeAlerts, querySeries, requireResentAlerts } from "./alerts";
+import { readServer } from "./alertServer";
+
+/** Evaluates gates of every kind. @param timeout of each request */
+export function gateBlockers(api: ApiCaller, clock: Clock, timeout: Duration): HealthReadings["blockers"] {
+    const opened = clock.now();
+    const at = (server: AlertServer) => (path: string) => readServer(api, server, path, timeout);
+    return async ({ prometheus, alertmanager, pods = {} }) => {
+        if (prometheus) return blocking(await querySeries(at(prometheus), prometheus.query));
+        if (!alertmanager) return unfinishedPods(api, pods);
+        const alerts = await activeAlerts(at(alertmanager), alertmanager.matchers);
+        await requireResentAlerts(at(alertmanager), opened, clock.now());
+        return blocking(alerts);
+    };
+}
+
+function blocking(series: readonly Labels[]): Blocker[] {
+    return series
+        .filter(({ alertname = "" }) => !NEVER_BLOCKING.includes(alertname))
+        .map((labels) => {
+            const { alertname, __name__: metric = "", ...others } = labels;
+            const pairs = Object.entries(others).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+            return { name: alertname ? `alert ${alertname}` : `series ${metric}{${pairs.join()}}`, labels };
+        });
+}
+
+async function unfinishedPods(
+    api: ApiCaller,
+    { namespace, selector = {} }: NonNullable<GateSource["pods"]>,
+): Promise<Blocker[]> {
+    const scope = namespace === undefined ? "/api/v1" : `/api/v1/namespaces/${namespace}`;
+    // The list of a misspelled namespace would be empty.
+    if (namespace !== undefined) await readBody(api, { path: scope });
+    const query = {
+        labelSelector: selectorText({ matchLabels: selector }),
+        fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed",
+    };
+    return (await listPages<V1Pod>(api, { path: `${scope}/pods`, query })).map(({ metadata, spec }) => ({
+        name: `pod ${metadata?.namespace}/${metadata?.name}`,
+        node: spec?.nodeName ?? "",
+    }));
+}
