@@ -238,6 +238,15 @@ function aptCases(host: ReturnType<typeof node>): void {
         assert.equal(host.state(), before);
     });
 
+    it("are held again after a kill between the installation and apt-mark", async () => {
+        const before = host.state();
+        await host.download();
+        const kill = 'timeout() { [ "$2 $3" != "apt-mark hold" ] || kill -9 $$; command timeout "$@"; }';
+        assert.equal(host.attempt(`${kill}\n${kubernetesPackagesScript("install-kubelet", VERSION)}`).status, 137);
+        await host.rollBack();
+        assert.equal(host.state(), before);
+    });
+
     it("are downloaded again after a kill before the download is complete", async () => {
         const before = host.state();
         const kill = 'mv() { [[ $2 != */old/kubelet.deb ]] || kill -9 $$; command mv "$@"; }';
