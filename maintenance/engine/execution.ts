@@ -19,6 +19,7 @@ import { RESUME } from "./rolling";
 import { type Display, openDisplay } from "./runDisplay";
 import { abortRun, leaveNothing, type PlanRun, type RunOutcome, runPlan } from "./runPlan";
 import type { Measured, Prober, Session } from "./session";
+import { failedChange } from "./unattended/failedChange";
 
 /** A run that holds the cluster lock. */
 export type Execution<C extends Context = RollingContext> = C & {
@@ -124,6 +125,8 @@ async function execute<C extends Context>(
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
         ended = await work({ ...run, beforeHosts: measure, objection: async () => supervisor?.objection(prober) });
+        const failure = supervisor && failedChange(run);
+        if (failure) supervisor.fail(runId, failure);
         await lock.release();
         measured = await prober?.stop();
         if (ended.text !== "") reporter.line(ended.text);

@@ -1,0 +1,26 @@
+import { InterruptedError } from "../../base/interruptedError";
+import type { Context } from "../../phases/hostScope";
+import { allPhases } from "../action";
+import { hostsIn } from "../journal/runState";
+import type { PlanRun } from "../runPlan";
+
+const INTERRUPTED = new InterruptedError("").message;
+
+/**
+ * What has failed on a host that was changed and then rolled back. It keeps its new packages, so it is no longer due, and the next
+ * invocation would install them on the next host.
+ */
+export function failedChange<C extends Context>({ sequences, journal: { entries } }: PlanRun<C>): string | undefined {
+    const changes = Object.values(sequences)
+        .flatMap((sequence) => allPhases(sequence))
+        .filter(({ purpose }) => purpose === "change")
+        .map(({ name }) => name);
+    const phases = entries.filter((entry) => entry.kind === "phase");
+    const changed = hostsIn(entries, ["put-back"]).filter((name) =>
+        phases.some(({ host, phase }) => host === name && changes.includes(phase)),
+    );
+    const failure = phases.find(
+        ({ host, state, detail }) => changed.includes(host) && state === "failed" && !detail?.startsWith(INTERRUPTED),
+    );
+    return failure && `${failure.host} failed in phase ${failure.phase}: ${failure.detail}`;
+}
