@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Notifier } from "../../../maintenance/engine/notifier";
 import { answered } from "../../../maintenance/facts/answer";
 import { statusReport } from "../../../maintenance/report/statusReport";
@@ -117,6 +118,19 @@ describe("unattended runs", () => {
         assert.equal(world.releases.hosts.w1.files, release);
     });
 
+    it("work with the command line and the window of the example unit", async () => {
+        const read = (name, pattern) =>
+            pattern.exec(readFileSync(join(__dirname, "../../../examples/systemd", name), "utf8"))[1];
+        const line = read("quorate-patch.service", /^ExecStart=\S+ (.*)/m).replace(
+            "$PATCH_OPTIONS",
+            read("quorate.env", /^PATCH_OPTIONS="(.*)"/m),
+        );
+        do tomorrowAt(2);
+        while (new Date(world.now).getUTCDay() !== 1);
+        await exits(0, ...line.split(" "), "--window", read("quorate.env", /^QUORATE_WINDOW="(.*)"/m));
+        assert.equal(total(), 8);
+    });
+
     it("write and send nothing in a dry run", async () => {
         assert.match(await exits(0, ...PATCH, "--dry-run"), /w1/);
         assert.deepEqual([host.stored, host.notices, files("")], [undefined, [], []]);
@@ -228,6 +242,15 @@ describe("unattended runs", () => {
                 assert.equal(await status(), "");
                 await exits(0, ...PATCH);
             });
+
+        it("an update that leaves a service unable to start, although the host returns to service", async () => {
+            publish({ hasKernelUpdate: false });
+            host.ports.hosts.rebootObstacles = async (name) =>
+                world.releases.hosts[name].updates.length === 0 ? ["containerd rejects its configuration"] : [];
+            assert.match(await exits(4, ...PATCH), /containerd rejects/);
+            assert.deepEqual(cordoned(), []);
+            await staysStopped();
+        });
 
         it("a fault that the cluster could not store at first", async () => {
             host.exceeded = () => ((host.isStoreDown = total() > 0) ? "3 failed requests" : "");

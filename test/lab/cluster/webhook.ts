@@ -9,10 +9,10 @@ export class Webhook {
         private readonly server: Beside,
     ) {}
 
-    static async open(lab: ClusterLab): Promise<Webhook> {
-        const server = new Beside(lab.startProgram("node", "-e", SERVER));
+    static async open(lab: ClusterLab, address = "127.0.0.1"): Promise<Webhook> {
+        const server = new Beside(lab.startProgram("node", "-e", SERVER, address));
         const [, port] = await server.untilSaid(/listening on (\d+)\n/);
-        return new Webhook(`http://127.0.0.1:${port}/`, server);
+        return new Webhook(`http://${address}:${port}/`, server);
     }
 
     /** The notices so far, as they were written. */
@@ -39,5 +39,5 @@ const server = require("node:http").createServer((request, response) => {
         response.writeHead(204).end();
     });
 });
-server.listen(0, "127.0.0.1", () => console.log("listening on " + server.address().port));
+server.listen(0, process.argv[1], () => console.log("listening on " + server.address().port));
 `;
