@@ -10,6 +10,7 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
+import { knownDrains, withoutDrained } from "../../engine/drained";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
 import { parseProbeReport } from "../../probe/reportShape";
@@ -34,7 +35,7 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
     if (options.junit !== undefined) refuseUnwritable(options.junit, "--junit");
     const seed = options.seed ?? randomInt(2 ** 31);
     return withCluster(options, io, async (cluster) => {
-        const job = drillJob(cluster, { ...options, names, seed }, io);
+        const job = drillJob(withoutDrained(cluster, await knownDrains(cluster)), { ...options, names, seed }, io);
         if (!options.dryRun && (await cluster.isApiRelayed?.()))
             throw new RefusedError(
                 "drill",

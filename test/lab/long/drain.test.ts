@@ -10,11 +10,10 @@ import { type ClusterLab, orSkip, suiteCluster, untilPrinted } from "../clusterL
 import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
 import { applied } from "../preparedCluster";
-import { APPLICATION, RATE, ROUTE, whileProbing } from "../probing";
+import { APPLICATION, RATE, whileProbing } from "../probing";
 
 type Client = Pick<ClusterLab, "quorate" | "state" | "startQuorate">;
 
-const UNMEASURED = ["--no-probe", ...ROUTE];
 const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light)];
 
 describeProfile("kubeadm", () => {
@@ -43,18 +42,18 @@ describeProfile("default", () => {
             const streamTimeout = cluster.endpoint.streamTimeout === "2h" ? "3h" : "2h";
             return { ...cluster, endpoint: { ...cluster.endpoint, streamTimeout } };
         });
-        await succeeds(lab, "drain", "cp2", ...UNMEASURED);
+        await succeeds(lab, "drain", "cp2", "--no-probe");
         const refused = await lab.program(...lab.upWords);
         const servers = (await status(lab)).balancerServers.filter(({ name }) => name === "cp2");
-        await succeeds(lab, "undrain", "cp2", ...UNMEASURED);
+        await succeeds(lab, "undrain", "cp2", "--no-probe");
         assert.notEqual(refused.status, 0);
         assert.match(refused.stdout + refused.stderr, /quorate undrain cp2/);
         assert.deepEqual(new Set(servers.map(({ administrative }) => administrative)), new Set(["drain", "maint"]));
 
-        await succeeds(lab, "drain", "w1", ...UNMEASURED);
+        await succeeds(lab, "drain", "w1", "--no-probe");
         await applied(lab);
         assert.match(await kubectlOk(lab, "get", "node", "w1"), /SchedulingDisabled/);
-        await succeeds(lab, "undrain", "w1", ...UNMEASURED);
+        await succeeds(lab, "undrain", "w1", "--no-probe");
         await nothingLeft(lab);
     });
 
@@ -82,7 +81,7 @@ function repairCases(lab: ClusterLab, client: () => Client): void {
         const { etcd } = await status(client());
         const member = (wanted: string) => etcd.find(({ role }) => role === wanted)!.host!;
         await repair(lab, client(), member("leader"), async () => {
-            const refused = await client().quorate("drain", member("follower"), ...UNMEASURED);
+            const refused = await client().quorate("drain", member("follower"), "--no-probe");
             assert.equal(refused.status, 4, refused.stderr);
             assert.match(refused.stderr, /no second control plane/);
         });
@@ -98,7 +97,7 @@ async function repair(lab: ClusterLab, client: Client, host: string, whileOff?: 
     const machine = host.split(".")[0]!;
     const power = async (state: string) => assert.equal((await lab.lab("power", machine, state)).status, 0);
     const work = async () => {
-        await succeeds(client, "drain", host, "--reason", "new disk", ...UNMEASURED);
+        await succeeds(client, "drain", host, "--reason", "new disk", "--no-probe");
         try {
             const timers = await lab.on(machine, "systemctl list-timers --no-legend");
             assert.doesNotMatch(timers, /quorate-(kubelet|keepalived)-(return|early)/);
@@ -111,7 +110,7 @@ async function repair(lab: ClusterLab, client: Client, host: string, whileOff?: 
             await whileOff?.();
         } finally {
             await power("on");
-            await succeeds(client, "undrain", host, ...UNMEASURED);
+            await succeeds(client, "undrain", host, "--no-probe");
         }
     };
     await whileProbing(client, `repair-${machine}-${Date.now()}`, work, LOAD);

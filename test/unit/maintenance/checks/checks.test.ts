@@ -31,7 +31,14 @@ describe("the checks", () => {
 
     it("all have a failing case here or in a file of their own", () => {
         const causes = ["host-locks", "maintenance-lease", "etcd-quorum", "pod-startup", "expired-certificates"];
-        const tested = new Set([...CASES.map(({ check }) => check), ...causes, "out-of-service", "cluster-file"]);
+        const tested = new Set([
+            ...CASES.map(({ check }) => check),
+            ...causes,
+            "out-of-service",
+            "drained",
+            "unattended-runs",
+            "cluster-file",
+        ]);
         assert.deepEqual(
             STATUS.map(({ name }) => name).filter((name) => !tested.has(name)),
             [],

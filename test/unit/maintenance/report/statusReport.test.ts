@@ -41,6 +41,7 @@ describe("the status report", () => {
             "healthy",
             "findings",
             "hosts",
+            "drained",
             "etcd",
             "apiServers",
             "balancerServers",
@@ -54,6 +55,7 @@ describe("the status report", () => {
             "healthChecks",
             "snapshots",
             "backups",
+            "unattended",
         ]);
         assert.equal(report.schemaVersion, 1);
         assert.deepEqual(report.etcd[0], {
