@@ -4,7 +4,7 @@ import { artifactVersions } from "./versions";
 export type Component = "kubernetes" | "etcd" | "containerd" | "coredns" | "pause";
 
 /** A key of {@link labReleases}. */
-export type ReleaseName = "current" | "older" | "oldest" | "etcd-3.6" | "etcd-3.7";
+export type ReleaseName = "current" | "newer" | "older" | "oldest" | "etcd-3.6" | "etcd-3.7";
 
 /** A set of versions for which the lab can make a bundle. */
 export interface LabRelease {
@@ -53,6 +53,12 @@ export const labReleases: Readonly<Record<ReleaseName, LabRelease>> = {
         next: "etcd-3.7",
     },
     "etcd-3.7": { about: "the next minor version of etcd", versions: { etcd: "3.7.5" }, module: "etcd-3.7" },
+    // It is not `next` of the current release, because every lab would then build it.
+    newer: {
+        about: "the next minor versions of Kubernetes, etcd and containerd",
+        versions: { kubernetes: "1.37.3", etcd: "3.7.5", containerd: "2.4.3" },
+        module: "newer",
+    },
 };
 
 /** A release and those that follow it, in the order of their upgrades. */

@@ -30,6 +30,11 @@ export class LabRegistry {
         return [`SSL_CERT_FILE=${this.at("ca.crt")}`, `REGISTRY_AUTH_FILE=${this.at("auth.json")}`];
     }
 
+    /** A home directory with the login in its `.netrc`. */
+    get home(): string {
+        return this.at();
+    }
+
     async start(): Promise<void> {
         mkdirSync(this.at(), { recursive: true });
         const isSecure = this.scheme === "https";
@@ -74,6 +79,10 @@ export class LabRegistry {
         await run("htpasswd", ["-Bic", this.at("htpasswd"), LOGIN.username], { input: LOGIN.password });
         const auth = Buffer.from(`${LOGIN.username}:${LOGIN.password}`).toString("base64");
         writeFileSync(this.at("auth.json"), JSON.stringify({ auths: { [REGISTRY]: { auth } } }));
+        writeFileSync(
+            this.at(".netrc"),
+            `machine ${labNetwork.gateway} login ${LOGIN.username} password ${LOGIN.password}\n`,
+        );
         return { http: { addr: REGISTRY, tls }, auth: { htpasswd: { realm: "site", path: this.at("htpasswd") } } };
     }
 }

@@ -1,19 +1,20 @@
 import type { ChildProcess } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, mkdirSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, rmSync } from "node:fs";
 import path from "node:path";
+import { ensureBundle } from "../../lab/artifacts/bundle";
 import { sha256OfFile } from "../../lab/artifacts/imageArchive";
 import { ensureDebianFiles } from "../../lab/artifacts/debian";
-import { imageRecipes } from "../../lab/artifacts/imageCatalogue";
+import { releaseImages } from "../../lab/artifacts/imageCatalogue";
+import type { ReleaseName } from "../../lab/artifacts/labReleases";
 import { architecture } from "../../lab/artifacts/versions";
-import { prepareLab } from "../../lab/prepare";
 import { run } from "../../lab/process";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { labNetwork } from "../../lab/topology";
 import { versionsSchema } from "../../model/cluster/programs";
-import { addonImages, images } from "../../steps/artifacts/catalogue";
-import { downloads, fileOf, upstreamFiles } from "../../steps/artifacts/downloads";
+import { addonImages, artifactsOf, images } from "../../steps/artifacts/catalogue";
+import { type Component, downloads, fileOf, type UpstreamFile, upstreamFiles } from "../../steps/artifacts/downloads";
 import type { ClusterLab } from "./clusterLab";
 import { LabRegistry, REGISTRY, REGISTRY_PROGRAMS } from "./labRegistry";
 
@@ -25,6 +26,11 @@ export const VERSIONS = {
     runc: "1.4.99",
     cniPlugins: "1.9.99",
 };
+
+export const MIRROR_URL = `http://${labNetwork.gateway}:8080`;
+
+/** The checksum of a file that is never downloaded. */
+const placeholder = (url: string): string => createHash("sha256").update(url).digest("hex");
 
 /** Downloads what a {@link SiteMirror} needs. The lab's network has no route to a repository. */
 export const ensureMirrorPrograms = () => ensurePrograms([...REGISTRY_PROGRAMS, "python3"], new Progress());
@@ -38,20 +44,21 @@ export class SiteMirror {
         this.registry = new LabRegistry(lab, "https");
     }
 
-    /** @returns the value of `artifacts` */
-    async start() {
-        const { bundle } = await prepareLab(new Progress());
+    /** @param declared the versions under which the release is published @returns the value of `artifacts` */
+    async start(release: ReleaseName = "current", declared = VERSIONS) {
+        const bundle = await ensureBundle(new Progress(), release);
+        const versions = versionsSchema.parse(declared);
         const runc = path.join(await ensureDebianFiles("runc", ["runc"], new Progress()), "usr/sbin/runc");
-        mkdirSync(this.at("files"), { recursive: true });
-        const checksums = await this.publishFiles(bundle.directory, runc);
+        rmSync(this.at(), { recursive: true, force: true });
+        const checksums = await this.publishFiles(bundle.directory, runc, versions);
+        for (const file of upstreamFiles(versions)) this.publishChecksum(file, checksums[file.url]);
         const serve = ["http.server", "-b", labNetwork.gateway, "-d", this.at("files"), "8080"];
         this.fileServer = this.lab.startProgram("python3", "-m", ...serve);
         for (const stream of [this.fileServer.stdout!, this.fileServer.stderr!]) stream.resume();
         await this.registry.start();
-        const versions = versionsSchema.parse(VERSIONS);
         const own = [...images(versions, "control-plane"), ...addonImages(versions)];
         const digests = {};
-        for (const recipe of imageRecipes) {
+        for (const recipe of releaseImages(release)) {
             const { reference } = own.find(({ name }) => name === recipe.name) ?? recipe;
             const archive = path.join(bundle.directory, "images", `${recipe.name}.tar`);
             const digest = await this.registry.push(`docker-archive:${archive}`, reference.replace(/^[^/]*/, "k8s"));
@@ -59,7 +66,7 @@ export class SiteMirror {
         }
         return {
             source: "mirror",
-            url: `http://${labNetwork.gateway}:8080`,
+            url: MIRROR_URL,
             imageRegistry: `${REGISTRY}/k8s`,
             checksums,
             digests,
@@ -71,20 +78,32 @@ export class SiteMirror {
         this.fileServer?.kill();
     }
 
+    /** Where the mirror stores an upstream URL. */
+    fileOf(url: string): string {
+        return this.at("files", url.replace("https://", ""));
+    }
+
+    /** Publishes only the checksum files of a release, which is enough to pin it. */
+    announce(component: Component, version: string): void {
+        for (const file of artifactsOf(component, version).files) this.publishChecksum(file, placeholder(file.url));
+    }
+
+    private publishChecksum({ url, checksumUrl }: UpstreamFile, checksum: string): void {
+        mkdirSync(path.dirname(this.fileOf(checksumUrl)), { recursive: true });
+        appendFileSync(this.fileOf(checksumUrl), `${checksum}  ${path.basename(url)}\n`);
+    }
+
     private at(...names: string[]): string {
-        return path.join(path.dirname(this.lab.state), "mirror", ...names);
+        return path.join(this.lab.state, "mirror", ...names);
     }
 
     /** In the layout and the archives of the upstream sites. */
-    private async publishFiles(bundle: string, runc: string): Promise<Record<string, string>> {
-        const versions = versionsSchema.parse(VERSIONS);
+    private async publishFiles(bundle: string, runc: string, versions): Promise<Record<string, string>> {
         // The other architecture's files are never downloaded.
-        const checksums = Object.fromEntries(
-            upstreamFiles(versions).map(({ url }) => [url, createHash("sha256").update(url).digest("hex")]),
-        );
+        const checksums = Object.fromEntries(upstreamFiles(versions).map(({ url }) => [url, placeholder(url)]));
         for (const download of downloads(versions)) {
             const { url } = fileOf(download, architecture);
-            const file = this.at("files", url.replace("https://", ""));
+            const file = this.fileOf(url);
             const binary = (name) =>
                 name === "runc" ? runc : path.join(bundle, download.name === "cni-plugins" ? "cni" : "bin", name);
             const members = Object.entries(download.members).map(([name, member]) => [
