@@ -61,7 +61,7 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
 }
 
 /**
- * `quorate reboot` of the lab's hosts under 50 GETs and 50 POSTs a second to the ordinary application, beside reads, writes
+ * `quorate reboot` of the lab's hosts under GETs and POSTs to the ordinary application, beside reads, writes
  * and a watch of the API. @param options more of its options @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
