@@ -20,6 +20,15 @@ import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 /** Absolute paths of a host that a step writes to; in tests they lie in a folder of their own. */
 const HOST_PATHS = /(?<![\w./}])\/(etc|opt|root|run|sys\/fs\/cgroup(?=\/\*)|usr\/local|var)(?=\/)/g;
 
+/**
+ * A step starts hundreds of programs. With `LC_ALL`, each would load twelve locale files. No test can see a flush to the disk, so
+ * `sync` only checks that its files exist.
+ */
+const ENVIRONMENT = {
+    LC_CTYPE: "C.UTF-8",
+    "BASH_FUNC_sync%%": "() { local file; for file; do [[ $file == -* || -e $file ]] || return; done; }",
+};
+
 /** Links stay what they are. */
 const COPIED = { recursive: true, verbatimSymlinks: true } as const;
 
@@ -93,7 +102,7 @@ export class BashHost {
 
     private bash(text: string, programs: string, input: string | Buffer = ""): Finished {
         mkdirSync(this.at("/run"), { recursive: true });
-        const env = { PATH: `${this.at("/fakes")}:${programs}`, LC_ALL: "C.UTF-8" };
+        const env = { PATH: `${this.at("/fakes")}:${programs}`, ...ENVIRONMENT };
         const { status, stdout, stderr } = spawnSync("/bin/bash", ["--norc", "-c", this.moved(text)], {
             input,
             env,
