@@ -5,8 +5,12 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { run } from "../../lab/process";
 import { Progress } from "../../lab/progress";
 
-/** The commits whose clusters, journals and snapshots must keep working, each with its version. */
-export const RELEASED_COMMITS = { "957e9c5a": "0.1.0", "486e21be": "0.1.0", "701aac7f": "0.2.0" };
+/** The commits whose clusters, journals and snapshots must keep working, oldest first. */
+export const RELEASED_COMMITS = [
+    { commit: "957e9c5a", version: "0.1.0" },
+    { commit: "486e21be", version: "0.1.0" },
+    { commit: "701aac7f", version: "0.2.0" },
+];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
 

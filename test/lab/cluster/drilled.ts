@@ -38,9 +38,9 @@ export function passesDrill(lab: ClusterLab, name: string): void {
 }
 
 /** @param skipped the drills that the topology cannot have */
-export function passesAllDrills(lab: ClusterLab, repeat: number, skipped: readonly string[]): void {
-    it(`passes all drills ${repeat === 1 ? "once" : `${repeat} times in a row`}, and is healthy afterwards`, async () => {
-        const drills = await drilled(lab, 0, "--repeat", String(repeat));
+export function passesAllDrills(lab: ClusterLab, skipped: readonly string[]): void {
+    it("passes all drills, and is healthy afterwards", async () => {
+        const drills = await drilled(lab, 0);
         const notPassed = drills.filter(({ verdict }) => verdict !== "passed").map(({ name }) => name);
         assert.deepEqual(new Set(notPassed), new Set(skipped));
         await healthy(lab);

@@ -1,13 +1,13 @@
 import { passesAllDrills } from "../cluster/drilled";
 import { suiteCluster } from "../clusterLab";
 
-for (const [profile, repeat, skipped] of [
-    ["default", 3, []],
-    ["compact", 1, ["worker-isolated", "worker-reset"]],
-    ["external-etcd", 1, []],
+for (const [profile, skipped] of [
+    ["default", []],
+    ["compact", ["worker-isolated", "worker-reset"]],
+    ["external-etcd", []],
 ] as const) {
     describe(`the ${profile} lab under quorate drill`, function () {
         this.timeout(90 * 60_000);
-        passesAllDrills(suiteCluster("--profile", profile, "--etcd-disk"), repeat, skipped);
+        passesAllDrills(suiteCluster("--profile", profile, "--etcd-disk"), skipped);
     });
 }

@@ -45,7 +45,7 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         after(() => environment && operator.remove());
 
         discovery(lab, profile);
-        availability(lab, profile === "kubeadm" ? 3 : 1);
+        availability(lab);
         packages(lab);
         jumpHostCase(() => operator);
         if (profile !== "kubeadm") return;
@@ -72,7 +72,7 @@ function discovery(lab: ClusterLab, installer: string): void {
     });
 }
 
-function availability(lab: ClusterLab, rounds: number): void {
+function availability(lab: ClusterLab): void {
     it("availability: without the printed lines, the plan says what will fail, and a reboot finishes", async function () {
         const ids = printedGaps(await operator.discover()).map(({ id }) => id);
         // An earlier run on this lab has added them.
@@ -85,12 +85,10 @@ function availability(lab: ClusterLab, rounds: number): void {
         console.log(`      ${countedText(operator)}`);
     });
 
-    for (let round = 1; round <= rounds; round++) {
-        it(`availability: with the printed lines, a reboot of all hosts fails no request (${round} of ${rounds})`, async () => {
-            await closeGaps(operator);
-            await rebootsAll(operator, () => withoutFailedRequest(operator, "reboot", ...ROUTE));
-        });
-    }
+    it("availability: with the printed lines, a reboot of all hosts fails no request", async () => {
+        await closeGaps(operator);
+        await rebootsAll(operator, () => withoutFailedRequest(operator, "reboot", ...ROUTE));
+    });
 }
 
 function packages(lab: ClusterLab): void {

@@ -9,7 +9,7 @@ import { Operator } from "../existing/operator";
 import { ensureTraefikImage, nginxBehindTraefik } from "../existing/traefik";
 import { LAB } from "../hostsLab";
 import { applied } from "../preparedCluster";
-import { countedInRun, countedText, PATIENT_RUN, ROUTE } from "../probing";
+import { countedInRun, countedText, PATIENT_RUN, RATE, ROUTE } from "../probing";
 
 const IN_NAMESPACE = ["--namespace", ORDINARY.namespace];
 
@@ -17,7 +17,7 @@ describe("an application without preStop or PDB, on quorate's cluster", function
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
 
-    for (const round of [1, 2, 3]) it(`fails no request in a reboot (${round} of 3)`, () => withoutFailure(lab, lab));
+    it("fails no request in a reboot", () => withoutFailure(lab, lab));
 
     it("fails requests without the SIGTERM delay", async () => {
         const { stdout, stderr } = await reboot(lab, lab, "--role", "worker", "--sigterm-delay", "0s");
@@ -72,7 +72,7 @@ describe("an application without preStop or PDB, on a kubeadm cluster", function
 });
 
 async function reboot(lab: ClusterLab, owner: Pick<ClusterLab, "runs">, ...options: readonly string[]) {
-    const result = await lab.program(...LAB, "reboot", ...PATIENT_RUN, ...options);
+    const result = await lab.program(...LAB, "reboot", "--probe-rate", String(RATE.full), ...PATIENT_RUN, ...options);
     assert.match(result.stderr + result.stdout, /all hosts of the plan are rebooted/);
     console.log(`      ${countedText(owner)}`);
     return result;

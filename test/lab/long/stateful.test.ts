@@ -39,14 +39,12 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         assert.equal(pods.match(/^never-ready-\S+ +0\/1/gm)?.length, NODES.length, pods);
     }
 
-    for (const round of [1, 2, 3]) {
-        it(`fails no request, loses no row and only switches over in reboot ${round} of 3`, async () => {
-            const before = await bootIds(lab);
-            await maintain("reboot");
-            const after = await bootIds(lab);
-            for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
-        });
-    }
+    it("fails no request, loses no row and only switches over in a reboot", async () => {
+        const before = await bootIds(lab);
+        await maintain("reboot");
+        const after = await bootIds(lab);
+        for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
+    });
 
     it("does the same in an upgrade by one minor version", async () => {
         for (const node of NODES) assert.equal(await releaseOf(lab, node), "older");

@@ -15,7 +15,7 @@ describe("quorate's version", () => {
     });
 
     it("is later than every released one, so that `quorate status` tells them apart", () => {
-        for (const released of Object.values(RELEASED_COMMITS))
+        for (const { version: released } of RELEASED_COMMITS)
             assert.equal(Version.parse(QUORATE_VERSION).compare(Version.parse(released)), 1, released);
     });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { suiteCluster } from "../clusterLab";
-import { countedInRun, countedText } from "../probing";
-import { attack, ensureVegeta, type Attack, type Seen } from "../vegeta";
+import { suiteCluster } from "../../test/lab/clusterLab";
+import { countedInRun, countedText } from "../../test/lab/probing";
+import { attack, ensureVegeta, type Attack, type Seen } from "../../test/lab/vegeta";
 
 const REBOOTS = 10;
 /** In each of them, at least. */
@@ -10,7 +10,7 @@ const REQUESTS = 20_000;
 const ATTACK = { rate: 10, seconds: 20 };
 const CONNECTIONS: readonly Attack["connection"][] = ["new", "reused"];
 
-/** For a quiet machine: everything here is measured. */
+/** `npm run bench:repeat`, for a quiet machine. It runs in mocha, to create its lab as the long tests do. */
 describe(`${REBOOTS} reboots of all hosts in a row`, function () {
     this.timeout(20 * 60_000);
     // A run that fails may keep its lock, and the row is broken anyway.
@@ -36,7 +36,7 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
 
     for (let turn = 1; turn <= REBOOTS; turn++) {
         it(`fail no request, as another load generator agrees: ${turn}`, async () => {
-            const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot");
+            const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot", "--probe-rate", "100");
             const seen = await seenBeside(reboot);
             const { status, stdout, stderr } = await reboot;
             const sum = (key: "sent" | "failed") => seen.reduce((total, one) => total + one[key], 0);
