@@ -2,9 +2,10 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { removeAbandonedLabs } from "./runner/abandonedLabs";
 import { conclude, type Counts } from "./runner/counts";
-import { currentRevision, readResults, recordRun } from "./runner/longRecord";
+import { currentRevision, longTestFile, readResults, recordRun } from "./runner/longRecord";
 import { pending, resultTable } from "./runner/longResults";
 import { checkout, handleInterrupts, mocha, runScript, wasInterrupted } from "./runner/programs";
+import { RELEASE_GATE } from "./runner/releaseGate";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
 const FOLDER = "test/lab/long";
@@ -22,13 +23,13 @@ function available(): string[] {
 
 /** Exits with 2, and lists the tests. */
 function refuse(why: string): never {
-    const usage = "npm run test:long -- --all | --table | NAME... [--grep TITLE]";
+    const usage = "npm run test:long -- --gate | --rotate COUNT | --all | --table | NAME... [--grep TITLE]";
     console.error(`${why}; ${usage} runs one or more of: ${available().join(", ")}`);
     return process.exit(2);
 }
 
 async function longTest(name: string, grep: readonly string[]): Promise<Counts> {
-    const counts = await mocha(name, [`${FOLDER}/${name}${ENDING}`, ...grep]);
+    const counts = await mocha(name, [longTestFile(name), ...grep]);
     const total = counts.passed + counts.failed.length + counts.skipped.length;
     const failed = total > 0 ? counts.failed : [`${name}: no test matches`];
     return { ...counts, failed: [...failed, ...removeLabs()] };
@@ -38,16 +39,17 @@ async function longTest(name: string, grep: readonly string[]): Promise<Counts> 
 const removeLabs = (): string[] => (IS_ON_EXISTING_LAB ? [] : removeAbandonedLabs());
 
 async function recordedTest(name: string): Promise<Counts> {
-    const [{ commit, digest }, started] = [currentRevision(), Date.now()];
+    const [{ commit, digestOf }, started] = [currentRevision(), Date.now()];
     const counts = await longTest(name, []);
     if (wasInterrupted()) return counts;
     recordRun(name, {
         commit,
-        digest: currentRevision().digest === digest ? digest : undefined,
+        digest: currentRevision().digestOf(name) === digestOf(name) ? digestOf(name) : undefined,
         passed: counts.passed,
         failed: counts.failed.length,
         skipped: counts.skipped.length,
         seconds: Math.round((Date.now() - started) / 1000),
+        finishedAt: Date.now(),
     });
     return counts;
 }
@@ -61,27 +63,37 @@ async function runTests(names: readonly string[], run: Step["run"]): Promise<Cou
     return [...prepared, ...(await performAll(names.map((title) => ({ title, missing: missingForLab, run }))))];
 }
 
-/** @returns the exit status: 0 if every test has passed on this code */
-function printTable(): number {
-    const [names, results, { digest }] = [available(), readResults(), currentRevision()];
-    console.log(resultTable(names, results, digest));
-    return pending(names, results, digest).length === 0 ? 0 : 1;
+const rotating = (): string[] => available().filter((name) => !RELEASE_GATE.includes(name));
+const stillToPass = (names: readonly string[]): string[] => pending(names, readResults(), currentRevision().digestOf);
+
+/** @returns the exit status: 0 if the required tests have passed on this code */
+function printTables(required: readonly string[]): number {
+    const [results, { digestOf }] = [readResults(), currentRevision()];
+    const table = (names: readonly string[]): string => resultTable(names, results, digestOf, Date.now());
+    console.log(`Rotation:\n\n${table(rotating())}\n\nRelease gate:\n\n${table(RELEASE_GATE)}`);
+    return pending(required, results, digestOf).length === 0 ? 0 : 1;
 }
 
-async function runAll(): Promise<number> {
-    if (IS_PARTIAL) refuse("--all runs whole tests on their own labs: unset QUORATE_TEST_LAB and QUORATE_PHASES");
-    const names = pending(available(), readResults(), currentRevision().digest);
+/** Runs those of the tests that have not passed on this code. @returns the exit status */
+async function complete(required: readonly string[]): Promise<number> {
+    if (IS_PARTIAL) refuse("this runs whole tests on their own labs: unset QUORATE_TEST_LAB and QUORATE_PHASES");
+    const names = stillToPass(required);
     if (names.length > 0) {
         console.log(`to run: ${names.join(", ")}`);
         conclude(await runTests(names, recordedTest));
         console.log("");
     }
-    return printTable();
+    return printTables(required);
 }
 
 async function main(words: string[]): Promise<number> {
-    if (words.join() === "--table") return printTable();
-    if (words.join() === "--all") return runAll();
+    if (words.join() === "--table") return printTables(RELEASE_GATE);
+    if (words.join() === "--gate") return complete(RELEASE_GATE);
+    if (words.join() === "--all") return complete(available());
+    if (words[0] === "--rotate") {
+        if (!/^[1-9]\d*$/.test(words.slice(1).join())) refuse("--rotate needs the number of tests to run");
+        return complete(stillToPass(rotating()).slice(0, Number(words[1])));
+    }
     const grep = words.slice(0, -1).includes("--grep") ? words.splice(words.indexOf("--grep"), 2) : [];
     const unknown = words.filter((name) => !available().includes(name));
     if (words.length === 0) refuse("no test is named");

@@ -203,6 +203,7 @@ describe("the runner behind npm test", function () {
             const lab = 'echo "$QUORATE_LAB_STATE" >lab.log; echo >>lab.log';
             write("package.json", JSON.stringify({ scripts: { build: "exit 0", lab } }));
             write(".gitignore", `${readFileSync(path.join(checkout, ".gitignore"), "utf8")}node_modules\ntmp\n`);
+            write("test/runner/releaseGate.ts", 'export const RELEASE_GATE = ["second"];');
             mkdirSync(path.join(folder, "tmp"));
             mkdirSync(path.join(folder, "test/lab/long"), { recursive: true });
             for (const name of ["first", "second"]) {
@@ -244,9 +245,24 @@ describe("the runner behind npm test", function () {
             write("README.md", "");
             const { status, lines } = long("--all");
             assert.deepEqual([status, lines[0]], [0, "to run: first"]);
-            assert.match(lines.join("\n"), /^\| first +\| passed .* \w{8} +\|\n\| second \| passed .* \w{8}\+ \|$/m);
+            assert.match(
+                lines.join("\n"),
+                /^\| first +\| passed .* \w{8} +\|\n[^]*\| second \| passed .* \w{8}\+ \|$/m,
+            );
             write("code.ts", "changed");
             assert.match(row("first"), /other code/);
+        });
+
+        it("passes the gate without the rotating tests, until one of its own tests is edited", function () {
+            if (process.getuid?.() !== 0) return this.skip();
+            const outcome = ({ status, lines }) => [status, lines[0]];
+            assert.deepEqual(outcome(long("--gate")), [0, "to run: second"]);
+            write("test/lab/long/first.test.ts", 'it("bad", () => { throw new Error("no"); });');
+            write("test/lab/long/third.test.ts", "");
+            assert.deepEqual(outcome(long("--rotate", "1")), [1, "to run: first"]);
+            assert.equal(long("--table").status, 0);
+            write("test/lab/long/second.test.ts", "");
+            assert.equal(long("--table").status, 1);
         });
 
         it("records no pass for a test that is interrupted", function () {
@@ -257,7 +273,7 @@ describe("the runner behind npm test", function () {
             write("test/lab/long/first.test.ts", signals("process.pid"));
             write("test/lab/long/second.test.ts", signals("process.ppid"));
             assert.equal(long("--all").status, 130);
-            assert.match(long("--table").lines.join("\n"), /first +\| failed .*\n\| second \| not run/);
+            assert.match(long("--table").lines.join("\n"), /first +\| failed [^]*\| second \| not run/);
         });
 
         it("removes the lab of a test that crashes", function () {

@@ -2,27 +2,34 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type Results, type Revision, type Run, withRun } from "./longResults";
+import { type DigestOf, type Results, type Run, withRun } from "./longResults";
 import { checkout } from "./programs";
+import { testInputs } from "./testInputs";
 
 const FILE = path.join(checkout, ".long-results.json");
 const WITHOUT_MARKDOWN = ["--", ".", ":!*.md"];
 
+const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
 const git = (...words: readonly string[]): string => execFileSync("git", words, { cwd: checkout, encoding: "utf8" });
 
-/** The working tree's code. The digest depends on contents alone, so committing a change does not alter it. */
-export function currentRevision(): Revision & { readonly digest: string } {
-    const listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard", ...WITHOUT_MARKDOWN);
-    const hash = createHash("sha256");
-    for (const name of listed.split("\0").sort()) {
-        const file = path.join(checkout, name);
-        if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) continue;
-        const content = readFileSync(file);
-        hash.update(`${name}\0${content.length}\0`).update(content);
-    }
+/** The file of a long test. */
+export const longTestFile = (name: string): string => `test/lab/long/${name}.test.ts`;
+
+/** The working tree's code as it is now. Digests depend on contents alone, so committing a change does not alter them. */
+export function currentRevision(): { readonly commit: string; readonly digestOf: DigestOf } {
+    const files = new Map(
+        git("ls-files", "-z", "--cached", "--others", "--exclude-standard", ...WITHOUT_MARKDOWN)
+            .split("\0")
+            .filter((name) => statSync(path.join(checkout, name), { throwIfNoEntry: false })?.isFile())
+            .map((name) => [name, readFileSync(path.join(checkout, name))]),
+    );
+    const hashes = new Map([...files].map(([name, content]) => [name, sha256(content)]));
+    const inputsOf = testInputs(files);
+    const digestOf: DigestOf = (test) =>
+        sha256(JSON.stringify(inputsOf(longTestFile(test)).map((name) => [name, hashes.get(name)])));
     const isDirty = git("--no-optional-locks", "status", "--porcelain", ...WITHOUT_MARKDOWN) !== "";
     const commit = git("rev-parse", "--short=8", "HEAD").trim();
-    return { commit: isDirty ? `${commit}+` : commit, digest: hash.digest("hex") };
+    return { commit: isDirty ? `${commit}+` : commit, digestOf };
 }
 
 /** What this checkout has recorded. */

@@ -1,17 +1,18 @@
-/** The code that a test ran on. */
-export interface Revision {
-    /** Abbreviated, and followed by `+` if there were uncommitted changes. */
-    readonly commit: string;
-    /** Of every file except Markdown. Undefined if the files changed while the test ran. */
-    readonly digest: string | undefined;
-}
+/** The digest of a long test's inputs in the working tree, by the test's name. */
+export type DigestOf = (name: string) => string;
 
 /** One complete run of a long test. */
-export interface Run extends Revision {
+export interface Run {
+    /** Abbreviated, and followed by `+` if there were uncommitted changes. */
+    readonly commit: string;
+    /** Of the test's inputs. Undefined if they changed while the test ran. */
+    readonly digest: string | undefined;
     readonly passed: number;
     readonly failed: number;
     readonly skipped: number;
     readonly seconds: number;
+    /** In milliseconds since 1970. Older records lack it. */
+    readonly finishedAt?: number;
 }
 
 /** The last run of each test, by name, and whether any of its runs has passed. */
@@ -31,30 +32,40 @@ export function withRun(results: Results, name: string, run: Run): Results {
 
 /**
  * The tests whose last run has not passed on this code. Those that never ran come first, so that a resumed run does not start by
- * repeating a failure; then those that never passed.
+ * repeating a failure; then those that never passed; then the oldest results.
  */
-export function pending(names: readonly string[], results: Results, digest: string): string[] {
-    const isDone = (run?: Run): boolean => run !== undefined && run.digest === digest && verdict(run) === "passed";
+export function pending(names: readonly string[], results: Results, digestOf: DigestOf): string[] {
+    const isDone = (name: string, run?: Run): boolean => run?.digest === digestOf(name) && verdict(run) === "passed";
     const rank = (name: string): number => (results[name] === undefined ? 0 : results[name].hasEverPassed ? 2 : 1);
-    return names.filter((name) => !isDone(results[name])).sort((one, other) => rank(one) - rank(other));
+    const finished = (name: string): number => results[name]?.finishedAt ?? 0;
+    return names
+        .filter((name) => !isDone(name, results[name]))
+        .sort((one, other) => rank(one) - rank(other) || finished(one) - finished(other));
 }
 
 const minutes = (seconds: number): string => `${(seconds / 60).toFixed(1)} min`;
 
-function cells(run: Run | undefined, digest: string): string[] {
+function age({ finishedAt }: Run, now: number): string {
+    if (finishedAt === undefined) return "unknown";
+    const hours = Math.floor((now - finishedAt) / 3_600_000);
+    return hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} d`;
+}
+
+function cells(run: Run | undefined, digest: string, now: number): string[] {
     if (run === undefined) return ["not run"];
     const commit = run.digest === digest ? run.commit : `${run.commit} (other code)`;
-    return [verdict(run), ...[run.passed, run.failed, run.skipped].map(String), minutes(run.seconds), commit];
+    const counts = [run.passed, run.failed, run.skipped].map(String);
+    return [verdict(run), ...counts, minutes(run.seconds), age(run, now), commit];
 }
 
 /** A Markdown table of each test's last run, and a line with the totals. */
-export function resultTable(names: readonly string[], results: Results, digest: string): string {
-    const head = ["Test", "Result", "Passed", "Failed", "Skipped", "Time", "Commit"];
-    const rows = names.map((name) => [name, ...cells(results[name], digest)]);
+export function resultTable(names: readonly string[], results: Results, digestOf: DigestOf, now: number): string {
+    const head = ["Test", "Result", "Passed", "Failed", "Skipped", "Time", "Age", "Commit"];
+    const rows = names.map((name) => [name, ...cells(results[name], digestOf(name), now)]);
     const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
     const line = (row: readonly string[]): string =>
         `| ${widths.map((width, column) => (row[column] ?? "").padEnd(width)).join(" | ")} |`;
-    const done = names.length - pending(names, results, digest).length;
+    const done = names.length - pending(names, results, digestOf).length;
     const seconds = names.reduce((total, name) => total + (results[name]?.seconds ?? 0), 0);
     const totals = `${done} of ${names.length} long tests have passed on this code; the listed runs took ${minutes(seconds)}`;
     return [...[head, widths.map((width) => "-".repeat(width)), ...rows].map(line), "", totals].join("\n");

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { longTestFile } from "../../runner/longRecord";
 import { pending, type Results, resultTable, type Run, withRun } from "../../runner/longResults";
+import { RELEASE_GATE } from "../../runner/releaseGate";
 
+const HOUR = 3_600_000;
 const PASS: Run = { commit: "aaaaaaaa", digest: "now", passed: 3, failed: 0, skipped: 0, seconds: 90 };
 
 const recorded = (...runs: readonly [string, Partial<Run>][]): Results =>
@@ -19,28 +23,46 @@ describe("results of long tests", () => {
             ["flaky", { failed: 1 }],
         );
         const names = Object.keys(results);
-        assert.deepEqual(pending(names, results, "now"), names.slice(1));
+        assert.deepEqual(
+            pending(names, results, () => "now"),
+            names.slice(1),
+        );
     });
 
     it("put tests that never ran first, then those that never passed", () => {
         const results = recorded(["a", { digest: "before" }], ["b", {}], ["b", { failed: 1 }], ["c", { failed: 1 }]);
-        assert.deepEqual(pending(["a", "b", "c", "d", "e"], results, "now"), ["d", "e", "c", "a", "b"]);
+        assert.deepEqual(
+            pending(["a", "b", "c", "d", "e"], results, () => "now"),
+            ["d", "e", "c", "a", "b"],
+        );
+    });
+
+    it("put the oldest result first, so that the tests rotate", () => {
+        const results = recorded(["a", { finishedAt: 2 }], ["b", { finishedAt: 1 }], ["c", {}]);
+        assert.deepEqual(
+            pending(["a", "b", "c"], results, () => "later"),
+            ["c", "b", "a"],
+        );
+    });
+
+    it("are required for a release only of tests that exist", () => {
+        for (const name of RELEASE_GATE) assert.ok(existsSync(longTestFile(name)), name);
     });
 
     it("are a table of the existing tests that marks other code and skipped cases", () => {
         const results = recorded(
-            ["a", {}],
-            ["b", { failed: 2, commit: "bbbbbbbb+", digest: "before" }],
+            ["a", { finishedAt: 97 * HOUR }],
+            ["b", { finishedAt: 0, failed: 2, commit: "bbbbbbbb+", digest: "before" }],
             ["c", { skipped: 1 }],
             ["removed", {}],
         );
-        assert.deepEqual(resultTable(["a", "b", "c", "d"], results, "now").split("\n"), [
-            "| Test | Result         | Passed | Failed | Skipped | Time    | Commit                 |",
-            "| ---- | -------------- | ------ | ------ | ------- | ------- | ---------------------- |",
-            "| a    | passed         | 3      | 0      | 0       | 1.5 min | aaaaaaaa               |",
-            "| b    | failed         | 3      | 2      | 0       | 1.5 min | bbbbbbbb+ (other code) |",
-            "| c    | partly skipped | 3      | 0      | 1       | 1.5 min | aaaaaaaa               |",
-            "| d    | not run        |        |        |         |         |                        |",
+        assert.deepEqual(resultTable(["a", "b", "c", "d"], results, () => "now", 100 * HOUR).split("\n"), [
+            "| Test | Result         | Passed | Failed | Skipped | Time    | Age     | Commit                 |",
+            "| ---- | -------------- | ------ | ------ | ------- | ------- | ------- | ---------------------- |",
+            "| a    | passed         | 3      | 0      | 0       | 1.5 min | 3 h     | aaaaaaaa               |",
+            "| b    | failed         | 3      | 2      | 0       | 1.5 min | 4 d     | bbbbbbbb+ (other code) |",
+            "| c    | partly skipped | 3      | 0      | 1       | 1.5 min | unknown | aaaaaaaa               |",
+            "| d    | not run        |        |        |         |         |         |                        |",
             "",
             "1 of 4 long tests have passed on this code; the listed runs took 4.5 min",
         ]);
