@@ -1,5 +1,6 @@
 import type { Command, Option } from "commander";
 import { program } from "../../maintenance/cli/main";
+import { groupBy } from "../../model/groupBy";
 import { code, head, table } from "./markdown";
 
 const HEADER = ["Option", "Default", "Variable", "Meaning"];
@@ -34,25 +35,43 @@ function byDefault({ defaultValue, defaultValueDescription, negate }: Option): s
     return negate || defaultValue === undefined || defaultValue === false ? "" : String(defaultValue);
 }
 
-/** Rows by the heading that they have in the help. */
-function tables(options: readonly Option[]): string[] {
-    const headingOf = ({ helpGroupHeading = "Options:" }: Option) => helpGroupHeading;
-    return [...new Set(options.map(headingOf))].map((heading) => {
-        const group = options.filter((option) => headingOf(option) === heading);
-        return `**${heading}**\n\n${table(HEADER, group.map(row))}`;
+/** By the heading that they have in the help, without its colon. */
+function grouped(options: readonly Option[]): (readonly [string, readonly Option[]])[] {
+    return [...groupBy(options, ({ helpGroupHeading = "General options" }) => helpGroupHeading.replace(/:$/, ""))];
+}
+
+const rowText = (option: Option): string => String(row(option));
+
+/** For each flag, its most frequent meaning, if several commands have that one. */
+function sharedOptions(all: readonly Command[]): readonly Option[] {
+    const options = all.flatMap((command) => command.options);
+    return [...groupBy(options, ({ long }) => long).values()].flatMap((variants) => {
+        const [usual = []] = [...groupBy(variants, rowText).values()].sort((one, other) => other.length - one.length);
+        return usual.length > 1 ? usual.slice(-1) : [];
     });
 }
 
-function isIn(options: readonly Option[], wanted: Option): boolean {
-    return options.some((option) => String(row(option)) === String(row(wanted)));
-}
-
-/** Options that every command about a cluster has, the same way. */
-function commonOptions(all: readonly Command[]): readonly Option[] {
-    const [first, ...others] = all
-        .filter(({ options }) => options.some(({ long }) => long === "--identity"))
-        .map(({ options }) => options);
-    return (first ?? []).filter((option) => others.every((options) => isIn(options, option)));
+function section(command: Command, shared: readonly Option[]): string {
+    const isIn = (options: readonly Option[], wanted: Option) => options.map(rowText).includes(rowText(wanted));
+    const own = command.options.filter((option) => !isIn(shared, option));
+    const words = command.registeredArguments.map((argument) => {
+        const name = argument.required ? `<${argument.name()}>` : `[${argument.name()}]`;
+        return `${code(name)}: ${argument.argChoices?.map(code).join(", ") ?? argument.description}`;
+    });
+    const links = grouped(shared.filter((option) => isIn(command.options, option))).map(([heading, options]) => {
+        const anchor = heading
+            .toLowerCase()
+            .replace(/[^\w -]/g, "")
+            .replaceAll(" ", "-");
+        return `- [${heading}](#${anchor}): ${options.map(({ long, flags }) => code(long ?? flags)).join(", ")}`;
+    });
+    return [
+        `## ${fullName(command)}`,
+        command.description().replaceAll("\n", "\n\n"),
+        ...words,
+        ...(own.length > 0 ? [table(HEADER, own.map(row))] : []),
+        ...(links.length > 0 ? ["Shared options:", links.join("\n")] : []),
+    ].join("\n\n");
 }
 
 /** The reference of every command, option, default and environment variable. */
@@ -60,27 +79,15 @@ export function commandLinePage(): string {
     // Commands for people first; `leave`, which stacks run, has no heading in the help.
     const isHidden = (command: Command) => Number(command.name() === "leave");
     const all = [...commands()].sort((one, other) => isHidden(one) - isHidden(other));
-    const common = commonOptions(all);
-    const sections = all.map((command) => {
-        const own = command.options.filter((option) => !isIn(common, option));
-        const words = command.registeredArguments.map((argument) => {
-            const name = argument.required ? `<${argument.name()}>` : `[${argument.name()}]`;
-            return `${code(name)}: ${argument.argChoices?.map(code).join(", ") ?? argument.description}`;
-        });
-        return [
-            `## ${fullName(command)}`,
-            command.description().replaceAll("\n", "\n\n"),
-            ...words,
-            ...tables(own),
-        ].join("\n\n");
-    });
+    const shared = sharedOptions(all);
     return [
         head("Command line"),
-        "`quorate COMMAND --help` prints the same information. An option on the command line takes " +
+        "`quorate COMMAND --help` prints the same information, with examples. Options that several commands have are " +
+            "described once, under [Shared options](#shared-options). An option on the command line takes " +
             "precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
             "codes](../operations/exit-codes.md).",
-        "## Options of all cluster commands",
-        ...tables(common),
-        ...sections,
+        ...all.map((command) => section(command, shared)),
+        "## Shared options",
+        ...grouped(shared).map(([heading, options]) => `### ${heading}\n\n${table(HEADER, options.map(row))}`),
     ].join("\n\n");
 }

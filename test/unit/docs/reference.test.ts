@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { clusterFilePage } from "../../../docs/generate/clusterFile";
+import { commandLinePage, commands } from "../../../docs/generate/commandLine";
 import { allKeys, isGroup } from "../../../docs/generate/configuration";
 import { REFERENCE, pages, pagesWithTables } from "../../../docs/generate/pages";
 import { CLUSTER_FILE, CONFIGURATION } from "../../../docs/generate/stackSchema";
@@ -38,6 +39,22 @@ describe("the reference", () => {
 
     it("has no page that nobody writes any more", () => {
         assert.deepEqual(readdirSync(path.join(root, REFERENCE)).sort(), [...written.keys()].sort());
+    });
+});
+
+describe("the reference of the command line", () => {
+    it("describes a shared option once", () => {
+        for (const flag of ["--stack <name>` .* read the cluster", "--probe-ingress <", "--json`"])
+            assert.equal(commandLinePage().match(new RegExp(`^\\| \`${flag}`, "gm")).length, 1, flag);
+    });
+
+    it("names every option in its command's section", () => {
+        const sections = commandLinePage().split(/^## /m);
+        for (const command of commands()) {
+            const title = `${command.parent.name()} ${command.name()}`;
+            const section = sections.find((text) => text.split("\n")[0].endsWith(title));
+            for (const { long } of command.options) assert.match(section, new RegExp(`${long}[ \`]`), title);
+        }
     });
 });
 
