@@ -26,7 +26,8 @@ export const etcdDisks: Check<SharedFacts & Observation> = {
             return disk === undefined ? [] : [{ host: name, disk }];
         });
         const leader = typeof etcd === "string" ? undefined : etcd.leader;
-        const others = disks.filter(({ host, disk }) => host !== leader && !isSlowNow(disk));
+        const leading = disks.find(({ host }) => host === leader)?.disk;
+        const others = disks.filter(({ host, disk }) => host !== leader && leading && isClearlyFaster(disk, leading));
         const successor = others.toSorted((a, b) => (a.disk.usualSeconds ?? 0) - (b.disk.usualSeconds ?? 0))[0]?.host;
         return disks.flatMap(({ host, disk }) => [
             ...room(host, disk, inventory.etcd.topology === "stacked"),
@@ -75,6 +76,14 @@ function speed(subject: string, disk: MemberDisk, successor: string | undefined)
     if ((disk.usualSeconds ?? 0) <= USUAL_SECONDS) return [];
     const found = `the 99th percentile of its etcd member's write latency is ${milliseconds(disk.usualSeconds)}`;
     return [warning({ subject, found, expected, next })];
+}
+
+/** At least twice as fast. Members that share their storage differ only by chance, and a leadership transfer gains nothing. */
+function isClearlyFaster(disk: MemberDisk, leader: MemberDisk): boolean {
+    if (isSlowNow(disk)) return false;
+    if (isSlowNow(leader))
+        return 2 * Math.max(disk.nowSeconds ?? 0, disk.usualSeconds ?? 0) <= (leader.nowSeconds ?? 0);
+    return (disk.usualSeconds ?? Infinity) <= Math.min(USUAL_SECONDS, (leader.usualSeconds ?? 0) / 2);
 }
 
 function isSlowNow({ nowSeconds = 0 }: MemberDisk): boolean {

@@ -2,6 +2,8 @@ import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { sampleMember, sampleStatus } from "../../../fakes/sampleFacts";
 import { disk, etcd, members, status, type Case } from "./changes";
 
+const disks = (leader, follower) => (facts) => disk("cp1", leader)(disk("cp2", follower)(disk("cp3", follower)(facts)));
+
 /** One failing case for each finding. */
 export const etcdCases: readonly Case[] = [
     {
@@ -80,6 +82,27 @@ export const etcdCases: readonly Case[] = [
         change: disk("cp1", { nowSeconds: 0.512 }),
         severity: "problem",
         says: /^cp1: it leads etcd, .* 512 ms .*; run `quorate etcd move-leader cp2`, then /,
+    },
+    {
+        check: "etcd-disks",
+        when: "only the leader's disk is slow now and then",
+        change: disk("cp1", { usualSeconds: 0.03 }),
+        severity: "warning",
+        says: /^cp1: .* at most; run `quorate etcd move-leader cp2`/,
+    },
+    {
+        check: "etcd-disks",
+        when: "the followers' disks are usually almost as slow as the leader's",
+        change: disks({ usualSeconds: 0.012 }, { usualSeconds: 0.009 }),
+        severity: "warning",
+        says: /^cp1: .* at most; check what else writes to its disk/,
+    },
+    {
+        check: "etcd-disks",
+        when: "the followers wait almost as long for their disks as the leader",
+        change: disks({ nowSeconds: 0.11 }, { nowSeconds: 0.09 }),
+        severity: "warning",
+        says: /^cp1: .* at most; check what else writes to its disk/,
     },
     {
         check: "etcd-database",
