@@ -33,11 +33,19 @@ import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { versionsCommand } from "./commands/versionsCommand";
 import { openNotifier } from "./notifyCommand";
+import { layOutHelp } from "./helpLayout";
+import { examples } from "./options/examples";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 
 const ENVIRONMENT =
     "Environment variables such as QUORATE_STACK and QUORATE_IDENTITY set options; each command's help lists them.";
+
+const FIRST_STEPS = [
+    ["discover --save cluster.yaml", "describe an existing cluster"],
+    ["reboot --cluster cluster.yaml --dry-run", "show the plan for its rolling reboot"],
+    ["init --stack prod", "write the stack file for a new cluster"],
+] as const;
 
 /** The whole command line. Commands load what they need when they run, so that help is instant. */
 export function program(io: Io): Command {
@@ -51,10 +59,7 @@ export function program(io: Io): Command {
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), versionsCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
         ["Use an existing cluster:", [discoverCommand(io)]],
-        [
-            "Inspect a cluster:",
-            [statusCommand(io), doctorCommand(io), diffCommand(io), probeCommand(io), drillCommand(io)],
-        ],
+        ["Inspect a cluster:", [statusCommand(io), doctorCommand(io), diffCommand(io), probeCommand(io)]],
         [
             "Maintain hosts:",
             [
@@ -73,21 +78,23 @@ export function program(io: Io): Command {
         ],
         ["Unattended runs:", [pauseCommand(io), unpauseCommand(io)]],
         ["Interrupted runs:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
+        ["Test with real failures:", [drillCommand(io)]],
         ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, QUORATE_VERSION)]],
     ] as const) {
         for (const command of commands) quorate.addCommand(command.helpGroup(heading));
     }
-    quorate.commandsGroup("Other commands:").addHelpText("after", `\n${ENVIRONMENT}`);
+    quorate.commandsGroup("Other commands:").helpCommand(true).addHelpText("after", examples(quorate, FIRST_STEPS));
     const writeOut = (text: string) => void io.stdout.write(text);
     const writeErr = (text: string) => void io.stderr.write(text);
     for (const command of withSubcommands(quorate)) {
         describeLimits(command);
+        layOutHelp(command);
         command
             .exitOverride()
             .showHelpAfterError("(run with --help for all options)")
             .configureOutput({ writeOut, writeErr, outputError: (text) => writeErr(withoutSecrets(text)) });
     }
-    return quorate;
+    return quorate.addHelpText("after", `\n${ENVIRONMENT}`);
 }
 
 /** Removes from commander's errors the values that may hold a secret: URLs, and the value of an unknown option. */

@@ -48,7 +48,21 @@ describe("variables that stand for options", () => {
 describe("the help", () => {
     it("has groups of commands and of options", async () => {
         assert.match((await quorate("--help")).out, /Inspect a cluster:\n {2}status[^]*Maintain hosts:\n {2}reboot/);
-        assert.match((await quorate("reboot", "--help")).out, /The cluster:\n {2}--stack[^]*Which hosts:\n {2}--host/);
+        assert.match((await quorate("reboot", "--help")).out, /The cluster:\n {2}--cwd[^]*Which hosts:\n {2}--host/);
+    });
+
+    it("does not list drill, which causes outages, among the commands that inspect", async () => {
+        assert.doesNotMatch((await quorate("--help")).out, /Inspect a cluster:(\n .*)*\n {2}drill/);
+    });
+
+    it("starts with the examples and the common options, and lists no option twice", async () => {
+        const { out } = await quorate("reboot", "--help");
+        assert.deepEqual(out.match(/(?<=\n\n)\w.*:$/gm).slice(0, 3), ["Examples:", "Arguments:", "Common options:"]);
+        const [common] = /^Common options:(\n .*)+/m.exec(out);
+        for (const flag of ["--cluster", "--dry-run", "--probe-ingress"])
+            assert.ok(common.includes(`\n  ${flag} `), flag);
+        const once = out.match(/^( {2}-\S+|Examples:)/gm);
+        assert.deepEqual(once, [...new Set(once)]);
     });
 
     it("has examples for every command, as a person would write them, whose options exist", async () => {

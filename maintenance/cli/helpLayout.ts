@@ -1,0 +1,36 @@
+import type { EventEmitter } from "node:events";
+import { type Command, Help, Option } from "commander";
+
+const COMMON = "Common options:";
+/** Common in every command that has them. So are the options that a command's examples use. */
+const ALWAYS_COMMON = ["--stack", "--cluster", "--dry-run", "--yes"];
+/** Up to so many options fit on a screen, and keep their groups. */
+const FEW_OPTIONS = 10;
+const BEFORE_FIRST_LIST = /\n(?=\S.*:\n {2})/;
+
+/** Orders a command's help: description, examples (all text that was added as "after"), common options, other options. */
+export function layOutHelp(command: Command): void {
+    const examples = takeTextAfterHelp(command);
+    const common = new Set([...ALWAYS_COMMON, ...examples.split(/[\s=]/)]);
+    const isCommon = (item: Command | Option): boolean =>
+        item instanceof Option && [item.short, item.long].some((flag) => flag !== undefined && common.has(flag));
+    command.configureHelp({
+        formatHelp: (_, helper) =>
+            Help.prototype.formatHelp.call(helper, command, helper).replace(BEFORE_FIRST_LIST, () => `${examples}\n`),
+        groupItems<T extends Command | Option>(all: T[], visible: T[], groupOf: (item: T) => string) {
+            const first = all.length > FEW_OPTIONS ? all.filter(isCommon) : [];
+            return Help.prototype.groupItems([...first, ...all], visible, (item) =>
+                first.includes(item) ? COMMON : groupOf(item),
+            );
+        },
+    });
+}
+
+/** commander can add text only before the usage line or after the last option. */
+function takeTextAfterHelp(command: Command): string {
+    const events = command as unknown as EventEmitter;
+    let text = "";
+    events.emit("afterHelp", { error: false, command, write: (part: string) => (text += part) });
+    events.removeAllListeners("afterHelp");
+    return text;
+}
