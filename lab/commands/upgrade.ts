@@ -23,7 +23,8 @@ export async function upgrade(options: readonly string[]): Promise<number> {
     const progress = new Progress();
     await ensureCompiled(progress);
     const { variant } = await labProfile();
-    if (variant !== undefined || options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
+    if (variant !== undefined) return withProfileLoad(upgradeCluster, options);
+    if (options.includes("--help") || options.includes("-h")) return upgradeCluster(options);
     await whileLocked(async () => {
         const { next } = labReleases[await labReleaseName()];
         // A `pulumi up` outside the lab's commands may have changed the outputs.
