@@ -10,7 +10,7 @@ import { policiesPage } from "./policies";
 import { phasesPage } from "./phases";
 import { clusterFileJsonSchema, stackSchema } from "./stackSchema";
 
-/** Where generated pages stand, and nothing else. */
+/** The directory of the generated pages. */
 export const REFERENCE = "docs/reference";
 
 const PAGES: Readonly<Record<string, () => string>> = {

@@ -23,7 +23,7 @@ describe("the guide to one's own hosts", () => {
         const stable = (text: string) => text.replace(/\(v?\d.*?\)/g, "").trimEnd();
         assert.equal(
             stable(new ConfigError("quorate:cluster", problems).message),
-            stable(fenced("docs/guide/own-hosts.md", "unlisted")),
+            stable(fenced("docs/reference/hosts.md", "unlisted")),
         );
     });
 });

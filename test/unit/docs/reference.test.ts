@@ -38,7 +38,11 @@ describe("the reference", () => {
     });
 
     it("has no page that nobody writes any more", () => {
-        assert.deepEqual(readdirSync(path.join(root, REFERENCE)).sort(), [...written.keys()].sort());
+        const isGenerated = (name) => !read(`${REFERENCE}/${name}`).startsWith("# ");
+        assert.deepEqual(
+            readdirSync(path.join(root, REFERENCE)).filter(isGenerated).sort(),
+            [...written.keys()].sort(),
+        );
     });
 });
 
