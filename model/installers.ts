@@ -45,16 +45,21 @@ const CREDENTIALS: Limit = {
     instead: "copy /etc/kubernetes/admin.conf from a control plane",
 };
 
+const KUBESPRAY_UPGRADE = {
+    reason: "Kubespray's inventory declares the version, and its next run would revert an upgrade by another tool",
+    instead: "change the Kubernetes version with Kubespray's upgrade-cluster.yml",
+};
+
 /** Why the others are refused. */
 export const LIMITS: readonly Limit[] = [
     CONFIGURATION,
     CREDENTIALS,
     {
         commands: ["upgrade"],
-        reason: "quorate installs only operating system updates on these hosts, with --packages",
+        reason: "a cluster file declares no release, and operating system updates need --packages",
         instead: {
-            kubeadm: "change the Kubernetes version with `kubeadm upgrade`",
-            kubespray: "change the Kubernetes version with Kubespray's upgrade-cluster.yml",
+            kubeadm: "change the Kubernetes version with --kubernetes VERSION",
+            kubespray: KUBESPRAY_UPGRADE.instead,
         },
     },
     {
@@ -85,7 +90,8 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
     status: "it also compares the cluster file with the cluster, and checks neither versions nor the age of snapshots",
     doctor: "it also lists the availability gaps, which make requests fail during maintenance",
     reboot: "the plan lists the availability gaps, and the run is refused while kured or system-upgrade-controller may reboot a node",
-    upgrade: "only --packages works, and it skips the packages of Kubernetes, etcd and the container runtime",
+    upgrade:
+        "it needs --kubernetes, which works on kubeadm clusters, or --packages, which skips the packages of Kubernetes, etcd and the container runtime",
     "certs renew":
         "it needs the CA keys on the control planes, and skips etcd's certificates unless kubeadm manages them there",
     "snapshot create":
@@ -103,6 +109,7 @@ export function clusterFileNote(command: string): string | undefined {
 
 /** Why a command is refused on another installer's cluster, and what to do instead; undefined if it works. */
 export function limitOf(command: string, installer: Installer): { reason: string; instead: string } | undefined {
+    if (command === "upgrade --kubernetes") return installer === "kubeadm" ? undefined : KUBESPRAY_UPGRADE;
     if (SUPPORTED_COMMANDS.includes(command)) return undefined;
     const { reason, instead } = LIMITS.find(({ commands }) => commands.includes(command)) ?? CONFIGURATION;
     return { reason, instead: typeof instead === "string" ? instead : instead[installer] };

@@ -41,3 +41,19 @@ export function minorDistance(from: string, to: string): number {
     const [before, after] = [Version.parse(from), Version.parse(to)];
     return after.major === before.major ? after.minor - before.minor : (after.major - before.major) * Infinity;
 }
+
+/** Compares two versions by number. */
+export const isOlder = (first: string, than: string): boolean => Version.parse(first).compare(Version.parse(than)) < 0;
+
+/** Sorts versions by number. */
+export function oldestFirst(versions: readonly string[]): string[] {
+    return versions.toSorted((left, right) => Version.parse(left).compare(Version.parse(right)));
+}
+
+/** The value of a key that quorate neither changes nor verifies. */
+export const UNMANAGED = "0.0.0";
+
+/** The release of a node whose Kubernetes comes from packages. */
+export function packagedRelease(kubernetes: string, etcd = UNMANAGED): Release {
+    return releaseSchema.parse({ ...Object.fromEntries(RELEASE_KEYS.map((key) => [key, UNMANAGED])), kubernetes, etcd });
+}

@@ -24,6 +24,7 @@ export const QUORATE_REMEDIES = {
     allowPrivileged: (namespace: string) =>
         `add ${namespace} to \`security.privilegedNamespaces\`, and run \`pulumi up\``,
     updateAddons: "run `quorate upgrade`",
+    avoidAddonVersion: "declare another version",
     getKubeconfig: "`quorate kubeconfig` prints the cluster's",
     renewKubeconfig: "run `pulumi up` to issue a new one",
     keepShutdownDelay: "`quorate reconcile` restores it",
@@ -64,6 +65,7 @@ export const KUBEADM_REMEDIES: Remedies = {
     extendTokens: "set `--service-account-extend-token-expiration=true` on the API servers",
     allowPrivileged: (namespace) => `label ${namespace} with \`pod-security.kubernetes.io/enforce=privileged\``,
     updateAddons: "run `kubeadm upgrade apply` with the running version",
+    avoidAddonVersion: "exclude the add-on with the label app.kubernetes.io/managed-by",
     getKubeconfig: "copy /etc/kubernetes/admin.conf from a control plane",
     renewKubeconfig: "copy /etc/kubernetes/admin.conf from a control plane",
     keepShutdownDelay:

@@ -9,7 +9,7 @@ import { gateBlockers } from "./gates/gateBlockers";
 import { openHostControl } from "./host/hostControl";
 import { openKubeletControl } from "./host/kubeletControl";
 import { openPackageControl } from "./host/packageControl";
-import { openAddonControl, openReleaseControl } from "./host/releaseControl";
+import { openUpgradePorts } from "./openUpgradePorts";
 import { readReadiness } from "./kubernetes/apiServer";
 import { freshReads } from "./kubernetes/clusterReads";
 import { openComponents } from "./kubernetes/components";
@@ -66,8 +66,7 @@ export function openClusterPorts(
         kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
         packages: openPackageControl(remote, inventory),
-        addons: openAddonControl(remote, inventory),
-        releases: openReleaseControl(remote, { inventory, clock, timeout }, api),
+        ...openUpgradePorts(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),
         mirror: openRunMirror(api),
         drains: { ...openDrainStore(api), ...openDrainedServices(remote, inventory) },

@@ -5,14 +5,18 @@ import { incompleteFileError } from "../cluster/fileDifference";
 
 /** Reads `--cluster` into the option `clusterFile`. @throws ConfigError; RefusedError for an unsupported command */
 export function admitCommand(command: Command): void {
-    const { cluster, packages } = command.opts<{ cluster?: string; packages?: string }>();
+    const { cluster, packages, kubernetes } = command.opts<{
+        cluster?: string;
+        packages?: string;
+        kubernetes?: string;
+    }>();
     if (cluster === undefined) return;
     const files = require("../adapters/readClusterFile") as typeof import("../adapters/readClusterFile");
     const distributions = require("../distributions/distribution") as typeof import("../distributions/distribution");
     const clusterFile = files.readClusterFile(cluster);
     command.setOptionValue("clusterFile", clusterFile);
     const { inventory } = clusterFile;
-    const name = `${nameOf(command)}${packages === undefined ? "" : " --packages"}`;
+    const name = `${nameOf(command)}${kubernetes ? " --kubernetes" : packages ? " --packages" : ""}`;
     if (inventory.foundingId === undefined && !/^(certs|resume|abort|unlock)\b/.test(name))
         throw incompleteFileError(name);
     const { name: creator, limitOf } = distributions.distributionOf(inventory);

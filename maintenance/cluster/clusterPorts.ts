@@ -10,7 +10,9 @@ import type { EtcdControl } from "./etcd";
 import type { FaultStore } from "./faultRecord";
 import type { HealthReadings } from "./health";
 import type { HostControl, IngressRoute } from "./hosts";
+import type { KubeadmControl } from "./kubeadm";
 import type { KubeletControl } from "./kubelets";
+import type { KubernetesPackages } from "./kubernetesPackages";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
@@ -43,6 +45,8 @@ export interface ClusterPorts {
     readonly packages: PackageControl;
     readonly releases: ReleaseControl;
     readonly addons: AddonControl;
+    readonly kubeadm: KubeadmControl;
+    readonly kubernetesPackages: KubernetesPackages;
     readonly lease: RunLease;
     readonly mirror: RunMirror;
     readonly drains: DrainControl;

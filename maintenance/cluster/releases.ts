@@ -95,7 +95,7 @@ export interface ReleaseControl extends ReleaseReadings {
 export interface AddonControl {
     cluster(controlPlane: string): Promise<ClusterRelease>;
     /** Writes kubeadm's configuration and RBAC rules. */
-    configureCluster(controlPlane: string, report: Report): Promise<void>;
+    configureCluster(controlPlane: string, report: Report, kubernetes: string): Promise<void>;
     setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
     /** Runs an image in a DaemonSet's pod on this control plane only. Returns what is lacking; empty once it works. Idempotent. */
     canary(controlPlane: string, addon: Addon, image: string): Promise<string>;

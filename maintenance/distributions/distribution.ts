@@ -14,7 +14,7 @@ export interface Distribution {
     readonly hasStack: boolean;
     /** The inventory determines each host's key and name. Otherwise hosts are identified, and compared with the cluster file. */
     readonly pinsHosts: boolean;
-    /** Otherwise any version may change at any time, and only packages are upgraded. */
+    /** Otherwise any version may change at any time, and upgrades come from packages. */
     readonly declaresVersions: boolean;
     /** Others have configured the API servers and load balancers, so maintenance may fail requests. */
     readonly hasAvailabilityGaps: boolean;

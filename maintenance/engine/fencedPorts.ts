@@ -7,6 +7,8 @@ import type { EtcdReadings } from "../cluster/etcd";
 import type { FaultStore } from "../cluster/faultRecord";
 import type { HealthReadings } from "../cluster/health";
 import type { HostReadings } from "../cluster/hosts";
+import type { KubeadmReadings } from "../cluster/kubeadm";
+import type { KubernetesPackages } from "../cluster/kubernetesPackages";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
@@ -88,6 +90,14 @@ const READINGS: Record<
     addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
     releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
     drains: { read: true } satisfies Names<Pick<DrainStore, "read">>,
+    kubeadm: {
+        cluster: true,
+        manifestVersions: true,
+        imageTags: true,
+        preview: true,
+        addonEdits: true,
+    } satisfies Names<KubeadmReadings>,
+    kubernetesPackages: { resolve: true } satisfies Names<Pick<KubernetesPackages, "resolve">>,
     faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
     mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
 };

@@ -1,5 +1,6 @@
 import { hasOwnCni } from "../../model/cluster/network";
 import { versionsSchema } from "../../model/cluster/programs";
+import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, initialCluster, type InventoryHost, inventoryMembers } from "../../model/inventory";
 import { PORTS } from "../../model/ports";
@@ -25,6 +26,8 @@ export interface ReleaseChange {
     readonly from: Release;
     readonly to: Release;
     readonly restarts: readonly Service[];
+    /** The tag of etcd's image, on a cluster that kubeadm has created. */
+    readonly etcdTag?: string | undefined;
 }
 
 /** The workloads in kube-system whose image belongs to the release, in the order in which they are upgraded. */
@@ -40,10 +43,21 @@ export function isOwnAddon({ network }: ClusterInventory, addon: string): boolea
 const load = (name: string): string => loadScript(__dirname, name);
 /** Stands before every change that an upgrade makes to a host. */
 export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
-const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS, MANIFESTS];
+const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS, MANIFESTS, load("backup.sh")];
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
+
+/** What the upgrade of a kubeadm cluster uses, too. */
+export const SHARED = {
+    backup: load("backup.sh"),
+    ending: ENDING,
+    stopForRollback: load("stopForRollback.sh"),
+    restart: load("restart.sh"),
+    restartSettings: RESTART_SETTINGS,
+    running: load("running.sh"),
+    inSystem: load("inSystem.sh"),
+};
 
 /** The image of an add-on in a release. */
 export function addonImage(release: Release, addon: Addon): string {
@@ -81,6 +95,7 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
         "show-running",
         { name: host.name, address: host.address, components },
         IS_SERVING,
+        load("queries.sh"),
         load("running.sh"),
     );
 }
@@ -171,13 +186,13 @@ export function restartScript(restarts: readonly Service[], isServing = false): 
 /** Restores what a run has replaced, if anything, and restarts these services; idempotent. */
 export function rollBackScript(runId: string, restarts: readonly Service[]): string {
     const settings = { run: runId, restarts, ...RESTART_SETTINGS };
-    const texts = ["switch.sh", "rollBack.sh", "restart.sh"].map(load);
+    const texts = ["switch.sh", "stopForRollback.sh", "rollBack.sh", "restart.sh"].map(load);
     return maintenanceScript("roll-back-release", settings, ...SWITCHING, ...ENDING, ...texts);
 }
 
 /** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */
-export function canaryScript({ name, address }: InventoryHost): string {
-    return maintenanceScript("canary", { name, address }, load("canary.sh"));
+export function canaryScript({ name, address, layout }: InventoryHost): string {
+    return maintenanceScript("canary", { name, address, api_port: layoutOf({ layout }).apiPort }, load("canary.sh"));
 }
 
 /** Fails unless the host's controller manager and scheduler work as leaders, or those of another host have with the same manifests. */
@@ -206,9 +221,9 @@ export function setImageCommand(addon: Addon, image: string): string {
 const ADDON_CANARY = ["inSystem.sh", "rolloutCanary.sh"].map(load);
 
 /** On that node's host: gives a DaemonSet's pod there the image, and prints what is lacking; nothing once it works. Idempotent. */
-export function addonCanaryScript(addon: Addon, image: string, node: string): string {
+export function addonCanaryScript(addon: Addon, image: string, node: string, apiPort: number = PORTS.apiServer): string {
     const call = 'advance_canary "$addon" "$new_image" "$own_node"';
-    const settings = { addon, new_image: image, own_node: node };
+    const settings = { addon, new_image: image, own_node: node, api_port: apiPort };
     return maintenanceScript("addon-canary", settings, ...ADDON_CANARY, call);
 }
 
@@ -225,7 +240,7 @@ export function rolloutScript(addon: Addon, outOfService: readonly string[] = []
 }
 
 /** Prints the samples of a control plane's own API server that name deprecated APIs in use. */
-export function deprecatedApisCommand({ address }: InventoryHost): string {
-    const metrics = `${KUBECTL} --server https://${address}:${PORTS.apiServer} get --raw /metrics`;
+export function deprecatedApisCommand({ address, layout }: InventoryHost): string {
+    const metrics = `${KUBECTL} --server https://${address}:${layoutOf({ layout }).apiPort} get --raw /metrics`;
     return `set -o pipefail; ${metrics} | sed -n '/^apiserver_requested_deprecated_apis/p'`;
 }

@@ -1,14 +1,4 @@
-# Restores what this run has replaced. etcd's data is never copied. Needs switch.sh and endServers.sh.
-has_backup || exit 0
-rm -f "$backup/prepared"
-if [[ " ${restarts[*]} " == *" control-plane "* ]]; then
-    timeout 120 systemctl stop kubelet
-    # kubelet deletes the logs of the static pods that it replaces.
-    install -d -m 0700 /var/log/quorate/rolled-back || :
-    cp -r /var/log/pods/kube-system_{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}-* /var/log/quorate/rolled-back 2>/dev/null || :
-    # They serve nobody, and must not answer the readiness check of their successors.
-    end_servers 'kube-apiserver|kube-controller-manager|kube-scheduler' 5 || exit 1
-fi
+# Restores what this run has replaced. etcd's data is never copied. Needs switch.sh, and follows stopForRollback.sh.
 # Manifests last: after a power loss, kubelet must not be newer than its API server.
 replace_all "$backup/files" ! -path '*/manifests/*'
 if [ -e "$backup/manifests" ]; then

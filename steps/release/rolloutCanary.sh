@@ -47,7 +47,7 @@ metadata:
   ownerReferences: [{ apiVersion: v1, kind: Pod, name: $1, uid: "$2" }]
 spec:
   selector: { component: kube-apiserver }
-  ports: [{ port: 443, targetPort: 6443 }]
+  ports: [{ port: 443, targetPort: ${api_port:-6443} }]
 SERVICE
     ) || return
     curl --max-time 2 --silent --insecure --noproxy '*' --output /dev/null "https://$address/livez"

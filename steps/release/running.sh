@@ -1,5 +1,5 @@
 # Prints `running COMPONENT VERSION` or `unhealthy COMPONENT WHY` for each of $components, and `restarts NAME COUNT` for units and static pods.
-etcd_pki=/etc/kubernetes/pki/etcd
+# Needs the function `query`.
 fetch() { curl --fail --silent --show-error --max-time 3 "$@"; }
 # The file at the binary's path may be newer than the process.
 unit_version() {
@@ -7,23 +7,6 @@ unit_version() {
     pid=$(timeout 10 systemctl show --property=MainPID --value "$1")
     [ "${pid:-0}" != 0 ] || { echo "$1.service is not running"; return 1; }
     timeout 10 "/proc/$pid/exe" --version
-}
-
-query() {
-    case $1 in
-        containerd) unit_version containerd ;;
-        kubelet) fetch --output /dev/null http://127.0.0.1:10248/healthz && unit_version kubelet ;;
-        etcd)
-            fetch --output /dev/null http://127.0.0.1:2381/readyz &&
-                fetch --cacert $etcd_pki/ca.crt --cert $etcd_pki/healthcheck-client.crt --key $etcd_pki/healthcheck-client.key \
-                    https://127.0.0.1:2379/version
-            ;;
-        kube-apiserver)
-            is_serving kube-apiserver &&
-                timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:6443" get --raw /version | grep gitVersion
-            ;;
-        kube-controller-manager | kube-scheduler) is_serving "$1" ;;
-    esac
 }
 
 for component in "${components[@]}"; do

@@ -1,26 +1,8 @@
-# What preparing, activating and rolling back a release share. Needs release.sh.
+# What preparing, activating and rolling back a release share. Needs release.sh and backup.sh.
 set -euo pipefail
 # `run` names the run that made it, `release` and `files/` are what the host had before, and `absent` lists what it lacked.
 # `manifests/` exists once manifests may have been installed.
 backup=/usr/local/lib/quorate/previous
-
-has_backup() { [ "$(cat "$backup/run" 2>/dev/null)" = "$run" ]; }
-is_prepared() { has_backup && [ -e "$backup/prepared" ]; }
-
-# replace SOURCE DESTINATION: atomically.
-replace() {
-    local temporary=${2%/*}/.${2##*/}.quorate
-    ! cmp -s "$1" "$2" || return 0
-    cp -p "$1" "$temporary"
-    sync -d "$temporary"
-    mv -f "$temporary" "$2"
-}
-
-# replace_all DIRECTORY [TEST...]: each file below it that passes these tests of find goes to the same path below the root.
-replace_all() {
-    local file
-    find "$1" -type f "${@:2}" | sort | while read -r file; do replace "$file" "${file#"$1"}"; done
-}
 
 # switch_to RELEASE: makes it the active one. These files are edited, not restored, because `pulumi up` owns the rest of their text.
 switch_to() {

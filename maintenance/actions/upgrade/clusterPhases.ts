@@ -5,6 +5,7 @@ import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
+import { remediesFor } from "../../distributions/distribution";
 import { awaitProof } from "../../phases/awaitProof";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { networkProof, proveNetwork } from "../../phases/node/proveNetwork";
@@ -34,7 +35,7 @@ export const configureCluster: Phase<Scope> = {
     purpose: "change",
     title: () => "update kubeadm's configuration and RBAC rules",
     run: (scope) =>
-        scope.ports.addons.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line)),
+        scope.ports.addons.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line), targetRelease(scope.settings).kubernetes),
 };
 
 /** In the notes: an add-on's image before the run, written before anything changes. */
@@ -48,7 +49,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
         name: `roll-out-${addon}`,
         purpose: "change",
         title: () => `roll out ${addon}`,
-        shouldRun: ({ inventory }) => isOwnAddon(inventory, addon),
+        shouldRun: ({ inventory, settings: { upgrade } }) => upgrade.kubeadm ? addon in upgrade.kubeadm.addons : isOwnAddon(inventory, addon),
         async run(scope) {
             const { ports, settings, progress, notes } = scope;
             if (notes.read(verified(addon))) return;
@@ -56,7 +57,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
             const current = (await ports.addons.cluster(own.host.name)).images[addon];
             // Some pod networks replace kube-proxy.
             if (current === undefined) return progress.report(`the cluster has no ${addon}`);
-            const image = addonImage(targetRelease(settings), addon);
+            const image = settings.upgrade.kubeadm?.addons[addon] ?? addonImage(targetRelease(settings), addon);
             try {
                 if (current !== image) {
                     await notes.write(previousImage(addon), current);
@@ -65,7 +66,7 @@ export function rollOut(addon: Addon): Phase<Scope> {
                 await setImage(own, addon, image);
             } catch (error) {
                 if (!(error instanceof DeadlineError && notes.read(previousImage(addon)))) throw error;
-                const next = "fix this or declare another version, then run `quorate upgrade` again";
+                const next = `fix this or ${remediesFor(scope.inventory).avoidAddonVersion}, then run \`quorate upgrade\` again`;
                 throw new RollbackError(`${addon} was rolled back: ${error.message}; ${next}`);
             }
             await notes.write(verified(addon), image);

@@ -17,6 +17,7 @@ import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
+import { uncordon } from "../../phases/node/uncordon";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
@@ -28,6 +29,8 @@ type Scope = HostScope<UpgradeContext>;
 const RESTART = "restart";
 /** In the notes of the last member to get a new etcd minor version: its boot ID before the activation. */
 const BOOT_BEFORE = "boot-id-before-activation";
+/** In the notes, written before the node is uncordoned. */
+const UNCORDONED = "uncordoned";
 type Restart = "reboot" | "services" | "services restarted";
 
 const workOf = ({ settings, host }: Scope): HostWork => settings.upgrade.hosts[host.name] as HostWork;
@@ -41,13 +44,14 @@ const restartOf = ({ notes }: Scope): Restart | undefined => notes.read(RESTART)
 
 /** The units whose binaries or configuration the run replaces on the host. */
 export function replacedUnits(scope: Scope): readonly string[] {
-    return changesRelease(scope) || hasKubeletFields(scope) ? ["kubelet", "containerd"] : [];
+    if (!changesRelease(scope) && !hasKubeletFields(scope)) return [];
+    return scope.settings.upgrade.kubeadm ? ["kubelet"] : ["kubelet", "containerd"];
 }
 
 function changeOf(scope: Scope): ReleaseChange {
     const to = targetRelease(scope.settings);
     const { from = to, restarts } = workOf(scope);
-    return { runId: scope.runId, from, to, restarts };
+    return { runId: scope.runId, from, to, restarts, etcdTag: scope.settings.upgrade.kubeadm?.etcdTag };
 }
 
 function kubeletChangeOf(scope: Scope): KubeletChange {
@@ -65,6 +69,10 @@ function releaseFailure(scope: Scope, why: string): Error {
     if (workOf(scope).isIrreversible && restartOf(scope) !== undefined)
         return new Error(`${why}; it is not rolled back, because etcd may have upgraded its data`);
     const canRollBack = changesRelease(scope) || hasKubeletFields(scope);
+    if (canRollBack && scope.notes.read(UNCORDONED) !== undefined)
+        return new Error(
+            `${why}; it is not rolled back, because it has passed this check before and may run pods again`,
+        );
     return canRollBack ? new RollbackError(`${scope.host.name} was rolled back: ${why}`) : new Error(why);
 }
 
@@ -293,3 +301,12 @@ export function orRollBack(check: Phase<Scope>): Phase<Scope> {
             }),
     };
 }
+
+/** A resumed run repeats the checks before it, but no longer rolls the node back: that would need another drain. */
+export const uncordonVerified: Phase<Scope> = {
+    ...uncordon,
+    async run(scope) {
+        await scope.notes.write(UNCORDONED, "true");
+        await uncordon.run(scope);
+    },
+};

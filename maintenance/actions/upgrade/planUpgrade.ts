@@ -7,7 +7,9 @@ import { reasons } from "../../checks/judge";
 import { batches } from "../../checks/takeOut/batches";
 import { knownFaults } from "../../checks/takeOut/faults";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import type { ManualEdit } from "../../cluster/kubeadm";
 import { primariesLast } from "../../cluster/primaries";
+import { remediesFor } from "../../distributions/distribution";
 import { judgeDrains } from "../../engine/draining";
 import { plannedHosts, type Step } from "../../engine/plan";
 import { oneByOne } from "../../engine/rolling";
@@ -15,6 +17,7 @@ import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
+import { kubeadmWork, withStaging } from "./staging";
 import type { HostFacts, UpgradeFacts, UpgradeWishes } from "./upgradeFacts";
 import { stagingObjections, versionObjections, versionWarnings } from "./upgradeRules";
 
@@ -52,6 +55,8 @@ export interface UpgradePlan {
     /** Of the first control plane whose static pods change. */
     readonly manifestDiff: readonly string[];
     readonly surged: readonly string[];
+    /** Only with `--kubernetes`: what a plain `kubeadm upgrade` would discard. An add-on's edit has no host. */
+    readonly edits?: readonly (ManualEdit & { readonly host?: string })[];
 }
 
 /** A plan, or every reason why there is none. */
@@ -146,10 +151,12 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
     const needsSnapshot = turns.some(
         ({ host, from = to }) => host.role !== "worker" && (from.kubernetes !== to.kubernetes || from.etcd !== to.etcd),
     );
-    const steps = [
+    const upgraded = turns.filter(({ work }) => work.from).map(({ host }) => host.name);
+    const kubeadm = kubeadmWork(facts, upgraded, cluster.length > 0);
+    const steps = withStaging(kubeadm, [
         ...(needsSnapshot && options.snapshot ? [{ sequence: "snapshot", hosts: [] }] : []),
         ...ordered(turns, cluster.length > 0, judged, { ...options, to }),
-    ];
+    ]);
     const drains = judgeDrains(
         steps.filter(({ role, sequence }) => role === sequence),
         judged,
@@ -162,11 +169,7 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
             .filter(({ host }) => options.selected.includes(host.name))
             .flatMap((host) => stagingObjections(host, to)),
         ...(cluster.length > 0 ? facts.hosts.flatMap((host) => stagingObjections(host, to)) : []),
-        ...(needsSnapshot && options.snapshot && inventory.snapshotPolicy === null
-            ? [
-                  "the cluster takes no snapshots, so there would be no way back: set `snapshots.recipients` and run `pulumi up`, or pass --no-snapshot",
-              ]
-            : []),
+        ...(needsSnapshot && options.snapshot ? snapshotObjections(inventory) : []),
         ...steps.flatMap(({ hosts }) =>
             reasons(GATE, { ...judged, runId: options.runId, going: hosts, allowsDowntime: true }),
         ),
@@ -189,13 +192,26 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
             cluster,
             manifestDiff: manifestDiff(inOrder),
             surged,
+            ...(kubeadm && { edits: editsOf(facts) }),
         },
-        upgrade: { to, hosts: Object.fromEntries(work) },
+        upgrade: { to, hosts: Object.fromEntries(work), ...(kubeadm && { kubeadm }) },
         warnings: [
             ...new Set(steps.length === 0 ? [] : [...versionWarnings(to), ...known, ...drains.warnings]),
+            ...(facts.kubeadm?.warnings ?? []),
             ...facts.hosts.flatMap((host) => remainingFaults(host, options)),
         ],
     };
+}
+
+function snapshotObjections(inventory: ClusterInventory): string[] {
+    if (inventory.snapshotPolicy !== null || inventory.snapshotRecipients?.length) return [];
+    const remedy = remediesFor(inventory).editKey("set `snapshots.recipients`");
+    return [`the cluster takes no snapshots, so there would be no way back: ${remedy}, or pass --no-snapshot`];
+}
+
+function editsOf({ hosts, kubeadm }: UpgradeFacts): NonNullable<UpgradePlan["edits"]> {
+    const onHosts = hosts.flatMap(({ host, preview }) => (preview?.edits ?? []).map((edit) => ({ host: host.name, ...edit })));
+    return [...onHosts, ...(kubeadm?.edits ?? [])];
 }
 
 /** The steps of these turns; see {@link planUpgrade}. Pure. */
@@ -238,7 +254,7 @@ export function ordered(
 /** Empty also while a control plane keeps another release. */
 function clusterChanges(
     inventory: ClusterInventory,
-    { to, hosts, cluster }: UpgradeFacts,
+    { to, hosts, cluster, kubeadm }: UpgradeFacts,
     selected: readonly string[],
 ): VersionChange[] {
     const isLeftBehind = ({ host, from = to }: HostFacts): boolean =>
@@ -249,7 +265,7 @@ function clusterChanges(
     return [
         { component: "kubeadm-config kubernetes", from: kubernetes, to: to.kubernetes },
         { component: "kubeadm-config etcd", from: etcd, to: to.etcd },
-        ...addons.map(([name, image]) => ({ component: name, from: image, to: addonImage(to, name as Addon) })),
+        ...addons.map(([name, image]) => ({ component: name, from: image, to: kubeadm?.addons[name] ?? addonImage(to, name as Addon) })),
     ].filter((change) => change.from !== change.to);
 }
 
@@ -265,22 +281,24 @@ function lastOfEtcdMinor(
     return behind.length === hosts.filter(isBehind).length ? behind.at(-1)?.host : undefined;
 }
 
-function describe({ host, from, updates, packageState, work }: Turn, to: Release): UpgradePlan["hosts"][number] {
+function describe({ host, from, updates, packageState, work, offer }: Turn, to: Release): UpgradePlan["hosts"][number] {
     const isUsed = (key: ReleaseKey): boolean => {
         if (key === "etcd" || key === "etcdSettings") return work.restarts.includes("etcd");
         return key !== "coredns" && key !== "flannel" && (isNode(host) || key === "kubernetes");
     };
-    const changes = (from ? changedKeys(from, to) : [])
+    const changes: VersionChange[] = (from ? changedKeys(from, to) : [])
         .filter(isUsed)
         .map((key) => ({ component: key, from: from?.[key] ?? "", to: to[key] }));
+    for (const { name, installed, target } of (work.from && offer?.packages) ?? [])
+        if (installed !== target) changes.push({ component: `${name} package`, from: installed, to: target });
     const staleServices = packageState?.staleServices ?? [];
     const { kubeletFields = [] } = work;
     return { host: host.name, changes, kubeletFields, packages: updates, staleServices, reboot: work.reboot };
 }
 
 function manifestDiff(turns: readonly Turn[]): readonly string[] {
-    const diffs = turns.map(({ releases, work }) =>
-        (releases?.manifestDiff ?? []).filter((line) =>
+    const diffs = turns.map(({ releases, preview, work }) =>
+        ((releases ?? preview)?.manifestDiff ?? []).filter((line) =>
             work.restarts.includes(line.startsWith("etcd.yaml") ? "etcd" : "control-plane"),
         ),
     );

@@ -21,10 +21,22 @@ const hostWork = z.object({
     isIrreversible: z.boolean(),
 });
 
+const kubeadmWork = z.object({
+    etcdTag: z.string().optional(),
+    /** The new image of each add-on that gets one. */
+    addons: z.record(z.string(), z.string()),
+    /** What each host downloads before the first one leaves service. */
+    staged: z.record(z.string(), z.object({ packages: z.boolean(), images: z.array(z.string()) })),
+});
+
+/** What `--kubernetes` adds to a run. */
+export type KubeadmWork = z.output<typeof kubeadmWork>;
+
 const work = z.object({
-    /** Missing on another installer's cluster, where only packages are upgraded. */
+    /** Missing if only packages are upgraded on another installer's cluster. */
     to: releaseSchema.optional(),
     hosts: z.record(z.string(), hostWork),
+    kubeadm: kubeadmWork.optional(),
 });
 
 /** What an upgrade does with one host. */

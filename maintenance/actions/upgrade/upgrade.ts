@@ -1,3 +1,4 @@
+import { ConfigError } from "../../../model/configError";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
@@ -39,7 +40,6 @@ import type { RollingContext } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { uncordon } from "../../phases/node/uncordon";
 import { balancerBack } from "../../phases/traffic/balancerBack";
 import { proveIngress } from "../../phases/traffic/proveIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
@@ -55,18 +55,23 @@ import {
     replacedUnits,
     restartHost,
     stopApiServerForUpgrade,
+    uncordonVerified,
     useLocalBalancer,
     verifyRelease,
 } from "./hostPhases";
+import { gatherKubeadmFacts } from "./kubeadmFacts";
 import { uncordonOnlyWithNetwork, verifyNetwork } from "./networkAfterRollback";
 import { packageTurns, planPackages } from "./planPackages";
 import { drainedBy, type PlannedUpgrade, planUpgrade, type Turn, turnsOf, type UpgradeOptions } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
+import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { upgradeText, WORDS } from "./upgradeText";
 
 /** What the operator asks of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
+    /** Without a leading `v`. Only for a cluster that kubeadm has created. */
+    readonly kubernetes?: string;
     readonly packages?: PackageScope;
     readonly reboot: RebootMode;
     readonly snapshot: boolean;
@@ -79,6 +84,7 @@ const again = gate("gate-again", { afterDrain: true });
 const againInPlace = gate("gate-again");
 
 const SEQUENCES: Sequences<UpgradeContext> = {
+    stage: { lockstep: true, away: [], change: stageRelease, back: [], rollback: "always" },
     snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
     etcd: {
         away: [[before], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
@@ -107,7 +113,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [useLocalBalancer],
             [orRollBack(nodeReady)],
             [nodeBack, balancerBack, verifyNetwork, proveIngress].map(orRollBack),
-            [uncordon],
+            [uncordonVerified],
             [restoreIngress, restoreApi],
             [releaseAddress],
         ],
@@ -125,7 +131,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [activateRelease],
         ],
         change: restartHost,
-        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordon], [releaseAddress]],
+        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordonVerified], [releaseAddress]],
     },
     cluster: {
         lockstep: true,
@@ -150,7 +156,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [verifyRelease],
             [orRollBack(nodeReady)],
             [nodeBack, verifyNetwork, proveIngress].map(orRollBack),
-            [uncordon],
+            [uncordonVerified],
             [restoreIngress],
         ],
     },
@@ -160,6 +166,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         change: restartHost,
         back: [[balancerBack], [releaseAddress]],
     },
+    unstage: { lockstep: true, away: [], change: deleteDownloads, back: [] },
 };
 
 /** Every other sequence may reboot its host. */
@@ -190,6 +197,11 @@ export const UPGRADE: RollingAction = {
 
 /** @throws ConfigError for an unknown host */
 export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {
+    if (request.kubernetes !== undefined && distributionOf(cluster.inventory).declaresVersions) {
+        const message =
+            "needs --cluster; in a stack, change `versions`, run `pulumi up`, and upgrade without this option";
+        throw new ConfigError("command line", [{ path: "--kubernetes", message }]);
+    }
     const asked = drainSettings(request);
     const run = { action: UPGRADE, settings: asked, request, needs: isSelectedWorker(request) };
     return leaseJob(cluster, run, io, async (context, runId, report) => {
@@ -200,7 +212,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const prepare =
             distributionOf(inventory).declaresVersions && !request.unattended
                 ? prepareWithRelease
-                : prepareWithoutRelease;
+                : prepareFromPackages;
         const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
@@ -258,11 +270,21 @@ async function prepareWithRelease(
     return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
 }
 
-async function prepareWithoutRelease(
+async function prepareFromPackages(
     { inventory, ports }: RollingContext,
-    options: UpgradeOptions,
+    options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes">,
     report: Report,
 ): Promise<Prepared> {
+    if (options.kubernetes !== undefined) {
+        const facts = await gatherKubeadmFacts({
+            inventory,
+            version: options.kubernetes,
+            wishes: options,
+            ports,
+            report,
+        });
+        return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+    }
     const found = await gatherPackageFacts(inventory, options, ports, report);
     const turns = packageTurns(found, options);
     return { turns, plan: (health) => planPackages(health, found, options) };

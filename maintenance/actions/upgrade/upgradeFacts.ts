@@ -8,10 +8,12 @@ import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
+import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
+import type { PackageOffer } from "../../cluster/kubernetesPackages";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
 import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
-import type { RebootMode } from "./settings";
+import type { KubeadmWork, RebootMode } from "./settings";
 
 /** Hosts that are asked at once. */
 const PARALLEL = 20;
@@ -39,6 +41,9 @@ export interface HostFacts {
     readonly reboot?: "never";
     /** Missing unless the host is selected. */
     readonly packageState?: PackageState | undefined;
+    /** Both only with `--kubernetes`. */
+    readonly preview?: NodePreview | undefined;
+    readonly offer?: PackageOffer | undefined;
 }
 
 /** What the plan of an upgrade is made from, besides the cluster's health. */
@@ -49,6 +54,14 @@ export interface UpgradeFacts {
     readonly cluster: ClusterRelease | undefined;
     /** Failed queries, and what the API says against the upgrade. */
     readonly obstacles: readonly string[];
+    /** Only with `--kubernetes`. */
+    readonly kubeadm?: Omit<KubeadmWork, "staged"> & {
+        /** The add-ons' images that every node pulls in advance. */
+        readonly pulled: readonly string[];
+        /** Of the add-ons. */
+        readonly edits: readonly ManualEdit[];
+        readonly warnings: readonly string[];
+    };
 }
 
 /** The same for an upgrade that has no release. Only the selected hosts are listed. */
@@ -86,13 +99,16 @@ export async function gatherUpgradeFacts(
         ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports, report).catch(noted))),
     ]);
     const hosts = answers.filter((answer) => answer !== undefined);
+    const found = await apiObstacles(hosts, to, ports).catch(noted);
+    return { to, hosts, cluster, obstacles: [...obstacles, ...(found ?? [])] };
+}
+
+/** What the API says against another version of the API servers. */
+export async function apiObstacles(hosts: readonly HostFacts[], to: Release, ports: ClusterPorts): Promise<readonly string[]> {
     const before = hosts.flatMap(({ host, from }) => (host.role === "control-plane" && from ? [from] : []));
-    if (before.some((from) => changedKeys(from, to).includes("kubernetes"))) {
-        const isNewMinor = before.some((from) => minorDistance(from.kubernetes, to.kubernetes) > 0);
-        const found = await ports.releases.apiObstacles(isNewMinor ? to.kubernetes : undefined).catch(noted);
-        obstacles.push(...(found ?? []));
-    }
-    return { to, hosts, cluster, obstacles };
+    if (!before.some((from) => changedKeys(from, to).includes("kubernetes"))) return [];
+    const isNewMinor = before.some((from) => minorDistance(from.kubernetes, to.kubernetes) > 0);
+    return ports.releases.apiObstacles(isNewMinor ? to.kubernetes : undefined);
 }
 
 async function askPackages(

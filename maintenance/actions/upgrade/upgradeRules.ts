@@ -1,20 +1,19 @@
 import { groupBy } from "../../../model/groupBy";
 import { isNode } from "../../../model/hosts";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
-import { changedKeys, minorDistance, type Release } from "../../../model/release";
-import { Version } from "../../../model/version";
+import { changedKeys, isOlder, minorDistance, type Release, UNMANAGED } from "../../../model/release";
 import type { ReportedKey } from "../../cluster/releases";
 import type { HostFacts, UpgradeFacts } from "./upgradeFacts";
 
 /** By etcd minor version, the oldest release from which it is reached (etcd's upgrade guides). */
-const ETCD_NEEDS: Readonly<Record<string, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
+export const ETCD_NEEDS: Readonly<Record<string, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
 /** By Kubernetes minor version, the oldest containerd that containerd's RELEASES.md recommends. */
 const CONTAINERD_FOR: Readonly<Record<string, string>> = { "1.35": "2.1.5", "1.36": "2.2.0", "1.37": "2.3.0" };
 /** containerd's long-term stable minor versions, in order. Its RELEASES.md supports an upgrade from each to the next. */
 const CONTAINERD_LTS: readonly string[] = ["2.0", "2.3"];
 
-const minorOf = (version: string): string => version.split(".", 2).join(".");
-const isOlder = (version: string, than: string): boolean => Version.parse(version).compare(Version.parse(than)) < 0;
+/** `1.36` for `1.36.3`. */
+export const minorOf = (version: string): string => version.split(".", 2).join(".");
 
 /** Either direction counts, so that an upgrade can be reverted. */
 function skipsContainerd(from: string, to: string): boolean {
@@ -38,6 +37,8 @@ export function versionObjections(
     selected: readonly string[],
 ): string[] {
     const nodes = facts.hosts.filter(({ host }) => isNode(host));
+    // kubeadmRules.ts has the other rules for such a cluster.
+    if (facts.kubeadm) return skewObjections(facts, nodes, selected);
     const members = facts.hosts.filter(({ host }) => inventoryMembers(inventory).includes(host));
     const containerd = running(nodes, "containerd")
         .filter(({ version }) => skipsContainerd(version, facts.to.containerd))
@@ -148,6 +149,6 @@ export function stagingObjections({ host, releases, from }: HostFacts, to: Relea
 /** What is allowed, but not recommended. Pure. */
 export function versionWarnings({ kubernetes, containerd }: Release): string[] {
     const oldest = CONTAINERD_FOR[minorOf(kubernetes)];
-    if (oldest === undefined || !isOlder(containerd, oldest)) return [];
+    if (oldest === undefined || containerd === UNMANAGED || !isOlder(containerd, oldest)) return [];
     return [`containerd ${oldest} or newer is recommended for Kubernetes ${kubernetes}; ${containerd} is declared`];
 }

@@ -23,6 +23,8 @@ export const WORDS: ActionWords = {
 };
 
 const CLUSTER_STEPS: Readonly<Record<string, string>> = {
+    stage: "the download of packages and images",
+    unstage: "the deletion of the downloaded packages",
     snapshot: "an etcd snapshot",
     cluster: "kubeadm's configuration and the add-ons",
 };
@@ -35,7 +37,7 @@ const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [
 
 /** The plan as text, without its heading or a final newline. Hosts with the same changes share their lines. */
 export function upgradeText(
-    { steps, hosts, cluster, manifestDiff, surged }: UpgradePlan,
+    { steps, hosts, cluster, manifestDiff, surged, edits }: UpgradePlan,
     inventory?: ClusterInventory,
 ): string {
     if (steps.length === 0) return WORDS.nothing;
@@ -55,8 +57,23 @@ export function upgradeText(
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
+        ...(edits ? editLines(edits) : []),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
     ].join("\n");
+}
+
+/** Hosts with the same edits of a file share their lines. */
+function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
+    if (edits.length === 0) return ["Edits by hand: none found."];
+    const lines = [...groupBy(edits, ({ file }) => file)].flatMap(([file, ofFile]) => {
+        const byHost = [...groupBy(ofFile, ({ host = "" }) => host)];
+        const alike = groupBy(byHost, ([, own]) => indented(own.map(({ field, change }) => `  ${field} (${change})`)));
+        return [...alike].map(([fields, same]) => {
+            const hosts = shortList(same.map(([host]) => host));
+            return `  ${file}${hosts && ` on ${hosts}`}:\n${fields}`;
+        });
+    });
+    return ["Edits by hand that are kept, and that a plain `kubeadm upgrade` would discard:", ...lines];
 }
 
 function stepText(step: Step): string {

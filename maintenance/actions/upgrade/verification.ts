@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
-import type { Release } from "../../../model/release";
+import { type Release, UNMANAGED } from "../../../model/release";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
@@ -62,7 +62,7 @@ function observedError(error: unknown): Observation {
 
 function otherVersions({ versions }: RunningComponents, to: Release): string[] {
     return versions
-        .filter(({ key, version }) => version !== to[key])
+        .filter(({ key, version }) => to[key] !== UNMANAGED && version !== to[key])
         .map(({ component, key, version }) => `${component} is ${version}, expected ${to[key]}`);
 }
 

@@ -1,4 +1,5 @@
 import { Duration } from "../../../model/duration";
+import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { Version } from "../../../model/version";
 import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kubelet/stagedSettings";
@@ -29,20 +30,26 @@ const STEPS = {
     "restart-services": "restarting services",
     "use-local-balancer": "restarting kubelet",
     "roll-back-release": "rolling the release back",
+    "configure-cluster": "updating kubeadm's objects",
     "verify-leaders": "verifying the controller manager and the scheduler as leaders",
 };
 
-/** The release that `pulumi up` has staged on each host, over SSH. */
-export function openReleaseControl(remote: Remote, context: SnapshotCallerOptions, api: ApiCaller): ReleaseControl {
-    const { inventory } = context;
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
-    /** A script that replaces files warns of the edits in them; only a `Reporter` receives those warnings. */
-    const detached = async (host: string, unit: keyof typeof STEPS, script: string, to: Report | Reporter) => {
+/** Runs the detached steps of an upgrade. A script that replaces files warns of the edits in them; only a `Reporter` receives those warnings. */
+export function openReleaseSteps(remote: Remote, inventory: ClusterInventory) {
+    const { change } = openHostScripts(remote, inventory, SHORT);
+    return async (host: string, unit: keyof typeof STEPS, script: string, to: Report | Reporter) => {
         const reporter: Reporter = typeof to === "function" ? { report: to, warn: () => undefined } : to;
         const step = { unit: `quorate-${unit}`, what: STEPS[unit], script, deadline: LONG };
         const output = await change(host, step, (line) => reporter.report(line));
         for (const warning of output.match(/(?<=^\S*: warning: ).+/gm) ?? []) reporter.warn(warning);
     };
+}
+
+/** The release that `pulumi up` has staged on each host, over SSH. */
+export function openReleaseControl(remote: Remote, context: SnapshotCallerOptions, api: ApiCaller): ReleaseControl {
+    const { inventory } = context;
+    const { run, at } = openHostScripts(remote, inventory, SHORT);
+    const detached = openReleaseSteps(remote, inventory);
     // Over SSH: the operator's machine may reach only the endpoint, and each API server counts for itself.
     const metrics = (): Promise<string[]> =>
         Promise.all(
@@ -87,16 +94,17 @@ export function openReleaseControl(remote: Remote, context: SnapshotCallerOption
 
 /** The add-ons of that release, through kubectl on a control plane. */
 export function openAddonControl(remote: Remote, inventory: ClusterInventory): AddonControl {
-    const { run, change } = openHostScripts(remote, inventory, SHORT);
-    const step = { unit: "quorate-configure-cluster", what: "updating kubeadm's objects", deadline: LONG };
+    const { run, at } = openHostScripts(remote, inventory, SHORT);
+    const detached = openReleaseSteps(remote, inventory);
     return {
         cluster: (host) => run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions").then(parseClusterRelease),
-        configureCluster: async (host, report) =>
-            void (await change(host, { ...step, script: scripts.CONFIGURE_CLUSTER }, report)),
+        configureCluster: (host, report) => detached(host, "configure-cluster", scripts.CONFIGURE_CLUSTER, report),
         setImage: async (host, addon, image) =>
             void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
-        canary: async (host, addon, image) =>
-            (await run(host, scripts.addonCanaryScript(addon, image, host), `verifying the new ${addon}`)).trim(),
+        async canary(host, addon, image) {
+const script = scripts.addonCanaryScript(addon, image, host, layoutOf(at(host)).apiPort);
+return (await run(host, script, `verifying the new ${addon}`)).trim();
+},
         endCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
         async rollout(host, addon) {
             const script = scripts.rolloutScript(addon, inventory.outOfService);

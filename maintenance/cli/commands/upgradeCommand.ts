@@ -5,6 +5,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
 import { examples } from "../options/examples";
+import { orUsageError } from "../options/optionValues";
 import {
     addHostArguments,
     NEW_RUN_OPTIONS,
@@ -15,6 +16,13 @@ import {
 } from "../options/runOptions";
 
 const WHAT: readonly Option[] = [
+    new Option(
+        "--kubernetes <version>",
+        "with --cluster: upgrade a kubeadm cluster to this version, such as v1.36.3",
+    ).argParser((text) => {
+        const { Version } = require("../../../model/version") as typeof import("../../../model/version");
+        return orUsageError(() => Version.parse(text).bare);
+    }),
     new Option("--packages <scope>", "also install these updates of the operating system, with apt or dnf").choices([
         "security",
         "all",
@@ -60,6 +68,7 @@ export function upgradeCommand(io: Io): Command {
         "after",
         examples(command, [
             ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
+            ["--cluster prod.yaml --kubernetes v1.36.3 --dry-run", "versions and edits by hand of a kubeadm cluster"],
             ["cp1 --stack prod", "only the first control plane"],
             ["--stack prod --packages security --yes", "monthly patches, and a reboot where they require one"],
         ]),

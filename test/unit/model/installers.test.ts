@@ -26,7 +26,7 @@ describe("the limits on another installer's cluster", () => {
         for (const name of REFUSED)
             assert.match(
                 help(name),
-                name === "upgrade" ? /With --cluster, only --packages/ : /Refused with --cluster: /,
+                name === "upgrade" ? /With --cluster, it needs --kubernetes/ : /Refused with --cluster: /,
             );
         for (const name of ["status", "doctor", "reboot", "certs renew", "snapshot create", "restore"])
             assert.match(help(name), /^With --cluster, /m);

@@ -70,6 +70,7 @@ import { kubernetesPackagesScript } from "../../../steps/packages/kubernetesScri
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
+import * as packaged from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import * as release from "../../../steps/release/releaseScripts";
 import * as members from "../../../steps/members/memberScripts";
 import * as recover from "../../../steps/recover/recoverScripts";
@@ -266,6 +267,16 @@ export const SENT: readonly string[] = [
     release.END_ADDON_CANARY,
     release.addonCanaryScript("flannel", "flannel:v1", "cp1"),
     release.CONFIGURE_CLUSTER,
+    packaged.SHOW_NODE,
+    packaged.renderScript(),
+    packaged.renderAddonScript("coredns"),
+    packaged.pullScript(["coredns:v1"]),
+    packaged.prepareScript(change, 1),
+    packaged.activateScript(controlPlane, change, false),
+    packaged.rollBackScript("1", release.SERVICES),
+    packaged.showRunningScript(sampleInventory(), controlPlane),
+    packaged.verifyLeadersScript(controlPlane),
+    packaged.configureClusterScript("1.36.3"),
     packageScript("install", "security", sampleInventory(), controlPlane),
     restore.stopControlPlaneScript(true),
     restore.markDrainedScript(true),

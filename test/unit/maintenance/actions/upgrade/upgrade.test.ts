@@ -74,6 +74,20 @@ describe("an upgrade", () => {
         assert.deepEqual(hostsWith(world, to), []);
     });
 
+    for (const state of ["started", "finished"])
+        it(`does not roll back a node whose uncordon had ${state} before the run was resumed`, async () => {
+            const { world, hosts, staged: to } = staged(NEXT_MINOR);
+            const { run } = await upgradeOf(world);
+            const killedAt = (entry) => entry.host === "w1" && (state === "started" ? entry.key === "uncordoned" : isPhase("uncordon", state)(entry));
+            await assert.rejects(run({ killedAfter: killedAt }));
+            hosts.w1!.fault = "pod network";
+            await assert.rejects(run(), /w1 failed .* it is not rolled back/);
+            assert.equal(hosts.w1!.files, to);
+            delete hosts.w1!.fault;
+            assert.equal((await run()).kind, "finished");
+            assertConsistent(world);
+        });
+
     it("transfers etcd leadership before a rollback restarts the member", async () => {
         const { world, hosts } = staged(NEXT_MINOR);
         hosts.cp2!.fault = "canary";

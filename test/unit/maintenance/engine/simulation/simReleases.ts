@@ -10,6 +10,7 @@ import {
     bypassesLocalBalancer,
     type Service,
 } from "../../../../../steps/release/releaseScripts";
+import { type SimKubeadm, withKubeadm } from "./simKubeadm";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
 import {
@@ -52,6 +53,8 @@ export interface SimReleases {
     recorded: { kubernetes: string; etcd?: string };
     readonly images: Partial<Record<Addon, string>>;
     snapshots: number;
+    /** Only on a cluster that kubeadm has created. */
+    kubeadm?: SimKubeadm;
     /** The image that one pod of a DaemonSet runs instead of its template's. */
     readonly canaries: Partial<Record<Addon, string>>;
     /** An image that starts and does not work. A `stale` one leaves the previous one's rules, which still work. */
@@ -203,7 +206,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             effect(releases.hosts[name]!, name, before, ...args);
             return result;
         };
-    return {
+    const all: ClusterPorts = {
         ...ports,
         nodes: {
             ...ports.nodes,
@@ -353,4 +356,5 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
         },
     };
+    return releases.kubeadm ? withKubeadm(world, all, request) : all;
 }

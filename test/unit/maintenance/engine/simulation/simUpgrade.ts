@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { gatherKubeadmFacts } from "../../../../../maintenance/actions/upgrade/kubeadmFacts";
 import {
     drainedBy,
     planUpgrade,
@@ -31,7 +32,9 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
         ...{ selected: [...world.hosts.keys()], reboot: "required", snapshot: true, maxParallelWorkers: 1 },
         ...{ policy: "block", surge, runId: RUN_ID, ...more },
     };
-    const facts = edit(await gatherUpgradeFacts(inventory, world.releases!.staged, options, ports));
+    const { staged, kubeadm } = world.releases!;
+    const query = { inventory, version: staged.kubernetes, wishes: options, ports, report() {} };
+    const facts = edit(await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)));
     const drained = drainedBy(turnsOf(inventory, facts, options));
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
     return planUpgrade(await gatherTakeOutFacts(inventory, ports, wanted), facts, options);

@@ -1,0 +1,122 @@
+import { type ClusterInventory, type InventoryHost, inventoryNodes } from "../../../model/inventory";
+import { isOlder, oldestFirst, packagedRelease, type Release } from "../../../model/release";
+import type { Addon } from "../../../steps/release/releaseScripts";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { errorLine } from "../../base/errorLine";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
+import type { Report } from "../../cluster/report";
+import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
+import { addonTarget, etcdTarget, etcdTargetObjections, type NodeVersions, targetObjections } from "./kubeadmRules";
+import { onEveryHost, refuseIfAny, withHost } from "./onEveryHost";
+import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeWishes } from "./upgradeFacts";
+
+/** An upgrade of a kubeadm cluster that is being planned. */
+export interface KubeadmQuery {
+    readonly inventory: ClusterInventory;
+    /** Without a leading `v`. */
+    readonly version: string;
+    readonly wishes: UpgradeWishes;
+    readonly ports: ClusterPorts;
+    readonly report: Report;
+}
+
+/**
+ * Progress comes from the running versions, so an upgrade that was started by hand is finished. The new kubeadm is unpacked on the
+ * hosts only for the duration of this call.
+ * @throws RefusedError for a version that the cluster cannot get
+ */
+export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFacts> {
+    const { inventory, version, wishes, ports } = query;
+    const names = inventoryNodes(inventory).map(({ name }) => name);
+    const nodes = [...(await onEveryHost(names, (name) => versionsOf(inventoryHost(inventory, name), ports))).values()];
+    refuseIfAny(targetObjections(nodes, version, wishes.selected));
+    // A control plane that has the version may still need another etcd, or have to update kubeadm's objects.
+    const involved = nodes
+        .filter(({ host, oldest, newest }) =>
+            host.role === "control-plane"
+                ? !isOlder(version, newest)
+                : oldest !== version && wishes.selected.includes(host.name),
+        )
+        .map(({ host }) => host.name);
+    try {
+        return await inspect(query, nodes, involved);
+    } finally {
+        await askEach(involved, (name) => ports.kubernetesPackages.clean(name, "resolved"));
+    }
+}
+
+async function versionsOf(host: InventoryHost, ports: ClusterPorts): Promise<NodeVersions> {
+    const { versions, unhealthy } = await ports.releases.running(host.name);
+    // The same checks decide on a rollback later.
+    if (unhealthy.length > 0) throw new Error(`a health check fails: ${unhealthy.join("; ")}`);
+    const manifests = host.role === "control-plane" ? await ports.kubeadm.manifestVersions(host.name) : undefined;
+    const running = (wanted: string) => versions.filter(({ key }) => key === wanted).map(({ version }) => version);
+    const all = oldestFirst([...running("kubernetes"), ...(manifests?.kubernetes ?? [])]);
+    const [tag, [version]] = [manifests?.etcdTag, running("etcd")];
+    return { host, oldest: all[0] ?? "", newest: all.at(-1) ?? "", ...(tag && version && { etcd: { tag, version } }) };
+}
+
+async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], involved: string[]): Promise<UpgradeFacts> {
+    const { inventory, version, wishes, ports, report } = query;
+    const offers = await onEveryHost(involved, (name) => ports.kubernetesPackages.resolve(name, `v${version}`, report));
+    const controlPlane = involved.find((name) => inventoryHost(inventory, name).role === "control-plane");
+    const tags = controlPlane === undefined ? {} : await ports.kubeadm.imageTags(controlPlane, version);
+    const etcdTag = etcdTarget(nodes, tags["etcd"]);
+    const to = packagedRelease(version, tagVersion(etcdTag ?? ""));
+    const previews = await onEveryHost(involved, (name) => ports.kubeadm.preview(name, { kubernetes: version, etcdTag }));
+    const packages = await gatherPackageFacts(inventory, wishes, ports, report);
+    const hosts = inventory.hosts.map((host) => {
+        const [node, preview] = [nodes.find((each) => each.host === host), previews.get(host.name)];
+        const facts = packages.hosts.find((each) => each.host === host) ?? { host, updates: [], needsReboot: false };
+        return { ...facts, preview, offer: offers.get(host.name), ...(node && { from: releaseOf(node, to, preview) }) };
+    });
+    const cluster = await ports.kubeadm.cluster();
+    const { images, warnings, ...addons } = await inspectAddons(cluster, tags, controlPlane ?? "", ports);
+    const perHost = (lines: (name: string) => readonly string[] | undefined): string[] =>
+        wishes.selected.flatMap((name) => (lines(name) ?? []).map((line) => withHost(name, line)));
+    warnings.push(...perHost((name) => offers.get(name)?.warnings), ...perHost((name) => previews.get(name)?.warnings));
+    return {
+        to,
+        hosts,
+        cluster: { recorded: { kubernetes: cluster.version }, images },
+        obstacles: [
+            ...packages.obstacles,
+            ...etcdTargetObjections(nodes, to.etcd),
+            ...perHost((name) => previews.get(name)?.objections),
+            ...(await apiObstacles(hosts, to, ports).catch((error: unknown) => [errorLine(error)])),
+        ],
+        kubeadm: { ...addons, etcdTag, warnings },
+    };
+}
+
+function releaseOf({ oldest, etcd }: NodeVersions, to: Release, preview: NodePreview | undefined): Release {
+    const from = packagedRelease(oldest, etcd?.version ?? to.etcd);
+    return preview?.changesEtcd && from.etcd === to.etcd ? { ...from, etcdSettings: "previous" } : from;
+}
+
+async function inspectAddons(
+    cluster: KubeadmCluster,
+    tags: Readonly<Record<string, string>>,
+    controlPlane: string,
+    ports: ClusterPorts,
+) {
+    const images: Partial<Record<Addon, string>> = {};
+    const addons: Record<string, string> = {};
+    const [pulled, warnings, edits]: [string[], string[], ManualEdit[]] = [[], [], []];
+    for (const addon of cluster.addons.filter(({ name }) => name in tags)) {
+        const { image, warning } = addonTarget(addon, tags[addon.name]);
+        if (warning !== undefined) warnings.push(warning);
+        if (image !== undefined) {
+            images[addon.name] = addon.image;
+            addons[addon.name] = image;
+            if (!addon.hasPullSecrets) pulled.push(image);
+        }
+        if (addon.leftAlone !== undefined) continue;
+        await ports.kubeadm.addonEdits(controlPlane, addon.name).then(
+            (found) => edits.push(...found),
+            (error: unknown) => warnings.push(`edits of ${addon.name} are kept, but cannot be listed: ${errorLine(error)}`),
+        );
+    }
+    return { images, addons, pulled, warnings, edits };
+}

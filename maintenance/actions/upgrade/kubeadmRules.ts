@@ -1,0 +1,72 @@
+import { groupBy } from "../../../model/groupBy";
+import type { InventoryHost } from "../../../model/inventory";
+import { isOlder, minorDistance } from "../../../model/release";
+import { shortList } from "../../base/shortList";
+import { imageParts, isUpstreamTag, type KubeadmAddon, tagVersion } from "../../cluster/kubeadm";
+import { ETCD_NEEDS, minorOf } from "./upgradeRules";
+
+const OLDEST_TARGET = "1.34.0";
+
+/** The versions of a node's processes and manifests. They differ in the middle of an upgrade by hand. */
+export interface NodeVersions {
+    readonly host: InventoryHost;
+    readonly oldest: string;
+    readonly newest: string;
+    /** Missing unless kubeadm manages a member there. The tag is the manifest's, and the version is the process's. */
+    readonly etcd?: { readonly tag: string; readonly version: string } | undefined;
+}
+
+function listed(nodes: readonly NodeVersions[], versionOf: (node: NodeVersions) => string): string {
+    return [...groupBy(nodes, versionOf)]
+        .map(([version, same]) => `${version} on ${shortList(same.map(({ host }) => host.name))}`)
+        .join("; ");
+}
+
+/** Why the selected nodes cannot get this version. A worker that fell behind may catch up in steps. Pure. */
+export function targetObjections(nodes: readonly NodeVersions[], target: string, selected: readonly string[]): string[] {
+    if (isOlder(target, OLDEST_TARGET))
+        return [`quorate upgrades to Kubernetes ${minorOf(OLDEST_TARGET)} or newer: use kubeadm to reach ${target}`];
+    const chosen = nodes.filter(({ host }) => selected.includes(host.name));
+    const newer = chosen.filter(({ newest }) => isOlder(target, newest));
+    if (newer.length > 0)
+        return [
+            `Kubernetes ${target} would be a downgrade (${listed(newer, ({ newest }) => newest)}): pass the newest running version, or select only other hosts`,
+        ];
+    const movesApi = chosen.some(({ host, oldest }) => host.role === "control-plane" && oldest !== target);
+    const behind = (movesApi ? nodes : chosen).filter(({ oldest }) => minorDistance(oldest, target) > 1);
+    if (behind.length === 0) return [];
+    return [
+        `Kubernetes ${target} skips a minor version (${listed(behind, ({ oldest }) => oldest)}): upgrade these hosts by one minor version at a time`,
+    ];
+}
+
+/** kubeadm's tag, unless a member already has that version or a newer one. Undefined for external etcd. Pure. */
+export function etcdTarget(nodes: readonly NodeVersions[], proposed: string | undefined): string | undefined {
+    const tags = nodes.flatMap(({ etcd }) => etcd?.tag ?? []);
+    const version = (tag: string): string => tagVersion(tag) ?? "0.0.0";
+    if (tags.length === 0) return undefined;
+    return [...tags, proposed ?? ""].reduce((best, tag) => (isOlder(version(best), version(tag)) ? tag : best));
+}
+
+/** Why the members cannot get this version of etcd. Pure. */
+export function etcdTargetObjections(nodes: readonly NodeVersions[], target: string): string[] {
+    const needed = ETCD_NEEDS[minorOf(target)];
+    const behind = nodes.filter(
+        ({ etcd }) => etcd && (needed ? isOlder(etcd.version, needed) : minorDistance(etcd.version, target) > 1),
+    );
+    if (behind.length === 0) return [];
+    return [
+        `etcd ${target} needs ${needed ?? "the previous minor version"} or newer on every member (${listed(behind, ({ etcd }) => etcd?.version ?? "")}): set etcd.local.imageTag to that version in the ConfigMap kubeadm-config and upgrade, then remove it and upgrade again`,
+    ];
+}
+
+/** An add-on keeps its registry, and is never downgraded. Returns its new image, a warning, or neither. Pure. */
+export function addonTarget(addon: KubeadmAddon, proposed: string | undefined): { image?: string; warning?: string } {
+    const { repository, tag, digest } = imageParts(addon.image);
+    const [from, to] = [tagVersion(tag), tagVersion(proposed ?? "")];
+    if (to === undefined || (from !== undefined && !isOlder(from, to))) return {};
+    const why = addon.leftAlone ?? (digest || !isUpstreamTag(tag) ? "its image has a digest or a custom tag" : "");
+    // CoreDNS's tags on Docker Hub have no `v`.
+    if (why === "") return { image: `${repository}:${tag.startsWith("v") ? proposed : proposed?.replace(/^v/, "")}` };
+    return { warning: `${addon.name} is not upgraded, because ${why}; upgrade it to ${proposed} yourself` };
+}

@@ -1,0 +1,42 @@
+import pLimit from "p-limit";
+import { groupBy } from "../../../model/groupBy";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { RefusedError } from "../../base/refusedError";
+import { shortList } from "../../base/shortList";
+
+const PARALLEL = 20;
+
+/** The line, starting with the host's name. */
+export const withHost = (host: string, line: string): string =>
+    line.startsWith(`${host}: `) ? line : `${host}: ${line}`;
+
+/** For the time before the first host's upgrade. @throws RefusedError */
+export function refuseIfAny(objections: readonly string[]): void {
+    if (objections.length > 0)
+        throw new RefusedError("upgrade", objections, "no host has left service; fix this and run again");
+}
+
+/** Returns each host's result, in their order. @throws RefusedError with every failure, and each one only once; LockLostError */
+export async function onEveryHost<T>(
+    hosts: readonly string[],
+    work: (host: string) => Promise<T>,
+): Promise<Map<string, T>> {
+    const limit = pLimit(PARALLEL);
+    const results = await Promise.allSettled(hosts.map((host) => limit(() => work(host))));
+    const answers = new Map<string, T>();
+    const failures: { host: string; why: string }[] = [];
+    for (const [index, result] of results.entries()) {
+        const host = hosts[index] ?? "";
+        if (result.status === "fulfilled") answers.set(host, result.value);
+        else if (result.reason instanceof LockLostError) throw result.reason;
+        else failures.push({ host, why: withHost(host, reasonOf(result.reason)).slice(host.length) });
+    }
+    const same = [...groupBy(failures, ({ why }) => why)];
+    refuseIfAny(same.map(([why, group]) => `${shortList(group.map(({ host }) => host))}${why}`));
+    return answers;
+}
+
+function reasonOf(error: unknown): string {
+    return error instanceof RefusedError ? `${error.seen.join("; ")}: ${error.next}` : errorLine(error);
+}

@@ -1,0 +1,59 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import { listImagesScript, pullScript, renderAddonScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
+import { ADDONS } from "../../../steps/release/releaseScripts";
+import { imageParts, type KubeadmControl, type KubeadmTarget, type NodePreview } from "../../cluster/kubeadm";
+import { runDetached } from "../ssh/detachedStep";
+import { inventoryHost } from "../ssh/inventoryHost";
+import type { Remote } from "../ssh/remote";
+import { readCluster, readConfigMap, type ReadObject, readWorkload } from "./clusterObjects";
+import { KUBELET_CONFIG, kubeletEdits, type Workload, workloadEdits } from "./edits";
+import { NodeFiles } from "./nodeFiles";
+
+const PULL = { unit: "quorate-pull-images", what: "pulling images", deadline: Duration.parse("1h") };
+
+/** kubeadm's files over SSH, and its objects through the API. */
+export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, read: ReadObject): KubeadmControl {
+    const filesOf = (host: string) => NodeFiles.read(remote, read, inventoryHost(inventory, host));
+    return {
+        cluster: () => readCluster(read),
+        manifestVersions: async (host) => (await filesOf(host)).versions(),
+        async imageTags(host, kubernetes) {
+            const node = await filesOf(host);
+            const list = await node.run(listImagesScript(kubernetes), "listing images", node.configuration({ kubernetes }));
+            const images = list.trim().split("\n").map(imageParts);
+            return Object.fromEntries(images.map(({ repository, tag }) => [repository.replace(/.*\//, ""), tag]));
+        },
+        preview: async (host, target) =>
+            preview(await filesOf(host), target, await readConfigMap(read, "kubelet-config", "kubelet")),
+        async addonEdits(host, addon) {
+            const [node, live] = await Promise.all([filesOf(host), readWorkload(read, addon)]);
+            if (live === undefined) return [];
+            const rendered = await node.run(renderAddonScript(addon), `rendering ${addon}`, node.configuration());
+            return workloadEdits(`${ADDONS[addon]}/${addon}`, addon, JSON.parse(rendered) as Workload, live);
+        },
+        async pull(host, images, report) {
+            await runDetached(remote, inventoryHost(inventory, host), { ...PULL, script: pullScript(images) }, { report });
+        },
+    };
+}
+
+async function preview(node: NodeFiles, target: KubeadmTarget, sharedKubelet: string): Promise<NodePreview> {
+    const manifests = await node.manifests(target);
+    const changed = manifests.filter(({ text }) => text !== undefined);
+    return {
+        edits: [
+            ...manifests.flatMap(({ edits }) => edits),
+            ...kubeletEdits(sharedKubelet, String(node.content(KUBELET_CONFIG))),
+        ],
+        manifestDiff: changed.flatMap(({ component, changes, image }) =>
+            changes.map(
+                ({ field, change }) => `${component}.yaml: ${field === "image.tag" ? image : `${field} (${change})`}`,
+            ),
+        ),
+        images: changed.map(({ image }) => image),
+        changesEtcd: changed.some(({ component }) => component === "etcd"),
+        objections: node.objections(manifests, target),
+        warnings: node.warnings(target),
+    };
+}

@@ -1,0 +1,128 @@
+import { layoutOf } from "../../model/hostLayout";
+import { type ClusterInventory, hasMember, type InventoryHost } from "../../model/inventory";
+import { API_FLAG } from "../apiServer/apiServerScripts";
+import { loadScript } from "../hostScript";
+import { maintenanceScript, STEP_FUNCTIONS } from "../maintenanceScript";
+import { IS_SERVING, MANIFEST_COPIES, VERIFY_LEADERS } from "../manifests/manifestScripts";
+import { unpackedKubeadm } from "../packages/kubernetesScripts";
+import { type Addon, ADDONS, type ReleaseChange, type Service, SHARED, UPGRADE_LOCK } from "../release/releaseScripts";
+import { shellQuote } from "../shellQuote";
+
+/** The static pods that have the version of Kubernetes. */
+export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
+
+const load = (name: string): string => loadScript(__dirname, name);
+const KUBEADM = load("kubeadm.sh");
+const QUERIES = [IS_SERVING, API_FLAG, load("queries.sh")];
+const SWITCHING = [UPGRADE_LOCK, "set -euo pipefail", SHARED.backup, "backup=/var/backups/quorate-upgrade/$run"];
+
+/** The unpacked kubeadm of a version without its `v`; otherwise the installed one. */
+const kubeadmOf = (version?: string): string => (version === undefined ? "kubeadm" : unpackedKubeadm(`v${version}`));
+
+/** Prints a node's files, which may contain secrets. */
+export const SHOW_NODE = maintenanceScript("show-kubeadm-node", {}, MANIFEST_COPIES, load("show.sh"));
+
+/** Prints the manifests for the configuration on standard input. @param version by default, that of the installed kubeadm */
+export function renderScript(version?: string): string {
+    return maintenanceScript("render-manifests", { kubeadm: kubeadmOf(version) }, KUBEADM, load("render.sh"));
+}
+
+/** Prints the installed kubeadm's workload of an add-on as JSON, for the configuration on standard input. */
+export function renderAddonScript(addon: Addon): string {
+    const texts = [KUBEADM, SHARED.inSystem, load("renderAddon.sh")];
+    return maintenanceScript("render-addon", { kubeadm: kubeadmOf(), addon }, ...texts);
+}
+
+/** Prints the images for the configuration on standard input. */
+export function listImagesScript(version: string): string {
+    const list = 'read_configuration\nrun_kubeadm config images list --config "$work/config"';
+    return maintenanceScript("list-images", { kubeadm: kubeadmOf(version) }, KUBEADM, list);
+}
+
+/** Pulls the images that a node lacks, and fails with the first that cannot be pulled. */
+export function pullScript(images: readonly string[]): string {
+    return maintenanceScript("pull-images", { images, requests: images.map(imageRequest) }, load("pull.sh"));
+}
+
+/** The CRI's ImageStatusRequest and PullImageRequest have an ImageSpec as field 1, which has the image as field 1. */
+function imageRequest(image: string): string {
+    const varint = (value: number): number[] => (value < 128 ? [value] : [(value % 128) + 128, ...varint(value >> 7)]);
+    const firstField = (value: Buffer): Buffer => Buffer.from([0x0a, ...varint(value.length), ...value]);
+    const message = firstField(firstField(Buffer.from(image)));
+    const prefix = Buffer.alloc(5);
+    prefix.writeUInt32BE(message.length, 1);
+    return Buffer.concat([prefix, message]).toString("base64");
+}
+
+/** Prints `version V` if this run may have changed the host, and `prepared yes` unless a rollback has started. */
+export function showProgressScript(run: string): string {
+    const show = '! has_backup || echo "version $(<"$backup/version")"\n! is_prepared || echo "prepared yes"';
+    return maintenanceScript("show-upgrade-progress", { run }, ...SWITCHING, show);
+}
+
+/** See prepare.sh for its input. Idempotent within a run. @param kubeletServer replaces the server in kubelet.conf */
+export function prepareScript({ runId, to }: ReleaseChange, manifestCount: number, kubeletServer = ""): string {
+    const settings = {
+        run: runId,
+        version: `v${to.kubernetes}`,
+        kubeadm: kubeadmOf(to.kubernetes),
+        manifest_count: manifestCount,
+        kubelet_server: kubeletServer,
+    };
+    return maintenanceScript("prepare-release", settings, ...SWITCHING, KUBEADM, load("prepare.sh"));
+}
+
+/** Puts the prepared files in place; idempotent. @param isServing for the only control plane, which has not been stopped */
+export function activateScript(host: InventoryHost, { runId, to }: ReleaseChange, isServing: boolean): string {
+    const settings = {
+        ...SHARED.restartSettings,
+        run: runId,
+        kubeadm: kubeadmOf(to.kubernetes),
+        renews: host.role === "control-plane",
+        pki: layoutOf(host).pkiDirectory,
+        is_serving: isServing,
+    };
+    const texts = [...SWITCHING, ...SHARED.ending, KUBEADM, load("activate.sh")];
+    return maintenanceScript("activate-release", settings, ...texts);
+}
+
+/** Restores the files that a run has replaced, and restarts these services; idempotent. */
+export function rollBackScript(run: string, restarts: readonly Service[]): string {
+    const texts = [...SWITCHING, ...SHARED.ending, SHARED.stopForRollback, load("rollBack.sh"), SHARED.restart];
+    return maintenanceScript("roll-back-release", { ...SHARED.restartSettings, run, restarts }, ...texts);
+}
+
+/** Prints the health, version and restart count of a node's components. */
+export function showRunningScript(inventory: ClusterInventory, host: InventoryHost): string {
+    const layout = layoutOf(host);
+    const servers = [...(hasMember(inventory, host.name) ? ["etcd"] : []), ...CONTROL_PLANE];
+    const settings = {
+        name: host.name,
+        address: host.address,
+        api_port: layout.apiPort,
+        components: ["kubelet", ...(host.role === "control-plane" ? servers : [])],
+        etcd_url: layout.etcdEndpoint,
+        etcd_ca: layout.etcdCaFile,
+        etcd_cert: layout.etcdCertFile,
+        etcd_key: layout.etcdKeyFile,
+    };
+    return maintenanceScript("show-running", settings, ...QUERIES, SHARED.running);
+}
+
+/** Fails unless the host's controller manager and scheduler work as leaders. */
+export function verifyLeadersScript(host: InventoryHost): string {
+    const texts = [STEP_FUNCTIONS, ...QUERIES, VERIFY_LEADERS, load("verifyLeaders.sh")];
+    return maintenanceScript("verify-leaders", { address: host.address, api_port: layoutOf(host).apiPort }, ...texts);
+}
+
+/** Updates kubeadm's objects in the cluster; idempotent. */
+export function configureClusterScript(version: string): string {
+    const settings = { kubeadm: kubeadmOf(version), version: `v${version}` };
+    return maintenanceScript("configure-cluster", settings, KUBEADM, load("configureCluster.sh"));
+}
+
+/** Changes the image of the add-on's own container, and not those of sidecars. */
+export function setImageScript(addon: Addon, image: string): string {
+    const set = `in_system set image ${ADDONS[addon]}/${addon} ${shellQuote(`${addon}=${image}`)}`;
+    return maintenanceScript("set-image", {}, SHARED.inSystem, set);
+}

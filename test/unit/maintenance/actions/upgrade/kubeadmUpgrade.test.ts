@@ -1,0 +1,181 @@
+import assert from "node:assert/strict";
+import { addonTarget, etcdTarget } from "../../../../../maintenance/actions/upgrade/kubeadmRules";
+import { upgradeJob } from "../../../../../maintenance/actions/upgrade/upgrade";
+import { upgradeText } from "../../../../../maintenance/actions/upgrade/upgradeText";
+import { limitOf } from "../../../../../model/installers";
+import { packagedRelease } from "../../../../../model/release";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { shapedWorld } from "../../engine/simulation/shapedWorld";
+import { stage } from "../../engine/simulation/simReleases";
+import { Killed } from "../../engine/simulation/simSession";
+import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/simulation/simUpgrade";
+
+const [OLD, NEW] = [packagedRelease("1.35.4", "3.6.6"), packagedRelease("1.36.3", "3.6.8")];
+const NODES = ["cp1", "cp2", "cp3", "w1", "w2"];
+
+function cluster({ from = OLD, to = NEW, shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+", recipients = ["age1x"] } = {}) {
+    const shaped = shapedWorld(shape);
+    const inventory = { ...shaped.inventory, installer: "kubeadm", snapshotPolicy: null, snapshotRecipients: recipients };
+    const world = { ...shaped, inventory, hasOutages: !shape.includes("cp3") };
+    const releases = Object.assign(stage(world, from, to), {
+        images: { "kube-proxy": `mirror:5000/kube-proxy:v${from.kubernetes}`, coredns: "mirror:5000/coredns:v1.13.1" },
+        kubeadm: { cache: new Map(), pulled: new Set(), repositories: {}, previews: {} },
+    });
+    return { world, ...releases };
+}
+
+function runs(host, release, services = Object.keys(host.running)): void {
+    host.files = release;
+    for (const service of services) host.running[service] = release;
+}
+
+async function assertUpgraded(world, nodes = NODES): Promise<void> {
+    const { staged, recorded, images, hosts, kubeadm } = world.releases;
+    assertConsistent(world);
+    assert.deepEqual(hostsWith(world, staged), nodes);
+    assert.deepEqual(
+        [recorded.kubernetes, ...Object.values(images)],
+        [staged.kubernetes, `mirror:5000/kube-proxy:v${staged.kubernetes}`, "mirror:5000/coredns:v1.14.2"],
+    );
+    for (const name of nodes) assert.ok(hosts[name].cordons <= 1, `${name} was cordoned twice`);
+    assert.deepEqual((await planIn(world)).plan.steps, []);
+    assert.equal(kubeadm.cache.size, 0);
+}
+
+const refusalOf = (world, options = {}) =>
+    planIn(world, options).then(({ objections }) => objections?.join("\n") ?? "", ({ seen }) => seen.join("\n"));
+
+describe("the upgrade of a kubeadm cluster", () => {
+    it("shares each node's drain with its packages and its reboot", async () => {
+        const { world, hosts } = cluster();
+        for (const name of NODES) Object.assign(hosts[name], { updates: ["linux"], hasKernelUpdate: true });
+        assert.equal((await (await upgradeOf(world, { packages: "all" })).run()).kind, "finished");
+        await assertUpgraded(world);
+        for (const name of NODES) assert.deepEqual([hosts[name].updates, world.hosts.get(name).boots], [[], 1]);
+    });
+
+    for (const [title, shape, nodes] of [
+        ["leaves external etcd alone", "lb1 lb2 e1* e2* e3* cp1 cp2 cp3 w1+ w2+", NODES],
+        ["completes with one control plane", "lb1 lb2 cp1* w1+ w2+", ["cp1", "w1", "w2"]],
+    ])
+        it(title, async () => {
+            const { world } = cluster({ shape });
+            const { run, drive } = await upgradeOf(world);
+            drive.settings.acceptDowntime = world.hasOutages;
+            assert.equal((await run()).kind, "finished");
+            await assertUpgraded(world, nodes);
+        });
+
+    it("finishes an upgrade that was started by hand", async () => {
+        const { world, hosts } = cluster();
+        runs(hosts.cp1, NEW);
+        runs(hosts.cp2, NEW, ["etcd", "control-plane"]);
+        world.releases.recorded = { kubernetes: NEW.kubernetes };
+        assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
+        await assertUpgraded(world);
+        assert.deepEqual([hosts.cp1.cordons, hosts.cp2.cordons], [0, 1]);
+    });
+
+    it("lets a worker catch up that is two minor versions behind", async () => {
+        const { world, hosts } = cluster({ from: NEW, to: OLD });
+        runs(hosts.w1, packagedRelease("1.34.3"));
+        assert.equal((await (await upgradeOf(world, { selected: ["w1"] })).run()).kind, "finished");
+        assert.deepEqual([hostsWith(world, OLD), world.releases.recorded.kubernetes], [["w1"], NEW.kubernetes]);
+    });
+
+    it("plans with each edit once, and leaves nothing on the hosts", async () => {
+        const { world, kubeadm } = cluster();
+        const edits = [{ file: "config.yaml", field: "maxPods", change: "added" }];
+        Object.assign(kubeadm.previews, { w1: { edits }, w2: { edits } });
+        const { plan, warnings } = await planIn(world);
+        assert.match(upgradeText(plan), /would discard:\n {2}config.yaml on w1, w2:\n {4}maxPods \(added\)$/);
+        assert.doesNotMatch(`${upgradeText(plan)} ${warnings}`, /0\.0\.0/);
+        assert.deepEqual([kubeadm.cache.size, kubeadm.pulled.size], [0, 0]);
+    });
+
+    for (const [title, expected, settings, change, options] of [
+        ["a skipped minor version", /1.37.0 skips a minor version \(1.35.4 on cp1, /, { to: packagedRelease("1.37.0") }],
+        ["a downgrade", /1.35.1 would be a downgrade/, { to: packagedRelease("1.35.1") }],
+        ["an unsupported version", /1.34 or newer/, { to: packagedRelease("1.33.1") }],
+        ["an etcd that is too old", /needs 3.5.26 .*imageTag/, { from: packagedRelease("1.35.4", "3.5.21") }],
+        ["a cluster without a snapshot key", /recipients` in the cluster file/, { recipients: [] }],
+        ["a repository", /^w1, w2: unsigned: fix it$/, {}, ({ repositories }) => (repositories.w1 = repositories.w2 = "unsigned")],
+        ["a conflict", /^cp3: a conflict$/, {}, ({ previews }) => (previews.cp3 = { objections: ["a conflict"] })],
+        ["a worker before the control planes", /kubelet on w1 would be newer/, {}, undefined, { selected: ["w1"] }],
+    ])
+        it(`refuses ${title}`, async () => {
+            const { world, kubeadm } = cluster(settings);
+            change?.(kubeadm);
+            assert.match(await refusalOf(world, options), expected);
+            assert.equal(kubeadm.cache.size, 0);
+        });
+
+    it("refuses a stack and Kubespray", () => {
+        assert.throws(() => upgradeJob({ inventory: sampleInventory() }, { kubernetes: "1.36.3" }), /needs --cluster/);
+        assert.match(limitOf("upgrade --kubernetes", "kubespray").instead, /upgrade-cluster.yml/);
+        assert.equal(limitOf("upgrade --kubernetes", "kubeadm"), undefined);
+    });
+
+    for (const [host, image] of [["cp3", "kube-apiserver"], ["w2", "kube-proxy"]])
+        it(`stops before any host leaves service if ${host} cannot pull ${image}, and resumes`, async () => {
+            const { world, kubeadm, hosts } = cluster();
+            kubeadm.unpullable = new RegExp(`${host} .*${image}`);
+            const { run } = await upgradeOf(world);
+            const { kind, why } = await run();
+            assert.match(`${kind} ${why}`, new RegExp(`^refused .*${host}: cannot pull .*${image}:v1.36.3`));
+            assert.ok(NODES.every((name) => hosts[name].cordons === 0));
+            delete kubeadm.unpullable;
+            await run();
+            await assertUpgraded(world);
+        });
+
+    it("rolls back an API server that crash-loops, without sending it traffic", async () => {
+        const { world, hosts } = cluster();
+        hosts.cp2.fault = "crash-loop";
+        assert.match((await (await upgradeOf(world)).run()).why, /cp2 was rolled back: .*crash-looping/);
+        assertConsistent(world);
+        assert.deepEqual(hostsWith(world, NEW), []);
+    });
+
+    it("never lowers the version of etcd or an add-on, and leaves add-ons of others alone", () => {
+        assert.equal(etcdTarget([{ etcd: { tag: "3.6.6-0" } }, { etcd: { tag: "3.6.10-0" } }], "3.6.8-0"), "3.6.10-0");
+        const target = (image, leftAlone?) => addonTarget({ name: "coredns", image, leftAlone }, "v1.14.2");
+        assert.deepEqual(target("coredns:v1.14.10"), {});
+        assert.deepEqual(target("coredns/coredns:1.9.0"), { image: "coredns/coredns:1.14.2" });
+        for (const found of [target("c:v1.9.0", "Helm manages it"), target("c:v1.9.0@sha256:ab"), target("c:latest")])
+            assert.deepEqual(Object.keys(found), ["warning"]);
+    });
+});
+
+describe("a killed upgrade of a kubeadm cluster @simulation", function () {
+    this.timeout(0);
+    const pointOf = ({ host, phase, state }) => `${host?.replace(/\d/, "")} ${phase} ${state}`;
+
+    for (const [title, to, fault] of [
+        ["a minor version", NEW],
+        ["a patch version", packagedRelease("1.35.5", OLD.etcd)],
+        ["an API server that crash-loops", NEW, "crash-loop"],
+    ])
+        for (const next of ["run", "abort"])
+            it(`to ${title} survives ${next === "run" ? "resume" : next} at the start and the end of every phase`, async () => {
+                const start = async () => {
+                    const { world, hosts } = cluster({ to });
+                    hosts.cp2.fault = fault;
+                    return { world, ...(await upgradeOf(world)) };
+                };
+                const whole = await start();
+                await whole.run();
+                const points = whole.drive.entries.map(pointOf);
+                assert.ok(points.includes("@stage stage-release finished"));
+                for (const [entry, { kind, state }] of whole.drive.entries.entries()) {
+                    if (kind !== "phase" || points.indexOf(points[entry]) < entry) continue;
+                    const { world, ...upgrade } = await start();
+                    const killed = upgrade.run({ killedAt: { entry, written: state === "started" } });
+                    await assert.rejects(killed, (error) => (error.cause ?? error) instanceof Killed, points[entry]);
+                    await upgrade[next]();
+                    assertConsistent(world);
+                    if (fault) assert.deepEqual(hostsWith(world, to), [], points[entry]);
+                    else if (next === "run") await assertUpgraded(world);
+                }
+            });
+});
