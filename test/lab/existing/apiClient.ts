@@ -4,55 +4,58 @@ import { applyObjects, kubectlOk } from "../cluster/pods";
 import { onEach } from "./hosts";
 import type { Operator } from "./operator";
 
-const NAME = "api-client";
+const NAME = "api-reader";
 /** On the hosts, so that the log of an evicted pod remains. */
 const LOGS = `/var/log/${NAME}`;
 /** The client has no timeout, so a longer request counts as failed. */
-const TIMEOUT_SECONDS = 15;
+const TIMEOUT_MS = 15_000;
 
-/** Runs the work while four pods each send a request a second to the Service `kubernetes`, with client-go. None may fail. */
+/**
+ * Runs the work while four pods each read a ConfigMap twice a second through the Service `kubernetes`, on a persistent connection.
+ * None may fail. A stopping API server responds with 429 and Retry-After, which client-go retries. It exempts its health
+ * endpoints from that, so they would not measure what a client sees.
+ */
 export async function withApiClients({ lab, hosts }: Operator, work: () => Promise<void>): Promise<void> {
     await onEach(lab, hosts, `rm -rf ${LOGS}; mkdir ${LOGS}`);
-    await applyObjects(lab, [deployment()]);
+    await kubectlOk(lab, "create", "rolebinding", NAME, "--clusterrole=view", "--serviceaccount=default:default");
     try {
+        await applyObjects(lab, [deployment(await lab.on("cp1", "command -v kubectl"))]);
         await kubectlOk(lab, "rollout", "status", `deployment/${NAME}`, "--timeout=180s");
         await work();
     } finally {
-        await lab.kubectl("delete", `deployment/${NAME}`);
+        await lab.kubectl("delete", `deployment/${NAME}`, "--cascade=foreground");
+        await lab.kubectl("delete", `rolebinding/${NAME}`);
     }
     const read = await onEach(lab, hosts, `find ${LOGS} -type f -exec cat {} +`);
     const log = Object.values(read).join("\n");
-    const starts = log.split(/\] started$/m).map(requestTimes);
-    const pauses = starts.flatMap((times) => times.slice(1).map((time, index) => time - times[index]!));
-    const [sent, longest] = [starts.flat().length, Math.max(...pauses)];
-    const failures = log.match(/^.*error checking.*/gm) ?? [];
-    const retries = log.split("authz_header=").length - 1 - sent;
-    console.log(`      API clients in pods: ${failures.length} of ${sent} requests failed, ${retries} retries`);
-    assert.ok(sent > 100, `only ${sent} requests`);
+    const responses = [...log.matchAll(/^.*"Response".* status="(\d*).* milliseconds=(\d+)/gm)];
+    const retries = responses.filter(([, status]) => status === "429").length;
+    const failures = responses
+        .filter(([, status, ms]) => !["200", "429"].includes(status!) || Number(ms) >= TIMEOUT_MS)
+        .map(([line]) => line);
+    console.log(`      API clients in pods: ${failures.length} of ${responses.length} failed, ${retries} retries`);
+    assert.ok(responses.length > 100, `only ${responses.length} requests`);
     assert.deepEqual(failures, []);
-    assert.ok(longest < TIMEOUT_SECONDS, `a request took ${longest} s`);
+    assert.doesNotMatch(log, /Retry-After.* attempt=[3-9]/);
 }
 
-/** In seconds. */
-function requestTimes(log: string): number[] {
-    const lines = log.matchAll(/^I(\d\d)(\d\d) (\S+) .*\] calling /gm);
-    return [...lines].map(([, month, day, time]) => Date.parse(`2000-${month}-${day}T${time}Z`) / 1000);
-}
-
-function deployment(): object {
+/** One kubectl process gets each object as it arrives on its standard input. */
+function deployment(kubectl: string): object {
     const labels = { app: NAME };
+    const object = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "kube-root-ca.crt" } });
+    // The padding fills kubectl's read buffer.
+    const objects = `while printf '%-4096s' '${object}'; do sleep 0.5; done`;
+    const mounts = Object.entries({ "/bin/kubectl": kubectl, "/logs": LOGS });
     const container = {
         name: NAME,
-        // For its shell, which agnhost's image lacks.
+        // For its shell.
         image: imageReference("kube-proxy"),
-        command: ["sh", "-c", "exec /image/agnhost inclusterclient --poll-interval=1 2>>/logs/$HOSTNAME"],
-        volumeMounts: ["image", "logs"].map((name) => ({ name, mountPath: `/${name}` })),
+        command: ["sh", "-c", `${objects} | /bin/kubectl get --filename=- --v=6 2>>/logs/$HOSTNAME`],
+        resources: { requests: { cpu: "50m" } },
+        volumeMounts: mounts.map(([mountPath], index) => ({ name: `host-${index}`, mountPath })),
     };
-    const volumes = [
-        { name: "image", image: { reference: imageReference("agnhost") } },
-        { name: "logs", hostPath: { path: LOGS } },
-    ];
-    const template = { metadata: { labels }, spec: { containers: [container], volumes } };
-    const spec = { replicas: 4, selector: { matchLabels: labels }, template };
+    const volumes = mounts.map(([, path], index) => ({ name: `host-${index}`, hostPath: { path } }));
+    const pod = { containers: [container], volumes, terminationGracePeriodSeconds: 1 };
+    const spec = { replicas: 4, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } };
     return { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: NAME }, spec };
 }
