@@ -43,6 +43,9 @@ describeProfile("kubespray-defaults", () => {
     it("reboot: with two workers at a time, etcd keeps its quorum and no request fails", async () => {
         await closeGaps(operator, INHERENT_GAPS);
         await kubectlOk(operator.lab, "patch", "pdb/web", "--patch", '{"spec":{"maxUnavailable":2}}');
+        // After a drain, two workers have all three replicas, and the PDB would not let them reboot together.
+        await kubectlOk(operator.lab, "delete", "pods", "--all");
+        await kubectlOk(operator.lab, "rollout", "status", "deployment/web", "--timeout=120s");
         const reboot = () => withoutFailedRequest(operator, "reboot", "--max-parallel-workers", "2");
         await rebootsAll(operator, () =>
             withApiClients(operator, () => withQuorumWatch(operator, ["cp1", "cp2", "w1"], reboot)),
