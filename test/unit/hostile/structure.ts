@@ -9,8 +9,8 @@ const OTHERS = /[^"'`#\\{}[\]]/g;
 /** In a unit systemd also puts something else in place of `%n` and `$NAME`, and `;` begins another command. */
 const OTHERS_IN_UNIT = /[^"'`#\\{}[\]%$;]/g;
 
-/** A health check's expression may be any text, as long as it is one JSON string. */
-const EXPRESSION = /"expression": ?"(\\.|[^"\\\n])*"/g;
+/** A health check's expression or query may be any text, as long as it is one JSON string. */
+const EXPRESSION = /"(expression|query)": ?"(\\.|[^"\\\n])*"/g;
 
 const TOML_STRING = /"(\\.|[^"\\\p{Cc}]|[\x80-\x9f])*"/gu;
 
