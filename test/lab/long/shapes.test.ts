@@ -13,6 +13,7 @@ import { batchSizes, journal, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
 import { orSkip, suiteCluster } from "../clusterLab";
 import { withApiClients } from "../existing/apiClient";
+import { etcdMaintenanceCase } from "../existing/etcdMaintenance";
 import { closeGaps, onEach } from "../existing/hosts";
 import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
@@ -100,6 +101,7 @@ function describeProfile(profile: VariantName, cases: () => void): void {
         after(() => operator?.remove());
 
         commonCases();
+        etcdMaintenanceCase(() => operator);
         jumpHostCase(() => operator);
         cases();
     });
