@@ -1,23 +1,5 @@
-# The health checks of running.sh and leadership.sh, for components whose addresses and ports others have chosen. Follows serving.sh,
-# whose is_serving it replaces. Needs apiFlag.sh.
+# query COMPONENT: the health checks of release/running.sh. Needs serving.sh.
 own_api() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" get --raw "$1"; }
-
-# is_healthy SCHEME ADDRESS PORT: port 0 turns the endpoint off.
-is_healthy() {
-    local host=$2
-    case $host in
-        "" | 0.0.0.0 | ::) host=127.0.0.1 ;;
-        *:*) host="[$host]" ;;
-    esac
-    [ "$3" = 0 ] || curl --fail --silent --show-error --max-time 3 --insecure --noproxy '*' --output /dev/null "$1://$host:$3/healthz"
-}
-
-is_serving() {
-    local port default=10257
-    [ "$1" != kube-scheduler ] || default=10259
-    port=$(api_flag secure-port "$1")
-    is_healthy https "$(api_flag bind-address "$1")" "${port:-$default}"
-}
 
 kubelet_field() { sed -n "s/^$1: *[\"']\?\([^\"' ]*\).*/\1/p" /var/lib/kubelet/config.yaml; }
 

@@ -13,7 +13,7 @@ export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube
 
 const load = (name: string): string => loadScript(__dirname, name);
 const KUBEADM = load("kubeadm.sh");
-const QUERIES = [IS_SERVING, API_FLAG, load("queries.sh")];
+const SERVING = [IS_SERVING, API_FLAG, load("serving.sh")];
 const SWITCHING = [UPGRADE_LOCK, "set -euo pipefail", SHARED.backup, "backup=/var/backups/quorate-upgrade/$run"];
 
 /** The unpacked kubeadm of a version without its `v`; otherwise the installed one. */
@@ -106,12 +106,12 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
         etcd_cert: layout.etcdCertFile,
         etcd_key: layout.etcdKeyFile,
     };
-    return maintenanceScript("show-running", settings, ...QUERIES, SHARED.running);
+    return maintenanceScript("show-running", settings, ...SERVING, load("queries.sh"), SHARED.running);
 }
 
 /** Fails unless the host's controller manager and scheduler work as leaders. */
 export function verifyLeadersScript(host: InventoryHost): string {
-    const texts = [STEP_FUNCTIONS, ...QUERIES, VERIFY_LEADERS, load("verifyLeaders.sh")];
+    const texts = [STEP_FUNCTIONS, ...SERVING, VERIFY_LEADERS, load("verifyLeaders.sh")];
     return maintenanceScript("verify-leaders", { address: host.address, api_port: layoutOf(host).apiPort }, ...texts);
 }
 
