@@ -1,5 +1,5 @@
 import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts, releaseArtifacts } from "../../lab/artifacts/catalogue";
+import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
 import { debianEtcdTools } from "../contract/steps/etcdTools";
 import { sshdRoot } from "../contract/steps/openSshServer";
@@ -18,10 +18,6 @@ async function main(): Promise<void> {
     )) {
         await ensureArtifact(artifact, new Progress());
     }
-    await ensureArtifact(
-        releaseArtifacts("older").find(({ name }) => name === "kubernetes")!,
-        new Progress(),
-    );
     await ensureS3Server();
 }
 

@@ -2,21 +2,21 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { releaseArtifacts } from "../../lab/artifacts/catalogue";
-import { releaseVersions } from "../../lab/artifacts/labReleases";
-import { architecture } from "../../lab/artifacts/versions";
-import { Progress } from "../../lab/progress";
-import { KUBELET_CONFIG, manifestPath } from "../../maintenance/adapters/kubeadm/edits";
-import { openKubeadmControl } from "../../maintenance/adapters/kubeadm/kubeadmControl";
-import { kubeadmAddons, kubeadmReleases } from "../../maintenance/adapters/kubeadm/kubeadmReleases";
-import { clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
-import { packagedRelease } from "../../model/release";
-import { unpackedKubeadm } from "../../steps/packages/kubernetesScripts";
-import { DetachedHost } from "../fakes/detachedHost";
-import { CLUSTER_FILE } from "../fakes/existingCluster";
-import { missingForLab } from "../runner/steps";
-import { ADDRESS, KubeadmHost } from "./kubeadmHost";
+import { ensureArtifact } from "../../../lab/artifacts/artifact";
+import { releaseArtifacts } from "../../../lab/artifacts/catalogue";
+import { releaseVersions } from "../../../lab/artifacts/labReleases";
+import { architecture } from "../../../lab/artifacts/versions";
+import { Progress } from "../../../lab/progress";
+import { KUBELET_CONFIG, manifestPath } from "../../../maintenance/adapters/kubeadm/edits";
+import { openKubeadmControl } from "../../../maintenance/adapters/kubeadm/kubeadmControl";
+import { kubeadmAddons, kubeadmReleases } from "../../../maintenance/adapters/kubeadm/kubeadmReleases";
+import { clusterFileInventory, parseClusterFile } from "../../../model/clusterFile";
+import { packagedRelease } from "../../../model/release";
+import { unpackedKubeadm } from "../../../steps/packages/kubernetesScripts";
+import { DetachedHost } from "../../fakes/detachedHost";
+import { CLUSTER_FILE } from "../../fakes/existingCluster";
+import { missingForLab } from "../../runner/steps";
+import { ADDRESS, KubeadmHost } from "../existing/kubeadmHost";
 
 const [FROM, TO] = [releaseVersions("older").kubernetes, releaseVersions("current").kubernetes];
 const [CP, WORKER] = ["cp1.example.org", "w1.example.org"];
@@ -41,7 +41,8 @@ kind: KubeletConfiguration
 failCgroupV1: false
 `;
 const INIT = 'phase() { kubeadm init phase "$@" --config ~/init.yaml; }';
-const READY = "retry 180 1 kubectl --kubeconfig /etc/kubernetes/super-admin.conf get --raw /readyz || { tail ~/*.log >&2; exit 1; }";
+const READY =
+    "retry 180 1 kubectl --kubeconfig /etc/kubernetes/super-admin.conf get --raw /readyz || { tail ~/*.log >&2; exit 1; }";
 
 const EDITS = `mkdir /etc/kubernetes/own; cd /etc/kubernetes/own
 echo '{"apiVersion":"apiserver.config.k8s.io/v1","kind":"EncryptionConfiguration","resources":[{"resources":["secrets"],"providers":[{"aescbc":{"keys":[{"name":"a","secret":"${randomBytes(32).toString("base64")}"}]}}]}]}' >enc.yaml
@@ -74,7 +75,9 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
     const warnings = [];
     const reporter = { report() {}, warn: (line) => warnings.push(line) };
     const files = () =>
-        host.sh("find /etc/kubernetes /var/lib/kubelet -name tmp -prune -o -type f -printf '%m ' -exec sha256sum {} ';' | sort");
+        host.sh(
+            "find /etc/kubernetes /var/lib/kubelet -name tmp -prune -o -type f -printf '%m ' -exec sha256sum {} ';' | sort",
+        );
     const fields = (edits) => edits.map(({ file, field }) => `${file.replace(/.*\//, "")} ${field}`);
 
     /** What kubelet would register. */
@@ -82,7 +85,11 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         const pod = parse(await host.sh(`cat ${API}`));
         pod.metadata.annotations["kubernetes.io/config.mirror"] = "x";
         pod.spec.nodeName = CP;
-        const node = { apiVersion: "v1", kind: "Node", metadata: { name: CP, labels: { "kubernetes.io/hostname": CP } } };
+        const node = {
+            apiVersion: "v1",
+            kind: "Node",
+            metadata: { name: CP, labels: { "kubernetes.io/hostname": CP } },
+        };
         await host.sh("kubectl create --validate=false -f -", `${stringify(node)}---\n${stringify(pod)}`);
     }
 
@@ -91,7 +98,10 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         file.hosts[0].layout = { apiPort: 8443 };
         const inventory = clusterFileInventory(parseClusterFile(file, "test"), "test");
         const read = async (url) => JSON.parse(await host.sh(`kubectl get --raw ${url}`));
-        const packages = { install: () => host.install(current, "kubeadm"), rollBack: () => host.install(older, "kubeadm") };
+        const packages = {
+            install: () => host.install(current, "kubeadm"),
+            rollBack: () => host.install(older, "kubeadm"),
+        };
         const access = { remote: new DetachedHost(host), inventory, read, packages };
         kubeadm = openKubeadmControl(access.remote, inventory, read);
         [releases, addons] = [kubeadmReleases({}, access), kubeadmAddons({}, access)];
@@ -99,7 +109,12 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
 
     before(async function () {
         if (missingForLab() !== undefined) this.skip();
-        const built = (release, wanted) => ensureArtifact(releaseArtifacts(release).find(({ name }) => name === wanted), new Progress());
+        this.timeout(60 * 60_000);
+        const built = (release, wanted) =>
+            ensureArtifact(
+                releaseArtifacts(release).find(({ name }) => name === wanted),
+                new Progress(),
+            );
         [older, current] = [await built("older", "kubernetes"), await built("current", "kubernetes")];
         const [etcd, containerd] = [await built("current", "etcd"), await built("current", "containerd")];
         host = await KubeadmHost.start([older, current, etcd, containerd, path.dirname(process.execPath)]);
@@ -107,8 +122,11 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         await host.install(containerd, "containerd");
         await host.install(etcd, "etcd");
         await host.install(current, "kubeadm", unpackedKubeadm(`v${TO}`));
-        await host.sh(`${INIT}; cat >~/init.yaml
-            phase certs all; phase kubeconfig all; phase etcd local; phase control-plane all; phase kubelet-start`, CONFIGURATION);
+        await host.sh(
+            `${INIT}; cat >~/init.yaml
+            phase certs all; phase kubeconfig all; phase etcd local; phase control-plane all; phase kubelet-start`,
+            CONFIGURATION,
+        );
         await host.sh(EDITS);
         for (const component of ["etcd", "kube-apiserver"]) await host.startPod(component);
         await host.sh(`${READY}; ${INIT}; phase upload-config kubeadm`);
@@ -138,7 +156,10 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
     });
 
     it("lists and keeps the edits of an add-on", async () => {
-        const spec = { containers: [{ name: "coredns" }, { name: "sidecar", image: "own" }], nodeSelector: { dns: "x" } };
+        const spec = {
+            containers: [{ name: "coredns" }, { name: "sidecar", image: "own" }],
+            nodeSelector: { dns: "x" },
+        };
         await host.sh(`kubectl -n kube-system patch deployment coredns -p '${JSON.stringify({ spec: { replicas: 5, template: { spec } } })}'
             kubectl -n kube-system rollout restart daemonset/kube-proxy`);
         await addons.setImage(CP, "coredns", "registry.k8s.io/coredns/coredns:v1.99.0");
@@ -147,12 +168,17 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
             "coredns spec.template.spec.containers.sidecar",
             "coredns spec.template.spec.nodeSelector.dns",
         ]);
-        assert.match(await host.sh("kubectl -n kube-system get deploy coredns -o 'jsonpath={..image}'"), /v1.99.0 own$/);
+        assert.match(
+            await host.sh("kubectl -n kube-system get deploy coredns -o 'jsonpath={..image}'"),
+            /v1.99.0 own$/,
+        );
     });
 
     it("refuses a conflict with its file and field, and a second copy of a manifest", async () => {
         await host.sh(`sed -i.bak 's|image: .*|&@sha256:ab|' ${MANAGER}`);
-        const refused = releases.prepare(CP, changeOf("conflict"), reporter).finally(() => host.sh(`mv ${MANAGER}.bak ${MANAGER}`));
+        const refused = releases
+            .prepare(CP, changeOf("conflict"), reporter)
+            .finally(() => host.sh(`mv ${MANAGER}.bak ${MANAGER}`));
         await assert.rejects(refused, /image.tag in \S+manager.yaml was edited.*may run \S+yaml.bak/);
     });
 
@@ -180,20 +206,31 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
     it("keeps the edits, also if each step is repeated, and the new API server reads Secrets", async () => {
         const { edits } = await kubeadm.preview(CP, TARGET);
         await host.sh("cp /etc/kubernetes/pki/apiserver.crt ~");
-        for (const step of ["prepare", "activate", "prepare", "activate"]) await releases[step](CP, changeOf("run"), reporter);
+        for (const step of ["prepare", "activate", "prepare", "activate"])
+            await releases[step](CP, changeOf("run"), reporter);
         await host.sh(`! cmp -s ~/apiserver.crt /etc/kubernetes/pki/apiserver.crt`);
-        await host.sh(`grep -q ${ADDRESS}:8443 /etc/kubernetes/kubelet.conf; grep -q state=new ${manifestPath("etcd")}; rm /var/audit.log`);
+        await host.sh(
+            `grep -q ${ADDRESS}:8443 /etc/kubernetes/kubelet.conf; grep -q state=new ${manifestPath("etcd")}; rm /var/audit.log`,
+        );
         for (const component of ["kube-apiserver", "kube-controller-manager"]) {
             await host.install(current, component);
             await host.startPod(component);
             await host.sh(READY);
         }
         assert.equal(atob(await host.sh("kubectl get secret db -o jsonpath={.data.password}")), "hunter2");
-        await host.sh(`retry 30 1 grep -q secrets/db /var/audit.log; retry 120 1 curl -fks https://${ADDRESS}:10257/healthz`);
+        await host.sh(
+            `retry 30 1 grep -q secrets/db /var/audit.log; retry 120 1 curl -fks https://${ADDRESS}:10257/healthz`,
+        );
         const { versions, unhealthy } = await releases.running(CP);
         await host.sh('kill "$(<~/kube-controller-manager.pid)"');
-        assert.deepEqual(versions.map(({ version }) => version), [releaseVersions("current").etcd, TO]);
-        assert.deepEqual(unhealthy.map((line) => line.split(":")[0]), ["kubelet", "kube-scheduler"]);
+        assert.deepEqual(
+            versions.map(({ version }) => version),
+            [releaseVersions("current").etcd, TO],
+        );
+        assert.deepEqual(
+            unhealthy.map((line) => line.split(":")[0]),
+            ["kubelet", "kube-scheduler"],
+        );
         const after = await kubeadm.preview(CP, TARGET);
         assert.deepEqual([after.edits, after.manifestDiff], [edits, []]);
     });
@@ -212,15 +249,21 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
             echo 'KUBELET_KUBEADM_ARGS="--container-runtime-endpoint=unix:///run/cri.sock --v=2"' >kubeadm-flags.env`);
         for (const step of ["prepare", "activate"]) await releases[step](WORKER, changeOf("worker"), reporter);
         assert.equal(await host.sh("cat /var/lib/kubelet/kubeadm-flags.env"), 'KUBELET_KUBEADM_ARGS="--v=2"\n');
-        assert.match(await host.sh(`cat ${KUBELET_CONFIG}`), /77 # small host\ncontainerRuntimeEndpoint: "unix:...run.cri.sock"/);
+        assert.match(
+            await host.sh(`cat ${KUBELET_CONFIG}`),
+            /77 # small host\ncontainerRuntimeEndpoint: "unix:...run.cri.sock"/,
+        );
     });
 
     it("pulls an image through the CRI only if it is absent, and names one that cannot be pulled", async () => {
         await host.install(path.dirname(process.execPath), "node");
-        await host.sh(`cat >~/registry.js; node ~/registry.js >/dev/null 2>&1 </dev/null & echo $! >~/registry.pid
+        await host.sh(
+            `cat >~/registry.js; node ~/registry.js >/dev/null 2>&1 </dev/null & echo $! >~/registry.pid
             echo 'version = 3' >~/containerd.toml
             containerd --config ~/containerd.toml --address /run/cri.sock >~/containerd.log 2>&1 </dev/null &
-            retry 90 0.5 grep -q 'successfully booted' ~/containerd.log; retry 60 0.5 curl -s 127.0.0.1:5000`, REGISTRY);
+            retry 90 0.5 grep -q 'successfully booted' ~/containerd.log; retry 60 0.5 curl -s 127.0.0.1:5000`,
+            REGISTRY,
+        );
         const image = `127.0.0.1:5000/${"long-".repeat(30)}name`;
         await assert.rejects(kubeadm.pull(CP, [`${image}:v1`, `${image}:v2`]), /cannot pull \S+name:v2: .*not found/);
         await host.sh('kill "$(<~/registry.pid)"');

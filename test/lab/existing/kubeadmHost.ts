@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { parse } from "yaml";
-import type { ExecResult, Remote } from "../../maintenance/adapters/ssh/remote";
-import { RETRY } from "../../steps/maintenanceScript";
-import { shellQuote } from "../../steps/shellQuote";
+import type { ExecResult, Remote } from "../../../maintenance/adapters/ssh/remote";
+import { RETRY } from "../../../steps/maintenanceScript";
+import { shellQuote } from "../../../steps/shellQuote";
 
 /** On the loopback interface of the host's own network namespace; kubeadm refuses 127.0.0.1. */
 export const ADDRESS = "192.0.2.21";
@@ -34,7 +34,9 @@ export class KubeadmHost implements Remote {
     static async start(directories: readonly string[]): Promise<KubeadmHost> {
         const root = mkdtempSync(path.join(tmpdir(), "quorate-kubeadm-"));
         const namespaces = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
-        const holder = spawn("unshare", [...namespaces, "bash", "-c", SETUP, "-", root, ...directories], { stdio: ["pipe", "pipe", "inherit"] });
+        const holder = spawn("unshare", [...namespaces, "bash", "-c", SETUP, "-", root, ...directories], {
+            stdio: ["pipe", "pipe", "inherit"],
+        });
         assert.equal(String(await Promise.race([once(holder.stdout, "data"), once(holder, "exit")])), "ready\n");
         return new KubeadmHost(holder, root);
     }
@@ -45,7 +47,11 @@ export class KubeadmHost implements Remote {
         const env = { PATH: `${this.root}/bin:/usr/sbin:/usr/bin:/sbin:/bin`, HOME: this.root };
         const child = spawn("nsenter", [...enter, "bash", "--norc", "-c", command], { env });
         child.stdin.on("error", () => undefined).end(stdin);
-        const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
+        const [stdout, stderr, [code]] = await Promise.all([
+            text(child.stdout),
+            text(child.stderr),
+            once(child, "exit"),
+        ]);
         return { code, stdout, stderr };
     }
 
