@@ -20,7 +20,7 @@ decline() {
 }
 
 # The package manager's last errors on one line, without the credentials in URLs.
-last_errors() { tail -n 6 "$work/errors" | sed -E 's|://[^/ ]*@|://|g' | paste -sd ' ' | tr -s ' '; }
+last_errors() { tail -n 6 "$work/errors" | sed -E 's|://[^/ ]*@|://|g; s|(://[^? ]*)[?][^ ]*|\1|g' | paste -sd ' ' | tr -s ' '; }
 
 require_packaged() {
     local name file pattern='path=([^ ]*/kubelet) ' advice="install the packages from pkgs.k8s.io or a mirror, and remove other copies"
@@ -78,6 +78,31 @@ resolve_package() {
     echo "package $1 $now $target"
 }
 
+# edited_units: prints "FILE OVERRIDE" for each of the packages' unit files that was edited and is in effect. They are no configuration
+# files to the package manager, so it replaces them.
+edited_units() {
+    local name file override
+    for name in kubeadm kubelet; do
+        [ "$("${format}_installed" $name)" != unfinished ] || continue
+        while read -r file; do
+            override=/etc/${file#*/lib/}
+            if [[ -f $file && (! -e $override || $override -ef $file) ]]; then echo "$file $override"; fi
+        done < <("${format}_verify" $name | awk '$1 ~ /^..5/ && $NF ~ "^(/usr)?/lib/systemd/system/" { print $NF }')
+    done
+}
+
+# A file in /etc replaces the one with the same name, so the unit stays as it is, also after a rollback.
+keep_edited_units() {
+    local file override
+    edited_units | while read -r file override; do
+        mkdir -p "${override%/*}"
+        cp -p "$file" "$override.quorate"
+        sync "$override.quorate"
+        mv -f "$override.quorate" "$override"
+        sync "${override%/*}"
+    done
+}
+
 # unpack_kubeadm DIRECTORY
 unpack_kubeadm() {
     mkdir -p "$work/unpacked" "${unpacked%/*}"
@@ -110,6 +135,7 @@ resolve() {
     case $("${format}_installed" kubectl) in 1.* | unfinished) names+=(kubectl) ;; esac
     require_source "$minor"
     echo "source $source_file"
+    edited_units | awk '{ print "warning " $1 " was edited, and its package replaces it, so the upgrade keeps it as " $2 }'
     if described=$(describe_download); then
         echo "$described"
         unpack_kubeadm "$downloaded"
@@ -138,6 +164,8 @@ converge() {
     [[ ${lacking[*]} != */kubelet.* ]] || keep_stopped kubelet
     # A daemon that a package starts must not inherit the locks.
     [ ${#lacking[@]} = 0 ] || ("${format}_install" "${lacking[@]}") 200>&- 201>&-
+    # Without a reboot, another process could get the ID in the condition of keep_stopped.
+    rm -f /run/systemd/system/kubelet.service.d/quorate-upgrade.conf
     timeout 60 systemctl daemon-reload
 }
 
@@ -147,6 +175,7 @@ install_new() {
     for file in "$downloaded"/new/*; do
         [[ $verb == install-kubeadm && ${file##*/} =~ ^(kubelet|kubectl)\. ]] || files+=("$file")
     done
+    keep_edited_units
     converge "$minor" "${files[@]}"
 }
 

@@ -9,6 +9,7 @@ deb_installed() {
 deb_name() { dpkg-deb --field "$1" Package; }
 deb_version() { dpkg-deb --field "$1" Version; }
 deb_unpack() { dpkg-deb --extract "$1" .; }
+deb_verify() { timeout 120 dpkg --verify "$1"; }
 deb_is_unverified() { grep -qiE '^[^#]*(trusted|allow-insecure)(=|: *)(yes|true)' "$repository"/sources/*; }
 
 # deb_offers: prints "NAME VERSION" for the packages in $repository. The host's own lists and update hooks are left alone.
@@ -48,7 +49,8 @@ deb_install() {
 deb_restore_holds() {
     local holds
     [ -e "$cache/holds" ] || return 0
-    mapfile -t holds < <(sort -u "$cache/holds")
+    # Only the dropped ones: apt-mark fails for a held package that is neither installed nor available.
+    mapfile -t holds < <(sort -u "$cache/holds" | grep -vxFf <(timeout 60 apt-mark showhold))
     [ ${#holds[@]} = 0 ] || with_package_lock timeout 60 apt-mark hold "${holds[@]}" >/dev/null
     rm "$cache/holds"
 }

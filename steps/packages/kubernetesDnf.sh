@@ -10,6 +10,7 @@ rpm_installed() {
 rpm_name() { timeout 60 rpm --query --nosignature --queryformat '%{NAME}' --package "$1"; }
 rpm_version() { timeout 60 rpm --query --nosignature --queryformat '%{EVR}' --package "$1"; }
 rpm_unpack() { cpio --quiet --extract --make-directories ./usr/bin/kubeadm < <(rpm2cpio "$1"); }
+rpm_verify() { timeout 120 rpm --verify --nodeps --noscripts "$1"; }
 rpm_is_unverified() { grep -qiE '^gpgcheck *= *(0|no|false|off)' "$repository"/sources/*; }
 
 # dnf_in_repository ARGUMENT...: without exclusions and version locks. rpm_fetch checks the packages' signatures, because dnf would

@@ -89,6 +89,20 @@ for (const format of ["deb", "rpm"] as const) {
             assert.equal(host.state(), before);
         });
 
+        it("keep an edited unit file in effect, unless another overrides it", async () => {
+            const [packaged, own] = ["/usr/lib", "/etc"].map((root) => `${root}/systemd/system/kubelet.service.d`);
+            host.run(
+                `mkdir -p ${own}; echo own >${own}/10-kubelet.conf; echo edited | tee ${packaged}/10-kube{adm,let}.conf`,
+            );
+            const { warnings } = await host.resolve();
+            await host.download();
+            assert.equal(host.run(`cat ${own}/*`), "own");
+            await host.install("kubelet");
+            await host.rollBack();
+            assert.equal(host.run(`cat ${own}/*`), "edited\nown");
+            assert.match(warnings.join("\n"), /^\S+10-kubeadm.conf was edited.*$/);
+        });
+
         it("move to a patch version, and add no kubectl", async () => {
             host.run(`${format === "deb" ? "dpkg --remove" : "rpm --erase"} kubectl`);
             const before = host.state();
@@ -225,7 +239,7 @@ function aptCases(host: ReturnType<typeof node>): void {
         const isBlocked = `test -e "$(sed -n s/^ConditionPathExists=!//p ${dropIn})"`;
         host.run(`echo '${isBlocked}' >/etc/hook-kubelet; echo '[ $1 != is-active ]' >>/usr/bin/systemctl`);
         await host.install("kubelet");
-        assert.equal(host.attempt(isBlocked).status, 1);
+        host.run(`test ! -e ${dropIn}`);
     });
 
     it("are rolled back to a version that the operator installed after an earlier download", async () => {
@@ -236,6 +250,24 @@ function aptCases(host: ReturnType<typeof node>): void {
         await host.install("kubelet");
         await host.rollBack();
         assert.equal(host.state(), before);
+    });
+
+    it("are installed despite the hold of a package that no repository has any more", async () => {
+        host.run(
+            `printf 'Package: gone\\nStatus: hold ok not-installed\\nArchitecture: %s\\n\\n' $(dpkg --print-architecture) >>/var/lib/dpkg/status`,
+        );
+        const holds = host.run("apt-mark showhold");
+        await host.download();
+        await host.install("kubelet");
+        assert.equal(host.run("apt-mark showhold"), holds);
+    });
+
+    it("are refused without the credentials that the package manager prints", async () => {
+        const error = "E: https://me@corp:secret@mirror/a and https://mirror/b?token=secret failed";
+        host.run(
+            `rm /usr/bin/apt-get; printf '#!/bin/sh\\necho "${error}" >&2; exit 100' | install /dev/stdin /usr/bin/apt-get`,
+        );
+        await assert.rejects(host.resolve(), /E: https:..mirror.a and https:..mirror.b failed/);
     });
 
     it("are held again after a kill between the installation and apt-mark", async () => {

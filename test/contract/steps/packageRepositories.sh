@@ -7,6 +7,7 @@ top=$PWD
 package() {
     local tree=$top/build/$1-$2 hook="[ ! -e /etc/hook-$1 ] || . /etc/hook-$1"
     printf '#!/bin/sh\necho v%s\n' "$2" | install -D /dev/stdin "$tree/usr/bin/$1"
+    echo "# $2" | install -D -m 0644 /dev/stdin "$tree/usr/lib/systemd/system/kubelet.service.d/10-$1.conf"
     if [ "$format" = deb ]; then
         printf '#!/bin/sh\n%s\n' "$hook" | install -D /dev/stdin "$tree/DEBIAN/postinst"
         build_deb "$tree" "$1" "$2" ${3:+"$3 (>= $4)"}
@@ -27,6 +28,7 @@ ${3:+Requires: $3 >= $4}
 $hook
 %files
 /usr/bin/$1
+/usr/lib/systemd/system/kubelet.service.d/10-$1.conf
 END
     HOME=$top/build rpmbuild --quiet -bb --buildroot "$tree" --define "_rpmdir $PWD" --define "_rpmfilename $1_$2.rpm" "$tree.spec"
 }
