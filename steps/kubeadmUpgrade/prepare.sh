@@ -25,17 +25,24 @@ if [ -n "$kubelet_server" ]; then
     sed -i "s|^\( *server:\).*|\1 $kubelet_server|" "$next"
 fi
 
-# These phases remove flags that the next kubelet rejects. They also overwrite config.yaml, so they get copies of both files.
+# These phases remove flags that the next kubelet rejects. They also overwrite config.yaml, fail on a comment, and drop or garble flags
+# without a value. So they get temporary files, and only show which flags to remove.
 flags=$(next_file /var/lib/kubelet/kubeadm-flags.env)
+comment='^\s*[#;]' value="(=| +)[^-[:space:]\"'\\][^[:space:]\"'\\]*"
+mapfile -t words < <(grep -v "$comment" "$flags" | grep -oE -e "--[a-z0-9_-]+$value" | sed -E 's/ +/=/')
+echo "KUBELET_KUBEADM_ARGS=\"${words[*]}\"" >"$backup/migrated"
 cp /var/lib/kubelet/config.yaml "$backup/discarded"
 migrate_flags() {
     mount --bind "$1" /var/lib/kubelet/kubeadm-flags.env && mount --bind "$2" /var/lib/kubelet/config.yaml &&
         run_kubeadm upgrade node phase kubelet-config && run_kubeadm upgrade node phase post-upgrade
 }
-unshare --mount bash -c "$(declare -p kubeadm; declare -f run_kubeadm migrate_flags); migrate_flags \"\$@\"" - "$flags" "$backup/discarded" >/dev/null
-rm "$backup/discarded"
+unshare --mount bash -c "$(declare -p kubeadm; declare -f run_kubeadm migrate_flags); migrate_flags \"\$@\"" - "$backup/migrated" "$backup/discarded" >/dev/null
+removed=()
+for flag in "${words[@]%%=*}"; do grep -qF -e "$flag=" "$backup/migrated" || removed+=("$flag"); done
+for flag in "${removed[@]}"; do sed -i -E "/$comment/!s/$flag$value *//g" "$flags"; done
+rm "$backup"/{migrated,discarded}
 # From 1.34, kubeadm turns this flag into a field.
-if grep -q container-runtime-endpoint /var/lib/kubelet/kubeadm-flags.env && ! grep -q container-runtime-endpoint "$flags"; then
+if [[ ${removed[*]} == *--container-runtime-endpoint* ]]; then
     next=$(next_file /var/lib/kubelet/config.yaml)
     grep -v '^containerRuntimeEndpoint:' /var/lib/kubelet/config.yaml | cat - /var/lib/kubelet/instance-config.yaml >"$next"
 fi

@@ -78,8 +78,10 @@ export function upgradeManifest(
     const { merged, conflicts } = merge(base, live, next);
     const changes = described(differences(live, merged), file, component);
     const text = differences(merged, next).length === 0 ? texts.next : yamlText(merged);
-    // `kubeadm join` wrote these flags. They are kept like edits.
-    const edits = differences(base, live).filter(({ path }) => !/^--initial-cluster(-state)?$/.test(path.at(-1) ?? ""));
+    const found = differences(base, live);
+    // `kubeadm join` lists the other members, and sets the state. Both are kept like edits.
+    const hasJoined = found.some(({ path }) => path.at(-1) === "--initial-cluster");
+    const edits = found.filter(({ path }) => !(hasJoined && /^--initial-cluster(-state)?$/.test(path.at(-1) ?? "")));
     return {
         component,
         text: changes.length === 0 ? undefined : text,

@@ -77,12 +77,15 @@ export class NodeFiles {
             this.run(script, "rendering manifests with kubeadm", this.configuration(versions)).then(filesIn);
         const base = await render(renderScript(), current);
         const next = await render(renderScript(target.kubernetes), target);
+        // From 1.36, kubeadm renders the flags of etcd 3.6 whatever the tag is, and 3.5 does not start with them.
+        const staysOnOldEtcd = tagVersion(target.etcdTag ?? "")?.startsWith("3.5.");
+        const nextEtcd = staysOnOldEtcd ? await render(renderScript(), { ...current, etcdTag: target.etcdTag }) : next;
         return [...(current.etcdTag ? ["etcd"] : []), ...CONTROL_PLANE].map((component) => {
             const isUpgraded = this.image(component).version === target.kubernetes;
             return edits.upgradeManifest(component, {
                 base: String((isUpgraded ? next : base).get(`${component}.yaml`)),
                 live: String(this.content(edits.manifestPath(component))),
-                next: String(next.get(`${component}.yaml`)),
+                next: String((component === "etcd" ? nextEtcd : next).get(`${component}.yaml`)),
             });
         });
     }
@@ -98,7 +101,9 @@ export class NodeFiles {
     /** Why the node cannot get these manifests and this version. */
     objections(manifests: readonly edits.UpgradedManifest[], { kubernetes }: KubeadmTarget): string[] {
         const conflict = (component: string, field: string): string => {
-            const otherwise = field.startsWith("--") ? ", or add the flag to extraArgs in the ConfigMap kubeadm-config" : "";
+            const otherwise = field.startsWith("--")
+                ? ", or add the flag to extraArgs in the ConfigMap kubeadm-config"
+                : "";
             return `${field} in ${edits.manifestPath(component)} was edited, and kubeadm ${kubernetes} changes it too: revert the edit${otherwise}`;
         };
         const cgroup = `kubelet ${kubernetes} does not start with cgroup v1: switch to cgroup v2, or set \`failCgroupV1: false\` in ${edits.KUBELET_CONFIG}`;

@@ -141,6 +141,7 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         const before = await files();
         const preview = await kubeadm.preview(CP, TARGET);
         assert.deepEqual(fields(preview.edits), [
+            "etcd.yaml --initial-cluster-state",
             "kube-apiserver.yaml --encryption-provider-config",
             "kube-apiserver.yaml --audit-policy-file",
             "kube-apiserver.yaml --audit-log-path",
@@ -153,6 +154,19 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         const tags = await kubeadm.imageTags(CP, TO);
         assert.match(`${tags["kube-proxy"]} ${tags.etcd} ${tags.coredns}`, new RegExp(`^v${TO} 3\\S+-0 v1\\S+$`));
         assert.equal(await files(), before);
+    });
+
+    it("gives a pinned etcd 3.5 no flag of 3.6", async () => {
+        const etcd = manifestPath("etcd");
+        await host.sh(`cp -p ${etcd} ~; sed -i -e 's/etcd:3.*/etcd:3.5.21-0/' -e s/--watch-/--experimental-watch-/ \\
+            -e 's/--feature-gates=.*/--experimental-initial-corrupt-check=true/' ${etcd}`);
+        const { manifestDiff } = await kubeadm
+            .preview(CP, { ...TARGET, etcdTag: "3.5.26-0" })
+            .finally(() => host.sh(`mv ~/etcd.yaml ${etcd}`));
+        assert.deepEqual(
+            manifestDiff.filter((line) => line.startsWith("etcd")),
+            ["etcd.yaml: registry.k8s.io/etcd:3.5.26-0"],
+        );
     });
 
     it("lists and keeps the edits of an add-on", async () => {
@@ -253,6 +267,23 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
             await host.sh(`cat ${KUBELET_CONFIG}`),
             /77 # small host\ncontainerRuntimeEndpoint: "unix:...run.cri.sock"/,
         );
+    });
+
+    it("removes only the obsolete flag from an edited kubeadm-flags.env", async () => {
+        const flags = "/var/lib/kubelet/kubeadm-flags.env";
+        const texts = [
+            (flag) => `KUBELET_KUBEADM_ARGS="${flag}--node-ip ${ADDRESS} -v=2 --rotate-server-certificates"\n`,
+            (flag) => `# was --container-runtime-endpoint=x\nGOGC=50\nKUBELET_KUBEADM_ARGS='--register-node ${flag}'\n`,
+        ];
+        for (const [index, text] of texts.entries()) {
+            await host.sh(
+                `sed -i /^containerRuntimeEndpoint/d ${KUBELET_CONFIG}; rm /var/lib/kubelet/instance-config.yaml; cat >${flags}`,
+                text(`--container-runtime-endpoint${"= "[index]}unix:///run/cri.sock `),
+            );
+            for (const step of ["prepare", "activate"])
+                await releases[step](WORKER, changeOf(`flags${index}`), reporter);
+            assert.equal(await host.sh(`grep -q /run/cri.sock ${KUBELET_CONFIG}; cat ${flags}`), text(""));
+        }
     });
 
     it("pulls an image through the CRI only if it is absent, and names one that cannot be pulled", async () => {

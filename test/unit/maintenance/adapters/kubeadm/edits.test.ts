@@ -3,7 +3,10 @@ import { parse, stringify } from "yaml";
 import { kubeletEdits, upgradeManifest } from "../../../../../maintenance/adapters/kubeadm/edits";
 
 const pod = (flags: string, more = {}, image = "k8s/etcd:3.6.6-0") =>
-    stringify({ spec: { containers: [{ name: "etcd", image, command: ["etcd", ...flags.split(" ")], ...more }] } }, { version: "1.1" });
+    stringify(
+        { spec: { containers: [{ name: "etcd", image, command: ["etcd", ...flags.split(" ")], ...more }] } },
+        { version: "1.1" },
+    );
 const NEXT = "k8s/etcd:3.6.8-0";
 const upgrade = (base, live, next) => upgradeManifest("etcd", { base, live, next });
 const container = ({ text }) => parse(text, { version: "1.1" }).spec.containers[0];
@@ -36,9 +39,19 @@ describe("edits of a manifest", () => {
         assert.deepEqual([result.image, container(result).env], ["mirror:5000/etcd:3.6.8-0", env]);
     });
 
+    it("include --initial-cluster-state, unless kubeadm join has written it", () => {
+        const base = pod("--initial-cluster=a");
+        const edits = (members) =>
+            upgrade(base, pod(`--initial-cluster=${members} --initial-cluster-state=existing`), base).edits;
+        assert.deepEqual([edits("a").map(({ field }) => field), edits("a,b")], [["--initial-cluster-state"], []]);
+    });
+
     it("are reported without their values, also in a damaged file", () => {
         const { edits } = upgrade(pod("--a"), pod("--a --b=hunter2 --c hunter2 --initial-cluster=x"), pod("--a"));
-        assert.deepEqual(edits.map(({ field }) => field), ["--b", "--c"]);
+        assert.deepEqual(
+            edits.map(({ field }) => field),
+            ["--b", "--c"],
+        );
         assert.throws(() => upgrade(pod("--a"), "a: hunter2: b", pod("--a")), {
             message: "/etc/kubernetes/manifests/etcd.yaml is not a valid YAML document (line 1); fix it",
         });
@@ -47,9 +60,12 @@ describe("edits of a manifest", () => {
 
 describe("edits of a KubeletConfiguration", () => {
     it("do not include what kubeadm itself writes", () => {
-        const live = "containerRuntimeEndpoint: unix:///x\nresolvConf: /run/systemd/resolve/resolv.conf\nfailSwapOn: false";
+        const live =
+            "containerRuntimeEndpoint: unix:///x\nresolvConf: /run/systemd/resolve/resolv.conf\nfailSwapOn: false";
         assert.deepEqual(
-            kubeletEdits("crashLoopBackOff: {}\nimageMaximumGCAge: 0s\nmaxPods: 9", live).map(({ field, change }) => `${field} ${change}`),
+            kubeletEdits("crashLoopBackOff: {}\nimageMaximumGCAge: 0s\nmaxPods: 9", live).map(
+                ({ field, change }) => `${field} ${change}`,
+            ),
             ["maxPods removed", "failSwapOn added"],
         );
     });
