@@ -23,7 +23,11 @@ function listed(nodes: readonly NodeVersions[], versionOf: (node: NodeVersions) 
 }
 
 /** Why the selected nodes cannot get this version. A worker that fell behind may catch up in steps. Pure. */
-export function targetObjections(nodes: readonly NodeVersions[], target: string, selected: readonly string[]): string[] {
+export function targetObjections(
+    nodes: readonly NodeVersions[],
+    target: string,
+    selected: readonly string[],
+): string[] {
     if (isOlder(target, OLDEST_TARGET))
         return [`quorate upgrades to Kubernetes ${minorOf(OLDEST_TARGET)} or newer: use kubeadm to reach ${target}`];
     const chosen = nodes.filter(({ host }) => selected.includes(host.name));
@@ -55,8 +59,13 @@ export function etcdTargetObjections(nodes: readonly NodeVersions[], target: str
         ({ etcd }) => etcd && (needed ? isOlder(etcd.version, needed) : minorDistance(etcd.version, target) > 1),
     );
     if (behind.length === 0) return [];
+    const tag = needed ? `${needed}-0` : "that version";
+    // A pinned tag would have no effect then; see etcdTarget.
+    const remedy = nodes.some(({ etcd }) => etcd && minorDistance(etcd.version, target) === 0)
+        ? `set the image tag to ${tag} in /etc/kubernetes/manifests/etcd.yaml on these hosts, one at a time`
+        : `set etcd.local.imageTag to ${tag} in the ConfigMap kubeadm-config and upgrade, then remove it and upgrade again`;
     return [
-        `etcd ${target} needs ${needed ?? "the previous minor version"} or newer on every member (${listed(behind, ({ etcd }) => etcd?.version ?? "")}): set etcd.local.imageTag to that version in the ConfigMap kubeadm-config and upgrade, then remove it and upgrade again`,
+        `etcd ${target} needs ${needed ?? "the previous minor version"} or newer on every member (${listed(behind, ({ etcd }) => etcd?.version ?? "")}): ${remedy}`,
     ];
 }
 

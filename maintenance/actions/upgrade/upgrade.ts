@@ -213,7 +213,9 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             distributionOf(inventory).declaresVersions && !request.unattended
                 ? prepareWithRelease
                 : prepareFromPackages;
-        const { turns, plan } = await prepare(context, { ...request, selected, runId }, report);
+        const prepared = await prepare(context, { ...request, selected, runId }, report);
+        if ("objections" in prepared) return prepared;
+        const { turns, plan } = prepared;
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
         const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
@@ -274,16 +276,17 @@ async function prepareFromPackages(
     { inventory, ports }: RollingContext,
     options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes">,
     report: Report,
-): Promise<Prepared> {
+): Promise<Prepared | Extract<PlannedUpgrade, { kind: "refused" }>> {
     if (options.kubernetes !== undefined) {
-        const facts = await gatherKubeadmFacts({
-            inventory,
-            version: options.kubernetes,
-            wishes: options,
-            ports,
-            report,
-        });
-        return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+        const query = { inventory, version: options.kubernetes, wishes: options, ports, report };
+        try {
+            const facts = await gatherKubeadmFacts(query);
+            return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+        } catch (error) {
+            if (!(error instanceof RefusedError)) throw error;
+            // Only a refusal that is returned gets the advice about workers that are down.
+            return { kind: "refused", objections: error.seen };
+        }
     }
     const found = await gatherPackageFacts(inventory, options, ports, report);
     const turns = packageTurns(found, options);

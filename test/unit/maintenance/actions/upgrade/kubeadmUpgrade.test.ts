@@ -4,18 +4,28 @@ import { upgradeJob } from "../../../../../maintenance/actions/upgrade/upgrade";
 import { upgradeText } from "../../../../../maintenance/actions/upgrade/upgradeText";
 import { limitOf } from "../../../../../model/installers";
 import { packagedRelease } from "../../../../../model/release";
+import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { simCluster } from "../../cli/simExecution";
+import { random } from "../../engine/simulation/random";
 import { shapedWorld } from "../../engine/simulation/shapedWorld";
+import { simPorts } from "../../engine/simulation/simPorts";
 import { stage } from "../../engine/simulation/simReleases";
 import { Killed } from "../../engine/simulation/simSession";
 import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/simulation/simUpgrade";
+import { REBOOT_W1 } from "../reboot/sampleRebootOptions";
 
 const [OLD, NEW] = [packagedRelease("1.35.4", "3.6.6"), packagedRelease("1.36.3", "3.6.8")];
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2"];
 
 function cluster({ from = OLD, to = NEW, shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+", recipients = ["age1x"] } = {}) {
     const shaped = shapedWorld(shape);
-    const inventory = { ...shaped.inventory, installer: "kubeadm", snapshotPolicy: null, snapshotRecipients: recipients };
+    const inventory = {
+        ...shaped.inventory,
+        installer: "kubeadm",
+        snapshotPolicy: null,
+        snapshotRecipients: recipients,
+    };
     const world = { ...shaped, inventory, hasOutages: !shape.includes("cp3") };
     const releases = Object.assign(stage(world, from, to), {
         images: { "kube-proxy": `mirror:5000/kube-proxy:v${from.kubernetes}`, coredns: "mirror:5000/coredns:v1.13.1" },
@@ -43,7 +53,10 @@ async function assertUpgraded(world, nodes = NODES): Promise<void> {
 }
 
 const refusalOf = (world, options = {}) =>
-    planIn(world, options).then(({ objections }) => objections?.join("\n") ?? "", ({ seen }) => seen.join("\n"));
+    planIn(world, options).then(
+        ({ objections }) => objections?.join("\n") ?? "",
+        ({ seen }) => seen.join("\n"),
+    );
 
 describe("the upgrade of a kubeadm cluster", () => {
     it("shares each node's drain with its packages and its reboot", async () => {
@@ -94,12 +107,25 @@ describe("the upgrade of a kubeadm cluster", () => {
     });
 
     for (const [title, expected, settings, change, options] of [
-        ["a skipped minor version", /1.37.0 skips a minor version \(1.35.4 on cp1, /, { to: packagedRelease("1.37.0") }],
+        [
+            "a skipped minor version",
+            /1.37.0 skips a minor version \(1.35.4 on cp1, /,
+            { to: packagedRelease("1.37.0") },
+        ],
         ["a downgrade", /1.35.1 would be a downgrade/, { to: packagedRelease("1.35.1") }],
         ["an unsupported version", /1.34 or newer/, { to: packagedRelease("1.33.1") }],
-        ["an etcd that is too old", /needs 3.5.26 .*imageTag/, { from: packagedRelease("1.35.4", "3.5.21") }],
+        [
+            "an etcd that is too old",
+            /needs 3.5.26 .*imageTag to 3.5.26-0/,
+            { from: packagedRelease("1.35.4", "3.5.21") },
+        ],
         ["a cluster without a snapshot key", /recipients` in the cluster file/, { recipients: [] }],
-        ["a repository", /^w1, w2: unsigned: fix it$/, {}, ({ repositories }) => (repositories.w1 = repositories.w2 = "unsigned")],
+        [
+            "a repository",
+            /^w1, w2: unsigned: fix it$/,
+            {},
+            ({ repositories }) => (repositories.w1 = repositories.w2 = "unsigned"),
+        ],
         ["a conflict", /^cp3: a conflict$/, {}, ({ previews }) => (previews.cp3 = { objections: ["a conflict"] })],
         ["a worker before the control planes", /kubelet on w1 would be newer/, {}, undefined, { selected: ["w1"] }],
     ])
@@ -110,13 +136,34 @@ describe("the upgrade of a kubeadm cluster", () => {
             assert.equal(kubeadm.cache.size, 0);
         });
 
+    it("does not advise a pinned etcd tag once a member has a newer one", async () => {
+        const { world, hosts } = cluster({ from: packagedRelease("1.35.4", "3.5.21") });
+        runs(hosts.cp1, NEW);
+        assert.match(await refusalOf(world), /on cp2, cp3\): set the image tag to 3.5.26-0 in \S+etcd.yaml/);
+    });
+
+    it("says how to skip a worker that is off, and then plans without it", async () => {
+        const { world } = cluster({ shape: "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+" });
+        world.hosts.get("w3").upAt = Infinity;
+        const ports = simPorts(world, random(1), () => undefined);
+        const request = { ...REBOOT_W1, host: [], reboot: "required", kubernetes: NEW.kubernetes };
+        const plan = (outOfService) =>
+            upgradeJob(simCluster(world, ports), { ...request, outOfService }, fakeIo().io).plan(undefined, "run-1");
+        await assert.rejects(plan([]), /pass --out-of-service w3/);
+        const { context } = await plan(["w3"]);
+        assert.deepEqual(Object.keys(context.settings.upgrade.kubeadm.staged), NODES);
+    });
+
     it("refuses a stack and Kubespray", () => {
         assert.throws(() => upgradeJob({ inventory: sampleInventory() }, { kubernetes: "1.36.3" }), /needs --cluster/);
         assert.match(limitOf("upgrade --kubernetes", "kubespray").instead, /upgrade-cluster.yml/);
         assert.equal(limitOf("upgrade --kubernetes", "kubeadm"), undefined);
     });
 
-    for (const [host, image] of [["cp3", "kube-apiserver"], ["w2", "kube-proxy"]])
+    for (const [host, image] of [
+        ["cp3", "kube-apiserver"],
+        ["w2", "kube-proxy"],
+    ])
         it(`stops before any host leaves service if ${host} cannot pull ${image}, and resumes`, async () => {
             const { world, kubeadm, hosts } = cluster();
             kubeadm.unpullable = new RegExp(`${host} .*${image}`);
