@@ -50,11 +50,12 @@ export const DRAIN_HOST = rollingAction({
     async awaitNext(run, next) {
         return (await areDrained(run, next)) ? "" : ((await DRAINING.awaitNext?.(run, next)) ?? "");
     },
-    // The same goes for the alerts about it.
+    // The same goes for the alerts about it. Pod gates still apply: the node may have been uncordoned since.
     gates: (run) =>
         declaredGates(run).map((gate) => ({
             ...gate,
-            blockers: async () => ((await areDrained(run, plannedHosts(run.plan))) ? [] : gate.blockers()),
+            blockers: async () =>
+                !gate.isPerNode && (await areDrained(run, plannedHosts(run.plan))) ? [] : gate.blockers(),
         })),
     // The last gate has checked the cluster without the host.
     verify: () => Promise.resolve(""),

@@ -1,9 +1,10 @@
+import { ConfigError } from "../../../model/configError";
 import { isNode } from "../../../model/hosts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
-import { distributionOf } from "../../distributions/distribution";
+import { distributionOf, remediesFor } from "../../distributions/distribution";
 import { awaitWorkloads } from "../../engine/awaitWorkloads";
 import { recordRemainingFaults } from "../../engine/causedFaults";
 import { drainSettings } from "../../engine/draining";
@@ -51,6 +52,10 @@ export function undrainJob(
     options: HostRequest,
     io: Io,
 ): Job<RollingContext> {
+    if (cluster.inventory.outOfService?.includes(host)) {
+        const edit = remediesFor(cluster.inventory).editKey("remove its `outOfService` key");
+        throw new ConfigError("command line", [{ path: host, message: `is declared out of service; first ${edit}` }]);
+    }
     const settings = { ...drainSettings(options), sigtermDelay: undefined };
     const request = { ...options, host: [host] };
     const { words } = UNDRAIN_HOST;

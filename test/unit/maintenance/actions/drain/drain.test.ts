@@ -127,6 +127,21 @@ describe("quorate drain and undrain", function () {
         for (const line of ["drain w1 --ignore-gate alerts", "drain w1", "undrain w1"]) await succeeds(line);
     });
 
+    it("does not evict a gated pod that has started since the first drain", async () => {
+        await succeeds("drain w1");
+        Object.assign(world, {
+            inventory: { ...world.inventory, healthChecks: [{ name: "jobs", pods: { namespace: "batch" } }] },
+            blockers: () => [{ name: "pod batch/report", node: "w1" }],
+        });
+        await assert.rejects(quorate("drain w1"), /gate jobs defers w1/);
+    });
+
+    it("names the key that keeps a worker from returning", async () => {
+        await succeeds("drain w1");
+        Object.assign(world, { inventory: { ...world.inventory, outOfService: ["w1"] } });
+        await assert.rejects(quorate("undrain w1"), /remove its `outOfService` key.*pulumi up/);
+    });
+
     it("refuses a step for the whole cluster while a control plane is drained", async () => {
         await succeeds("drain cp1");
         const inventory = markDrained(world.inventory, world.drains!);
