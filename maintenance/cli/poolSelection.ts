@@ -1,7 +1,10 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, inService, inventoryHosts } from "../../model/inventory";
+import { markDrained } from "../cluster/drains";
+import { knownDrains } from "../engine/drained";
 import type { Tolerance } from "../engine/outOfService";
 import { refuseUnknownHosts } from "../engine/rolling";
+import type { MaintenanceCluster } from "../engine/session";
 
 /** The options that select hosts. */
 export interface HostSelection extends Tolerance {
@@ -31,4 +34,10 @@ export function withPoolHosts<T extends HostSelection>(options: T, inventory: Cl
     if (host.length > 0) return { ...options, host };
     const message = `selects no host, because none of ${hosts.join(", ")} is in ${pools.join(" or ")}; omit the hosts or --pool`;
     throw new ConfigError("command line", [{ path: "--pool", message }]);
+}
+
+/** The same, also without drained workers. */
+export async function resolvePools<T extends HostSelection>(options: T, cluster: MaintenanceCluster): Promise<T> {
+    if (!options.pool?.length) return options;
+    return withPoolHosts(options, markDrained(cluster.inventory, await knownDrains(cluster)));
 }

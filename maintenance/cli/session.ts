@@ -24,7 +24,7 @@ import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { withHosts } from "./hostsOfCluster";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
-import { withPoolHosts } from "./poolSelection";
+import { resolvePools } from "./poolSelection";
 import { startProber } from "./proberProcess";
 import type { RunOptions, SessionOptions } from "./options/runOptions";
 import { refuseUnknownHosts } from "../engine/rolling";
@@ -146,7 +146,7 @@ export async function rebootCluster(
     io: Io,
 ): Promise<number> {
     return run(
-        actions.rebootJob(cluster, withPoolHosts(options, cluster.inventory), io),
+        actions.rebootJob(cluster, await resolvePools(options, cluster), io),
         await probedSession(cluster, options, io),
     );
 }
@@ -158,7 +158,7 @@ export async function upgradeCluster(
     io: Io,
 ): Promise<number> {
     return run(
-        actions.upgradeJob(cluster, withPoolHosts(options, cluster.inventory), io),
+        actions.upgradeJob(cluster, await resolvePools(options, cluster), io),
         await probedSession(cluster, options, io),
     );
 }
@@ -169,7 +169,7 @@ export async function renewCerts(
     options: CertsRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    const request = withPoolHosts(options, cluster.inventory);
+    const request = await resolvePools(options, cluster);
     refuseUnknownHosts(request.host, cluster.inventory);
     // Renewing expired certificates restarts all control planes at once, so an operator has to start it.
     if (!options.unattended && (await actions.needsExpiredRenewal(cluster, request.host)))

@@ -14,7 +14,7 @@ import { driftText } from "../../report/driftText";
 import { paintFor } from "../../report/paint";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
-import { type HostSelection, withPoolHosts } from "../poolSelection";
+import { type HostSelection, resolvePools, withPoolHosts } from "../poolSelection";
 import { sessionOf, withCluster, probedSession } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 
@@ -45,7 +45,7 @@ export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promis
 export function runReconcile(options: RunOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (whole) => {
         const cluster = withoutDeclared(whole, options);
-        const request = withPoolHosts(options, cluster.inventory);
+        const request = await resolvePools(options, cluster);
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
