@@ -1,15 +1,18 @@
 import { errorLine } from "../base/errorLine";
 import { EXIT, exitCodeOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
+import { LockHeldError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
 import { isOpen, parseWindow } from "../base/window";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { parseHolder } from "../cluster/lockHolder";
 import { activePause, faultAdvice, faultText, pauseText } from "../cluster/unattended";
+import { readDrains, withoutDrained } from "../engine/drained";
 import { takeBack } from "../engine/execution";
 import { runsFolder } from "../engine/journal/runFolder";
 import { type Tolerance, withoutDeclared } from "../engine/outOfService";
 import type { MaintenanceCluster } from "../engine/session";
+import { affordableHosts } from "../engine/unattended/affordableHosts";
 import type { UnattendedRequest } from "../engine/unattended/order";
 import { OwnRuns } from "../engine/unattended/ownRuns";
 import { Supervisor } from "../engine/unattended/supervisor";
@@ -19,6 +22,7 @@ import type { RunOptions } from "./options/runOptions";
 import { withCluster } from "./session";
 
 interface Options extends RunOptions, UnattendedRequest, Tolerance {
+    readonly host: readonly string[];
     readonly role?: readonly string[];
     readonly window?: string | undefined;
 }
@@ -67,7 +71,11 @@ class Invocation {
         if (this.options.dryRun) return this.preview();
         const earlier = this.supervisor.fault;
         try {
-            await this.rollBackDeadRun();
+            await this.rollBackDeadRun().catch((error: unknown) => {
+                // The run of another timer is alive. That blocks this one only if it is due.
+                if (!(error instanceof LockHeldError)) throw error;
+                this.log(`the cluster is under maintenance by ${error.holder}`);
+            });
             const code = await this.startIfDue();
             if (code === undefined) return EXIT.ok;
             const isSuccess = code === EXIT.ok || code === EXIT.outsideWindow;
@@ -88,37 +96,43 @@ class Invocation {
         const pause = activePause(state, this.ports.clock.now());
         if (pause) this.log(`warning: unattended runs are ${pauseText(pause)}`);
         this.refuseFault(state.fault);
-        return this.start({ waitingSince: state.schedules[this.schedule.name]?.waitingSince });
+        return this.startAffordable({ waitingSince: state.schedules[this.schedule.name]?.waitingSince });
     }
 
     /** The lock refuses this while the run's process is alive. */
     private async rollBackDeadRun(): Promise<void> {
         const { cluster, options, supervisor, io } = this;
         const runId = await this.ownRunWithLock();
-        if (runId === undefined || !supervisor.ownRuns.isUnfinished(runId)) return;
+        if (runId === undefined) return;
         // A prober that cannot start must not keep a host out of service.
         const abort = { ...options, run: runId, probe: false, supervisor };
         await workOnRun(withoutDeclared(cluster, options), abort, io, async (execution) => {
             if (!supervisor.ownRuns.isUnfinished(runId)) {
-                // It was alive, and has stopped while this process waited for the lock.
+                // It has stopped, before its process died or while this one waited for the lock.
                 execution.journal.close();
                 if (execution.journal.entries.at(-1)?.kind === "end") await execution.lock.release();
                 return EXIT.ok;
             }
             this.announce(`the process of run ${runId} has died, so the run is rolled back`);
-            return takeBack({ ...execution, session: { ...execution.session, whyUnmeasured: "a rollback" } });
+            const code = await takeBack({
+                ...execution,
+                session: { ...execution.session, whyUnmeasured: "a rollback" },
+            });
+            if (options.notifier) options.notifier.hasNews = true;
+            return code;
         });
     }
 
     /** After `quorate unlock`, the operator has taken over. An API that is down may be the run's own outage. */
     private ownRunWithLock(): Promise<string | undefined> {
-        const own = this.supervisor.ownRuns.list();
+        const { ownRuns } = this.supervisor;
+        const own = ownRuns.list();
         return this.ports.lease.read().then(
-            (lease) =>
-                own.find((runId) =>
-                    [lease?.holder, lease?.lender].some((holder) => parseHolder(holder ?? "")?.runId === runId),
-                ),
-            () => own[0],
+            (lease) => {
+                const holders = [lease?.holder, lease?.lender].map((holder) => parseHolder(holder ?? "")?.runId);
+                return own.find((id) => holders.includes(id) && (ownRuns.isUnfinished(id) || ownRuns.hasStopped(id)));
+            },
+            () => own.slice(0, 1).find((id) => ownRuns.isUnfinished(id)),
         );
     }
 
@@ -134,7 +148,19 @@ class Invocation {
         const pause = activePause(state, ports.clock.now());
         if (pause) return this.log(`unattended runs are ${pauseText(pause)}`);
         this.refuseFault(state.fault);
-        return this.start({ yes: true, supervisor, waitingSince: state.schedules[this.schedule.name]?.waitingSince });
+        const waitingSince = state.schedules[this.schedule.name]?.waitingSince;
+        return this.startAffordable({ yes: true, supervisor, waitingSince });
+    }
+
+    /** The peers of a drained host would have the whole plan refused, so they are planned only when no other host is due. */
+    private async startAffordable(added: Partial<Options>): Promise<number> {
+        const { cluster, options } = this;
+        const { inventory } = withoutDeclared(withoutDrained(cluster, await readDrains(cluster)), options);
+        const host = affordableHosts(inventory, options.host);
+        if (host === undefined) return this.start(added);
+        this.log("hosts with the same role as a drained host wait until `quorate undrain`");
+        const code = await this.start({ ...added, host });
+        return options.dryRun || this.supervisor.hasRun ? code : this.start(added);
     }
 
     private refuseFault(fault = this.supervisor.fault): void {

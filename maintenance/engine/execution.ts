@@ -59,9 +59,9 @@ const VERDICTS = ["within budget", "over budget"] as const;
 
 /** Runs what is left of a plan and returns the exit status. @throws Error that says what to do when a host is stuck */
 export function carryOut<C extends Context>(execution: Execution<C>): Promise<number> {
+    const { supervisor } = execution.session;
+    supervisor?.start(execution);
     return execute(execution, "`quorate resume`, or `quorate abort` to roll back", async (run) => {
-        const { supervisor } = execution.session;
-        supervisor?.start(run);
         const outcome = await runPlan(run);
         if (outcome.kind === "failed") supervisor?.fail(run.runId, outcome.why);
         const summary = run.action.summary?.(outcome);

@@ -34,10 +34,11 @@ export class Notifier {
     cluster: string;
     /** The run that accounts for a failure, so that later refusals count as repetitions. */
     cause: string | undefined;
+    /** Whether the final notice is sent even if its failure is a repetition. */
+    hasNews = false;
     private runId = "";
     private ending: Partial<Pick<Notice, "state" | "verdict">> = {};
     private readonly lines: string[] = [];
-    private isStartSent = false;
 
     constructor(
         private readonly invocation: Invocation,
@@ -56,7 +57,7 @@ export class Notifier {
         const { url, unattended } = this.invocation;
         this.runId = runId;
         if (url === undefined || unattended) return;
-        this.isStartSent = true;
+        this.hasNews = true;
         await notify(url, { cluster: this.cluster, runId, state: "started", text }, warn);
     }
 
@@ -73,7 +74,7 @@ export class Notifier {
         if (url === undefined || (unattended && exitCode === EXIT.ok && text === "")) return;
         const key = digest(url, cause ?? `${command} ${withoutNumbers(text)}`);
         const isFailure = exitCode !== EXIT.ok;
-        if (isFailure && !this.isStartSent && this.readSent().some((sent) => sent.key === key)) return;
+        if (isFailure && !this.hasNews && this.readSent().some((sent) => sent.key === key)) return;
         const withoutRun = REFUSALS.includes(exitCode) ? "refused" : isFailure ? "stopped" : "finished";
         const { state = withoutRun, verdict = "not measured" } = this.ending;
         const notice = { cluster, runId, state, text: text || "there was nothing to do", command, exitCode, verdict };

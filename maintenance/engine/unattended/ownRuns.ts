@@ -32,6 +32,12 @@ export class OwnRuns {
         return readRun(this.runs, runId).at(-1)?.kind !== "end";
     }
 
+    /** Whether it has stopped early with all hosts in service. No other run takes the lock from such a run. */
+    hasStopped(runId: string): boolean {
+        const last = readRun(this.runs, runId).at(-1);
+        return last?.kind === "end" && last.outcome === "stopped";
+    }
+
     /** Keeps a fault until the cluster has it: the fault may be that the API is down. */
     saveFault({ runId, reason }: RunFault): void {
         replaceFile(join(this.runs, runId, PENDING_FAULT), reason);

@@ -51,6 +51,11 @@ export class Supervisor {
         this.fault = this.unpublished = ownRuns.pendingFault();
     }
 
+    /** Whether this invocation has started a new run. */
+    get hasRun(): boolean {
+        return this.run !== undefined;
+    }
+
     /** Before a new run changes anything. */
     start({ runId, plan, journal }: SupervisedRun): void {
         this.ownRuns.add(runId);

@@ -136,6 +136,53 @@ describe("unattended runs", () => {
         assert.deepEqual([host.stored, host.notices, files("")], [undefined, [], []]);
     });
 
+    it("are quiet outside their window while the run of another timer is alive", async () => {
+        at("pods.evict", () => host.kill());
+        await exits("killed", ...PATCH);
+        const holder = world.lease.holder.replace(String(process.pid), String(process.ppid));
+        const { read } = host.ports.lease;
+        let renewals = 0;
+        host.ports.lease.read = async () => {
+            renewals++;
+            return { ...(await read()), holder, resourceVersion: `renewal-${renewals}` };
+        };
+        tomorrowAt(12);
+        await exits(0, "certs", "renew", "--unattended", ...WINDOW);
+        assert.deepEqual([host.notices, await status(), cordoned().length], [[], "", 1]);
+        await exits(75, "certs", "renew", "--unattended");
+    });
+
+    describe("with a drained host", () => {
+        const rebooted = () => [...world.hosts].flatMap(([name, each]) => (each.boots > 0 ? name : [])).sort();
+
+        it("patch the hosts that the cluster can afford, and then report the others", async () => {
+            await exits(0, "drain", "cp1");
+            assert.doesNotMatch(await exits(0, ...PATCH, "--dry-run"), /cp2 \(/);
+            await exits(0, ...PATCH, "--out-of-service", "w3");
+            await exits(0, ...PATCH);
+            assert.deepEqual(rebooted(), ["lb1", "lb2", "w1", "w2", "w3"]);
+            assert.match(await exits(4, ...PATCH), /no second control plane/);
+            await exits(0, "undrain", "cp1");
+            await exits(0, ...PATCH);
+            assert.deepEqual(new Set(boots()), new Set([1]));
+            assertNothingBroken(world);
+        });
+
+        it("touch no other host if they select only its peers", async () => {
+            await exits(0, "drain", "cp1");
+            await exits(4, ...PATCH, "cp2");
+            await exits(4, ...PATCH, "--role", "control-plane");
+            assert.equal(total(), 0);
+        });
+
+        for (const words of [PATCH, ["reboot"], ["certs", "renew"]])
+            it(`skip it in its pool: ${words[0]}`, async () => {
+                await exits(0, "drain", "w1");
+                assert.match(await exits(0, ...words, "--pool", "default"), /w1 is drained by/);
+                assert.deepEqual(rebooted(), words[0] === "certs" ? [] : ["w2", "w3"]);
+            });
+    });
+
     describe("after SIGKILL", () => {
         for (const request of ["pods.evict", "packages.install", "hosts.reboot", "nodes.uncordon"])
             it(`at ${request}, return the host even outside the window, and continue in the next`, async () => {
@@ -159,6 +206,28 @@ describe("unattended runs", () => {
             }
             await exits(0, ...PATCH);
             assert.deepEqual([total(), outcomes()], [8, ["finished 0 within budget"]]);
+        });
+
+        it("release the lock of a run that had already stopped at the end of its window", async () => {
+            tomorrowAt(2);
+            const hasEnded = () =>
+                files("journal.ndjson").some((path) => readFileSync(join(host.home, path), "utf8").includes('"end"'));
+            host.before = (request) => request.startsWith("lease.") && hasEnded() && host.kill();
+            await exits("killed", ...PATCH, ...WINDOW, "--host-delay", "2h");
+            host.before = () => undefined;
+            await exits(0, ...PATCH);
+            assert.deepEqual(new Set(boots()), new Set([1]));
+        });
+
+        it("report the rollback, even if a known refusal follows it", async () => {
+            await exits(4, ...PATCH, "--hook-before", "false");
+            at("pods.evict", () => host.kill());
+            await exits("killed", ...PATCH);
+            for (let count = 0; count < 2; count++) await exits(4, ...PATCH, "--hook-before", "false");
+            assert.deepEqual(
+                host.notices.map(({ text }) => text.includes("has died")),
+                [false, true],
+            );
         });
 
         it("start no run after a signal during the rollback", async () => {
@@ -318,6 +387,12 @@ describe("unattended runs", () => {
         for (let count = 0; count < 33; count++) await exits(4, ...PATCH, "--hook-before", "false");
         assert.deepEqual([files("journal.ndjson").length, host.notices.length], [31, 1]);
         assert.ok(files("samples.ndjson").length <= 3);
+    });
+
+    it("also delete old runs whose prober did not start", async () => {
+        host.prober = () => assert.fail("the prober exited");
+        for (let count = 0; count < 32; count++) await exits(1, ...PATCH);
+        assert.deepEqual([files("journal.ndjson").length, host.notices.length], [30, 1]);
     });
 
     describe("and other commands notify", () => {

@@ -78,7 +78,7 @@ describe("the executable and the example units, on a machine outside a kubeadm c
         const commands = `unset QUORATE_CLUSTER
 cp /var/tmp/quorate .
 ./quorate ${DISCOVER} >own.yaml
-./quorate status --cluster own.yaml
+./quorate status --cluster own.yaml --timeout 20s
 ./quorate reboot w1.lab.test --cluster own.yaml --yes ${MEASURED}`;
         assert.deepEqual(await rebootedBy(() => host.user(commands)), ["w1"]);
         await host.assertNoFailedRequest(1);
@@ -126,7 +126,7 @@ cp /var/tmp/quorate .
         });
         assert.deepEqual([rebooted, webhook.notices.length], [[], 1]);
         await nothingLeft(operator);
-        assert.match(await host.user("quorate status || true"), /paused by quorate@[^]*freeze/);
+        assert.match(await host.user("quorate status --timeout 20s || true"), /paused by quorate@[^]*freeze/);
         const metrics = await host.user("quorate status -o prometheus --timeout 20s");
         assert.match(metrics, new RegExp(`^quorate_host_reboot_required.*"${node}"} 1$`, "m"));
         await lab.on(worker, "rm /run/reboot-required");
