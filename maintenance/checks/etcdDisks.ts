@@ -55,7 +55,7 @@ function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages:
     return [
         warning({
             subject,
-            found: `${Math.round(share * 100)} % ${where}`,
+            found: `${Math.floor(share * 100)} % ${where}`,
             expected: `${FREE_SHARE * 100} % or more`,
             next,
         }),

@@ -67,7 +67,7 @@ export const etcdCases: readonly Case[] = [
         when: "a disk is filling",
         change: disk("cp2", { freeBytes: 3 * 2 ** 30 }),
         severity: "warning",
-        says: /^cp2: 8 % are free on the disk of its etcd data; expected 15 % or more; /,
+        says: /^cp2: 7 % are free on the disk of its etcd data; expected 15 % or more; /,
     },
     {
         check: "etcd-disks",
