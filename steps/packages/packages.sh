@@ -39,7 +39,7 @@ list_apt() {
 
 install_apt() {
     local listed packages automatic status=0
-    trap 'mark hold' EXIT
+    trap 'allow_start; mark hold' EXIT
     mark unhold
     # Finishes an installation that was interrupted.
     [ -z "$(timeout 60 dpkg --audit)" ] ||
@@ -83,7 +83,20 @@ restart_replaced() {
     done
 }
 
-[ "$verb" != install ] || [ ${#protected_programs[@]} = 0 ] || keep_stopped "${units[@]}"
+# Removes the conditions of keep_stopped: without a reboot, another process could get the ID in them.
+# shellcheck disable=SC2317 # called by a trap
+allow_start() {
+    local unit file
+    for unit in "${units[@]}"; do
+        file=/run/systemd/system/${unit%.service}.service.d/quorate-upgrade.conf
+        [ ! -e "$file" ] || { rm "$file" && timeout 60 systemctl daemon-reload; } || true
+    done
+}
+
+if [ "$verb" = install ] && [ ${#protected_programs[@]} != 0 ]; then
+    trap allow_start EXIT
+    keep_stopped "${units[@]}"
+fi
 if command -v apt-get >/dev/null; then
     if [ ${#protected_programs[@]} != 0 ] && [ "$verb" != hold ]; then
         pin_protected /run/quorate-upgrade.pins

@@ -82,7 +82,7 @@ describe("package updates with apt", () => {
         aptHost(host(), [{ name: "keepalived", suite: "stable", postinst: isBlocked }]);
         run(otherScript("install"));
         assert.equal(installed(host())["keepalived"], "2");
-        assert.equal(host().run(isBlocked).code, 1);
+        assert.ok(!host().exists(dropIn));
         assert.ok(!host().exists(dropIn.replace("keepalived", "haproxy")));
     });
 
