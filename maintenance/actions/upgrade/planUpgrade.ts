@@ -61,7 +61,7 @@ export interface UpgradePlan {
 
 /** A plan, or every reason why there is none. */
 export type PlannedUpgrade =
-    | { readonly kind: "refused"; readonly objections: readonly string[] }
+    | { readonly kind: "refused"; readonly objections: readonly string[]; readonly edits?: UpgradePlan["edits"] }
     | {
           readonly kind: "plan";
           readonly plan: UpgradePlan;
@@ -176,7 +176,8 @@ export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: 
         ...drains.objections,
         ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
     ]);
-    if (objections.size > 0) return { kind: "refused", objections: [...objections] };
+    if (objections.size > 0)
+        return { kind: "refused", objections: [...objections], ...(facts.kubeadm && { edits: editsOf(facts) }) };
     const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
     const last = lastOfEtcdMinor(inventory, facts, inOrder);
     const work = inOrder.map(
@@ -210,7 +211,9 @@ function snapshotObjections(inventory: ClusterInventory): string[] {
 }
 
 function editsOf({ hosts, kubeadm }: UpgradeFacts): NonNullable<UpgradePlan["edits"]> {
-    const onHosts = hosts.flatMap(({ host, preview }) => (preview?.edits ?? []).map((edit) => ({ host: host.name, ...edit })));
+    const onHosts = hosts.flatMap(({ host, preview }) =>
+        (preview?.edits ?? []).map((edit) => ({ host: host.name, ...edit })),
+    );
     return [...onHosts, ...(kubeadm?.edits ?? [])];
 }
 
@@ -265,7 +268,11 @@ function clusterChanges(
     return [
         { component: "kubeadm-config kubernetes", from: kubernetes, to: to.kubernetes },
         { component: "kubeadm-config etcd", from: etcd, to: to.etcd },
-        ...addons.map(([name, image]) => ({ component: name, from: image, to: kubeadm?.addons[name] ?? addonImage(to, name as Addon) })),
+        ...addons.map(([name, image]) => ({
+            component: name,
+            from: image,
+            to: kubeadm?.addons[name] ?? addonImage(to, name as Addon),
+        })),
     ].filter((change) => change.from !== change.to);
 }
 

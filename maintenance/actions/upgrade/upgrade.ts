@@ -66,7 +66,7 @@ import { drainedBy, type PlannedUpgrade, planUpgrade, type Turn, turnsOf, type U
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
-import { upgradeText, WORDS } from "./upgradeText";
+import { editLines, upgradeText, WORDS } from "./upgradeText";
 
 /** What the operator asks of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
@@ -222,7 +222,10 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const found = await settleBefore(gather, ports, report);
         const planned = plan(found);
-        if (planned.kind === "refused") return planned;
+        if (planned.kind === "refused") {
+            if (planned.edits?.length) io.stderr.write(`${editLines(planned.edits).join("\n")}\n`);
+            return planned;
+        }
         const names = plannedHosts(planned.plan).filter((name) => name in planned.upgrade.hosts);
         const mayReboot = names.filter((name) => planned.upgrade.hosts[name]?.reboot !== "never");
         const objections = await rebootObstacles(ports.hosts, [...new Set(names)], mayReboot);

@@ -63,7 +63,7 @@ export function upgradeText(
 }
 
 /** Hosts with the same edits of a file share their lines. */
-function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
+export function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
     if (edits.length === 0) return ["Edits by hand: none found."];
     const lines = [...groupBy(edits, ({ file }) => file)].flatMap(([file, ofFile]) => {
         const byHost = [...groupBy(ofFile, ({ host = "" }) => host)];

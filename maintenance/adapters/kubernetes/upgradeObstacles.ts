@@ -39,7 +39,7 @@ const SHOWN = 5;
 
 const CLIENTS =
     `clients have requested it (metric ${METRIC}): find them by the annotation k8s.io/deprecated in ` +
-    "/var/log/kubernetes/audit/ on the control planes (reads by nodes and kube-system components are not logged), " +
+    "the API servers' audit logs (see or set their --audit-log-path; the audit policy may omit some clients), " +
     "migrate them, then reset the metric by restarting every API server, for example with `quorate reboot`";
 
 /**

@@ -154,6 +154,17 @@ describe("the upgrade of a kubeadm cluster", () => {
         assert.deepEqual(Object.keys(context.settings.upgrade.kubeadm.staged), NODES);
     });
 
+    it("lists the edits of a plan that is refused", async () => {
+        const { world, kubeadm } = cluster();
+        kubeadm.previews.cp3 = { objections: ["a conflict"] };
+        kubeadm.previews.w1 = { edits: [{ file: "config.yaml", field: "maxPods", change: "added" }] };
+        const ports = simPorts(world, random(1), () => undefined);
+        const request = { ...REBOOT_W1, host: [], reboot: "required", kubernetes: NEW.kubernetes };
+        const { io, printed } = fakeIo();
+        await assert.rejects(upgradeJob(simCluster(world, ports), request, io).plan(undefined, "run-1"), /a conflict/);
+        assert.match(printed().err, /config.yaml on w1:\n +maxPods/);
+    });
+
     it("refuses a stack and Kubespray", () => {
         assert.throws(() => upgradeJob({ inventory: sampleInventory() }, { kubernetes: "1.36.3" }), /needs --cluster/);
         assert.match(limitOf("upgrade --kubernetes", "kubespray").instead, /upgrade-cluster.yml/);

@@ -69,7 +69,10 @@ describe("obstacles to an upgrade", () => {
                 objections.map((objection) => objection.split(",")[0]),
                 ["Kubernetes 1.37 removes shop.test/v1beta1 a", "Kubernetes 1.9 removes shop.test/v1beta1 b"],
             );
-            assert.match(objections[0]!, /annotation k8s.io\/deprecated .* restarting every API server/);
+            assert.match(
+                objections[0]!,
+                /annotation k8s.io\/deprecated .*--audit-log-path.* restarting every API server/,
+            );
         });
 
         it("names five objects and their managers, without a request in the removed version", async () => {
