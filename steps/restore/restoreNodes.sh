@@ -31,9 +31,21 @@ change_node() {
     esac
 }
 
+# With the run's annotation, by which `quorate undrain` tells the cordon from an operator's.
+cordon_drained() {
+    local name by labels exclusion=node.kubernetes.io/exclude-from-external-load-balancers
+    while read -r _ name by; do
+        labels=
+        ! grep -qxF "label $name $exclusion=quorate" <<<"$saved" || labels="\"$exclusion\":\"quorate\""
+        [[ $present != *" $name "* ]] || api patch node "$name" --type merge \
+            -p '{"metadata":{"labels":{'"$labels"'},"annotations":{"quorate.dev/cordoned-by-run":"'"$by"'"}},"spec":{"unschedulable":true}}' >/dev/null || return
+    done < <(grep '^drained ' <<<"$saved")
+}
+
 # Only a node with a `node` line loses anything: the first release saved none. Pods cannot slip in, because uncordons come last.
 converge() {
     local now complete kind name what
+    cordon_drained || return
     now=$(describe_nodes) || return
     complete=" $(awk '$1 == "node" { printf "%s ", $3 }' <<<"$saved")"
     while read -r kind name what; do

@@ -119,7 +119,12 @@ export function giveDataBackScript(topology: EtcdTopology, run: string, host?: M
 /** Saves the labels, taints, cordons and pod subnets of all nodes, while the API still responds. */
 export function keepNodesScript(run: string, host?: ApiServerHost): string {
     const settings = { ...nodesOf(run), data: layoutOf(host ?? {}).etcdDataDirectory, run };
-    return maintenanceScript("keep-nodes", settings, clientsOf(host), load("nodes.sh"), load("keepNodes.sh"));
+    return maintenanceScript(
+        "keep-nodes",
+        settings,
+        clientsOf(host),
+        ...["drains.sh", "nodes.sh", "keepNodes.sh"].map(load),
+    );
 }
 
 /** Mends what a snapshot says wrongly about today, and prints proofs. @param revision of the snapshot */
@@ -137,6 +142,7 @@ export function settleScript(inventory: ClusterInventory, run: string, revision:
         seconds: SETTLE_SECONDS,
     };
     const texts = [
+        "drains.sh",
         "masterLeases.sh",
         "settle.sh",
         ...(profileOf(host).hasManagedEncryption ? [] : ["readSecrets.sh"]),

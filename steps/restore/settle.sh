@@ -1,6 +1,6 @@
 # On a control plane whose API server is ready again: what the snapshot says of then, and does not hold any more. Prints `node` with the name
 # of each node that there is, `uid` with each namespace's, and `watch` with what a watch from before the restore is told. Needs clients.sh,
-# masterLeases.sh, retry.sh.
+# drains.sh, masterLeases.sh, retry.sh.
 
 # Those that were there when the snapshot was taken.
 forget_api_servers
@@ -13,13 +13,25 @@ for object in leases/kube-system/quorate-maintenance configmaps/kube-system/quor
     [ -z "$found" ] || retry "$seconds" 2 api -n kube-system delete "${object%%/*}/${object##*/}" --ignore-not-found >/dev/null || exit 1
 done
 
-# Nor does what that run had closed: it opens nothing any more. Controllers may leave a cordon's taint when others write to the node.
+# restore_drains BASE64: the ConfigMap as keepNodes.sh saved it; empty if there was none.
+# shellcheck disable=SC2317 # called by retry
+restore_drains() {
+    api -n kube-system delete configmap/quorate-drained --ignore-not-found || return
+    [ -z "$1" ] || base64 -d <<<"$1" | api create --validate=false -f -
+}
+if drains=$(grep -s '^drains ' "$nodes_file"); then
+    retry "$seconds" 2 restore_drains "${drains#drains }" >/dev/null || exit 1
+fi
+drained=$(drained_nodes) || exit 1
+
+# Nothing else would uncordon the nodes of a run of back then. Controllers may leave a cordon's taint when others write to the node.
 marks='{{range .items}}{{$node := .metadata.name}}
 {{- range $key, $value := .metadata.annotations}}{{if eq $key "quorate.dev/cordoned-by-run"}}cordoned {{$node}}{{"\n"}}{{end}}{{end}}
 {{- range .spec.taints}}{{if or (eq .key "quorate.dev/reboot-pending") (eq .key "node.kubernetes.io/unschedulable")}}{{.key}} {{$node}}{{"\n"}}{{end}}{{end}}{{end}}'
 open='{"metadata":{"annotations":{"quorate.dev/cordoned-by-run":null}},"spec":{"unschedulable":false}}'
 marked=$(api get nodes -o go-template="$marks") || exit 1
 while read -r mark node; do
+    [[ $mark == quorate.dev/* || $drained != *"drained $node "* ]] || continue
     case $mark in
         cordoned) retry "$seconds" 2 api patch node "$node" --type merge -p "$open" >/dev/null || exit 1 ;;
         quorate.dev/*) retry "$seconds" 2 api taint node "$node" "$mark-" >/dev/null || exit 1 ;;

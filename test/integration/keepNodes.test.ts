@@ -6,9 +6,15 @@ import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { keepNodesScript, recreateNodesScript, restoreNodesScript } from "../../steps/restore/restoreScripts";
+import {
+    keepNodesScript,
+    recreateNodesScript,
+    restoreNodesScript,
+    settleScript,
+} from "../../steps/restore/restoreScripts";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
+import { sampleInventory } from "../fakes/sampleCluster";
 import { bashHost } from "../unit/steps/bashHost";
 
 const NODES_FILE = "/var/lib/quorate/nodes-before-0a";
@@ -109,6 +115,38 @@ describe("nodes after a restore, on a real API server", function () {
         run(restoreNodesScript("0a", [], []));
         assert.deepEqual(nodes(), restored);
     });
+
+    for (const [title, now, then] of [
+        ["stay drained, although the snapshot has another drain", "w1", "w2"],
+        ["stay drained, although the snapshot has no drain", "w1", ""],
+        ["are not drained again by an older snapshot", "", "w2"],
+        ["are drained as in the snapshot if nothing was saved", undefined, "w2"],
+    ])
+        it(title, () => {
+            const map = "configmap quorate-drained -n kube-system";
+            const state = () => [nodes(), kubectl(`get ${map} --ignore-not-found -o jsonpath={.data}`)];
+            function drain(drained) {
+                const annotations = { "quorate.dev/cordoned-by-run": "run1" };
+                const labels = now ? { "node.kubernetes.io/exclude-from-external-load-balancers": "quorate" } : {};
+                setNodes(
+                    ...["w1", "w2"].map((name) =>
+                        name === drained
+                            ? { metadata: { name, annotations, labels }, spec: { unschedulable: true } }
+                            : { metadata: { name } },
+                    ),
+                );
+                kubectl(`delete ${map} --ignore-not-found`);
+                if (drained) kubectl(`create ${map} --from-literal hosts={"${drained}":{"by":"ann's"}}`);
+            }
+            drain(now ?? then);
+            const before = state();
+            if (now !== undefined) run(keepNodesScript("0a"));
+            drain(then);
+            host().fake("etcdctl");
+            run(settleScript(sampleInventory(), "0a", 1));
+            run(restoreNodesScript("0a", [], []));
+            assert.deepEqual(state(), before);
+        });
 
     it("lose nothing because of the file of the first release, which does not list cordons", () => {
         host().write(NODES_FILE, "label w1 added=\n");
