@@ -18,7 +18,7 @@ import { openRestoreControl } from "./host/restoreControl";
 import { openSnapshots } from "./host/snapshotProgram";
 import { openAccessOverSsh } from "./kubernetes/accessOverSsh";
 import { openApiCaller } from "./kubernetes/apiCaller";
-import { openRunLease } from "./kubernetes/runRecords";
+import { openDrainStore, openRunLease } from "./kubernetes/runRecords";
 import { inventoryHost } from "./ssh/inventoryHost";
 import { type Remote, type Tunnels, UnreachableError } from "./ssh/remote";
 import { endpointPorts } from "../endpoints/endpoint";
@@ -74,16 +74,23 @@ export function openRecoveryPorts(
             return survey;
         },
         async lease() {
-            const [first, ...others] = (await servingHosts(inventory, ports)).map((host) =>
-                inventoryHost(inventory, host),
-            );
-            if (first === undefined) return undefined;
-            const access = await openAccessOverSsh(remote, [first, ...others]);
-            return {
-                store: openRunLease(openApiCaller(access, access.forwards, API_TIMEOUT)),
-                close: () => access.close(),
-            };
+            const opened = await openApi();
+            return opened && { store: openRunLease(opened.api), close: opened.close };
+        },
+        async drains() {
+            const opened = await openApi().catch(() => undefined);
+            if (opened === undefined) return {};
+            return openDrainStore(opened.api)
+                .read()
+                .catch(() => ({}))
+                .finally(opened.close);
         },
     };
+    async function openApi() {
+        const [first, ...others] = (await servingHosts(inventory, ports)).map((host) => inventoryHost(inventory, host));
+        if (first === undefined) return undefined;
+        const access = await openAccessOverSsh(remote, [first, ...others]);
+        return { api: openApiCaller(access, access.forwards, API_TIMEOUT), close: () => access.close() };
+    }
     return ports;
 }

@@ -4,6 +4,7 @@ import type { Clock } from "../base/clock";
 import { errorLine } from "../base/errorLine";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
+import type { DrainRecord } from "./drains";
 import type { DriftControl } from "./drift";
 import type { EtcdControl } from "./etcd";
 import type { EtcdUpkeep } from "./etcdUpkeep";
@@ -38,6 +39,8 @@ export interface RecoveryPorts {
     survey(): Promise<Survey>;
     /** The maintenance Lease, through SSH tunnels; undefined when no API server is ready. */
     lease(): Promise<{ readonly store: RunLease; close(): void } | undefined>;
+    /** The drained hosts, through SSH tunnels; empty when the API cannot be read. */
+    drains(): Promise<DrainRecord>;
 }
 
 /** An etcd member's own view of its state. */

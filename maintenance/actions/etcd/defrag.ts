@@ -17,7 +17,7 @@ import { withLast } from "../../engine/plan";
 import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
-import { requireQuorum } from "../../phases/etcd/preflight";
+import { refuseDrained, requireQuorum } from "../../phases/etcd/preflight";
 import type { HostScope, RecoveryContext } from "../../phases/hostScope";
 
 /** A member's database size in bytes, before and after its defragmentation. */
@@ -166,6 +166,7 @@ export function defragJob(
             inventory.etcd.members.map(({ host }) => host),
             leader,
         );
+        refuseDrained(DEFRAG.noun, hosts, await ports.drains());
         const members = await Promise.all(
             hosts.map(async (host) => {
                 const database = await ports.upkeep.database(host);

@@ -14,6 +14,7 @@ import {
     alarmAdvice,
     corruptHosts,
     lackOfQuorum,
+    refuseDrained,
     refuseExpired,
     requireMember,
     requireQuorum,
@@ -68,11 +69,13 @@ export function moveLeaderJob(cluster: SshCluster, to: string | undefined): Job<
     if (to !== undefined) requireMember(cluster.inventory, to);
     return memberJob(cluster, MOVE_LEADER, to, async () => {
         const { leader, successors } = await cluster.recovery.membership.leadership();
-        const member = to ?? successors[0];
+        const drains = await cluster.recovery.drains();
+        const member = to ?? successors.find((host) => !Object.hasOwn(drains, host));
         const next = "see `quorate etcd members`";
         if (member === undefined || leader === undefined)
             throw new RefusedError(MOVE_LEADER.noun, ["no other member can lead"], next);
         if (member === leader) return { member, done: `${leader} is the etcd leader already` };
+        refuseDrained(MOVE_LEADER.noun, [member], drains);
         if (!successors.includes(member))
             throw new RefusedError(
                 MOVE_LEADER.noun,

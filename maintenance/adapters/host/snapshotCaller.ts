@@ -23,6 +23,8 @@ const LOOK_MILLISECONDS = 1000;
 const STORE_ANSWER = Duration.seconds(150);
 /** What bash says of a program that is not there. */
 const NOT_FOUND = 127;
+/** From ownMember.sh, before anything is stored. A drain stops a member that is a systemd unit. */
+const MEMBER_DOWN = "its etcd member does not respond";
 
 /** How the program on control planes that takes snapshots is asked. */
 export class SnapshotCaller {
@@ -88,7 +90,7 @@ export class SnapshotCaller {
         throw new RemoteError(host, `snapshots are not set up on this host; ${next}`, result.code);
     }
 
-    /** Asks the first control plane that can be reached. Those with a member come first: they have etcd's tools. */
+    /** Asks the first control plane that can be reached, and whose etcd member responds if that is needed. Those with a member come first: they have etcd's tools. */
     async any<T>(question: (host: string) => Promise<T>): Promise<T> {
         const failures: string[] = [];
         const { inventory } = this.options;
@@ -97,11 +99,12 @@ export class SnapshotCaller {
             try {
                 return await question(name);
             } catch (error) {
-                if (!(error instanceof UnreachableError)) throw error;
+                const isMemberDown = error instanceof RemoteError && error.stderrTail.includes(MEMBER_DOWN);
+                if (!(error instanceof UnreachableError || isMemberDown)) throw error;
                 failures.push(errorLine(error));
             }
         }
-        throw new Error(`no control plane can be reached: ${failures.join("; ")}`);
+        throw new Error(`no control plane is available: ${failures.join("; ")}`);
     }
 
     private call(host: string, words: readonly string[]): string {

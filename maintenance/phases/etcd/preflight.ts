@@ -5,6 +5,7 @@ import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { corruptMemberAdvice } from "../../checks/memberWords";
 import { endsBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
+import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { serverHosts } from "../../cluster/recoveryPorts";
 import { remediesFor } from "../../distributions/distribution";
@@ -45,6 +46,15 @@ export async function refuseExpired(subject: string, { inventory, ports }: Clust
     if (hosts.length === 0) return;
     const next = "nothing was changed; run `quorate certs renew` first";
     throw new RefusedError(subject, [`certificates of ${hosts.join(", ")} have expired`], next);
+}
+
+/** @throws RefusedError if one of these hosts is drained */
+export function refuseDrained(subject: string, hosts: readonly string[], drains: DrainRecord): void {
+    for (const [host, entry] of Object.entries(drains)) {
+        if (!hosts.includes(host)) continue;
+        const found = `${host} was ${drainedText(entry)}, and may be shut down at any time`;
+        throw new RefusedError(subject, [found], `nothing was changed; run \`quorate undrain ${host}\` first`);
+    }
 }
 
 /** Hosts on which one of these certificate files has expired. */

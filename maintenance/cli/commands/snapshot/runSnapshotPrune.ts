@@ -1,3 +1,5 @@
+import { openRecoveryPorts } from "../../../adapters/openRecoveryPorts";
+import type { RecoveryPorts } from "../../../cluster/recoveryPorts";
 import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
@@ -7,21 +9,23 @@ import type { SnapshotCluster } from "../../../cluster/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { PruneSnapshotsOptions } from "./snapshotCommand";
 
-/** Removes what the policy does not keep; returns the exit status, 4 when a place could not be asked. @throws ConfigError */
+/** Removes what the policy does not keep; returns the exit status, 4 when a location other than a drained host cannot be read. @throws ConfigError */
 export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {
-    return withSnapshots(options, io, (cluster) => pruneSnapshots(cluster, options, io));
+    return withSnapshots(options, io, (cluster, remote) => {
+        const ports = openRecoveryPorts(remote, cluster.inventory, options.timeout);
+        return pruneSnapshots({ ...cluster, drains: () => ports.drains() }, options, io);
+    });
 }
 
 /** The same on a cluster that is open. */
 export async function pruneSnapshots(
-    { snapshots }: SnapshotCluster,
+    { snapshots, drains }: SnapshotCluster & Partial<Pick<RecoveryPorts, "drains">>,
     options: PruneSnapshotsOptions,
     io: Io,
 ): Promise<number> {
     const contents = await snapshots.contents();
-    const unread = contents
-        .filter((found) => !mayPrune(found))
-        .flatMap((found) => unreadIn(found).map((why) => `${found.place.name}: ${why}`));
+    const skipped = contents.filter((found) => !mayPrune(found));
+    const unread = skipped.flatMap((found) => unreadIn(found).map((why) => `${found.place.name}: ${why}`));
     const judged = [];
     for (const { place } of contents.filter(mayPrune)) {
         const judgements = await snapshots.judged(place);
@@ -39,7 +43,9 @@ export async function pruneSnapshots(
     const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
     io.stdout.write(format === undefined ? text : dataText({ snapshots: judged, unread }, format));
     unread.forEach((line) => io.stderr.write(`quorate: not pruned: ${line}\n`));
-    return unread.length === 0 ? EXIT.ok : EXIT.unhealthy;
+    if (unread.length === 0) return EXIT.ok;
+    const drained = (await drains?.()) ?? {};
+    return skipped.every(({ place }) => Object.hasOwn(drained, place.name)) ? EXIT.ok : EXIT.unhealthy;
 }
 
 /** Retention goes by file names, which may mean something else in a newer format. */

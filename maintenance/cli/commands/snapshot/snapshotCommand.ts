@@ -55,7 +55,7 @@ function createCommand(io: Io): Command {
         ["--stack prod --label before-upgrade", "before a risky change"],
     );
     inGroup("The snapshot:", [
-        new Option("--host <name>", "control plane that takes the snapshot (default: the first reachable one)"),
+        new Option("--host <name>", "control plane that takes the snapshot (default: the first available one)"),
         new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {

@@ -281,6 +281,7 @@ export class EtcdWorld {
         const quota = 400 * 2 ** 20;
         return {
             clock: this.clock,
+            drains: () => Promise.resolve({}),
             lease: () => Promise.resolve(undefined),
             survey: async () => {
                 await reach(undefined);
