@@ -8,6 +8,7 @@ import { hostJob, type Job } from "../engine/run";
 import type { SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 import { CERTS, CERTS_IN_PLACE } from "./certs/certs";
+import { CERTS_DRAINED } from "./certs/renewDrained";
 import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
 import { DRAIN_HOST } from "./drain/drain";
 import { UNDRAIN_HOST } from "./drain/undrain";
@@ -47,6 +48,7 @@ export const ROLLING_ACTIONS: readonly RollingAction[] = [
     UPGRADE,
     CERTS,
     CERTS_IN_PLACE,
+    CERTS_DRAINED,
     DRAIN_HOST,
     UNDRAIN_HOST,
 ];

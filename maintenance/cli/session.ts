@@ -3,6 +3,7 @@ import "@kubernetes/client-node";
 import * as actions from "../actions/actions";
 import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
+import { CERTS_DRAINED } from "../actions/certs/renewDrained";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
@@ -27,6 +28,7 @@ import { openRemote } from "./openRemote";
 import { resolvePools } from "./poolSelection";
 import { startProber } from "./proberProcess";
 import type { RunOptions, SessionOptions } from "./options/runOptions";
+import { knownDrains, namesDrainedHost } from "../engine/drained";
 import { refuseUnknownHosts } from "../engine/rolling";
 import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
@@ -175,5 +177,7 @@ export async function renewCerts(
     if (!options.unattended && (await actions.needsExpiredRenewal(cluster, request.host)))
         return run(actions.expiredCertificatesJob(cluster, request), sessionOf({ ...options, probe: false }, io));
     if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
-    return run(actions.certsJob(cluster, request, io), await probedSession(cluster, options, io));
+    const isNamed = !options.unattended && request.host.length > 0;
+    const action = isNamed && namesDrainedHost(request.host, await knownDrains(cluster)) ? CERTS_DRAINED : undefined;
+    return run(actions.certsJob(cluster, request, io, action), await probedSession(cluster, options, io));
 }

@@ -20,6 +20,11 @@ export function knownDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {
     });
 }
 
+/** Whether the operator has named exactly one host, and that host is drained. */
+export function namesDrainedHost(named: readonly string[], record: DrainRecord): boolean {
+    return new Set(named).size === 1 && named.every((host) => Object.hasOwn(record, host));
+}
+
 /** The cluster without its drained hosts. @param kept those that the run itself drains or returns */
 export function withoutDrained(
     whole: MaintenanceCluster,

@@ -304,7 +304,7 @@ export function refuseUnknownHosts(wanted: readonly string[], inventory: Cluster
     const names = hosts.map(({ name }) => name);
     const skipped = (name: string): string =>
         drainOf(inventory, name)
-            ? `is drained; run \`quorate undrain ${name}\` first, or name another host`
+            ? `is drained; run \`quorate undrain ${name}\` first, or name another host; \`certs renew\` and \`reconcile\` accept it as their only host`
             : "is out of service; return it to service first, or name another host";
     const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
     const problems = wanted

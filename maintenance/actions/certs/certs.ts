@@ -150,9 +150,13 @@ export interface CertsRequest
 }
 
 /** @throws ConfigError for an unknown host */
-export function certsJob(cluster: MaintenanceCluster, request: CertsRequest, io: Io): Job<RollingContext> {
+export function certsJob(
+    cluster: MaintenanceCluster,
+    request: CertsRequest,
+    io: Io,
+    action: RollingAction = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE,
+): Job<RollingContext> {
     const { host: hosts, within, window, hookBefore, hookAfter, readyTimeout: ready } = request;
-    const action = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE;
     // No pod moves and no host boots.
     const deadlines = { sessions: ready, drain: ready, volumes: ready, boot: ready, ready };
     const settings = {

@@ -29,7 +29,8 @@ const awaitHost: Phase<HostScope> = {
         ),
 };
 
-const startMember: Phase<HostScope> = {
+/** Starts an etcd unit that the drain has stopped. */
+export const startMember: Phase<HostScope> = {
     name: "start-member",
     purpose: "control-plane",
     title: ({ host }) => `make sure that etcd runs on ${host.name}`,

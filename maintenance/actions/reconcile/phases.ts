@@ -21,8 +21,10 @@ import { checkPlan, COMMAND, plannedDrift, repair, requireRepaired, restartsApiS
 export interface ReconcileContext {
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts & Pick<RecoveryPorts, "drift" | "restore">;
-    /** What the plan repairs, its hosts in order, and those that were out of service. */
-    readonly settings: { readonly drift: readonly Drift[] } & Readonly<Record<"hosts" | "down", readonly string[]>>;
+    /** What the plan repairs, its hosts in order, those that were out of service, and the one that stays drained. */
+    readonly settings: { readonly drift: readonly Drift[] } & Readonly<
+        Record<"hosts" | "down" | "drained", readonly string[]>
+    >;
 }
 
 type Scope = HostScope<ReconcileContext>;
@@ -41,7 +43,7 @@ function awaitHealth(
         clock: scope.ports.clock,
         async observe() {
             const problems = await problemsOf(scope, pending);
-            const hosts = excused(problems);
+            const hosts = [...excused(problems), ...scope.settings.drained];
             return problems.filter(({ suspects }) => !suspects.some((host) => hosts.includes(host)));
         },
         satisfied: (found) => found.length === 0,

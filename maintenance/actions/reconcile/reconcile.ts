@@ -1,6 +1,8 @@
 import { hasApiServer, inService, inventoryHosts } from "../../../model/inventory";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
+import type { DrainRecord } from "../../cluster/drains";
+import { namesDrainedHost, refuseChangedDrains, withoutDrained } from "../../engine/drained";
 import { downWorkers, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
 import { refuseUnknownHosts, transientJob } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
@@ -21,13 +23,20 @@ export interface ReconcileRequest extends Tolerance {
 
 /**
  * Repairs one host at a time: failing control planes, other failing hosts, healthy hosts, and healthy control planes last. Workers
- * that are declared out of service are skipped.
+ * that are declared out of service are skipped. So are drained hosts, unless one is the only host of the request.
  * @throws ConfigError for an unknown host
  */
-export function reconcileJob(whole: MaintenanceCluster, io: Io, request: ReconcileRequest): Job<ReconcileContext> {
-    const cluster = withoutDeclared(whole, request);
+export function reconcileJob(
+    whole: MaintenanceCluster,
+    io: Io,
+    request: ReconcileRequest,
+    drains: DrainRecord = {},
+): Job<ReconcileContext> {
+    const drained = namesDrainedHost(request.host, drains) ? request.host : [];
+    const cluster = withoutDeclared(withoutDrained(whole, drains, drained), request);
     refuseUnknownHosts(request.host, cluster.inventory);
     return transientJob(cluster, COMMAND, io, async (clusterPorts) => {
+        if (drained.length > 0) await refuseChangedDrains(RECONCILE.noun, drains, whole);
         const ports = { ...clusterPorts, drift: cluster.recovery.drift, restore: cluster.recovery.restore };
         const failed = request.strict ? [] : await downWorkers(cluster.inventory, ports).catch(() => []);
         const unreachable = failed
@@ -46,12 +55,12 @@ export function reconcileJob(whole: MaintenanceCluster, io: Io, request: Reconci
         const drift = found.drift.filter(({ step }) => step !== null);
         const manual = found.drift.filter(({ step }) => step === null).map(({ name, summary }) => `${name} ${summary}`);
         const left = [...found.unknown, ...manual];
-        const withdrawn = await withdrawnHosts(cluster);
+        const withdrawn = (await withdrawnHosts(cluster)).filter((host) => !drained.includes(host));
         if (drift.length === 0 && withdrawn.length === 0 && left.length > 0)
             throw new RefusedError("reconcile", left, "nothing was changed");
         left.forEach((why) => io.stderr.write(`quorate: warning: not repaired: ${why}\n`));
         const drifted = [...new Set(drift.map(({ host }) => host))];
-        const down = drifted.filter((host) => isDown(host, problems, drift));
+        const down = drifted.filter((host) => drained.includes(host) || isDown(host, problems, drift));
         // A load balancer also reports the servers that are down, so those go first.
         const rank = (host: string) => (down.includes(host) ? -1 : 1) * (hasApiServer(inventory, host) ? 2 : 1);
         const hosts = drifted.toSorted((a, b) => rank(a) - rank(b));
@@ -63,7 +72,7 @@ export function reconcileJob(whole: MaintenanceCluster, io: Io, request: Reconci
         ];
         return {
             action: RECONCILE,
-            context: { inventory, ports, settings: { drift, hosts, down } },
+            context: { inventory, ports, settings: { drift, hosts, down, drained } },
             plan: { steps: [...cleanUp, ...repairSteps(hosts, drift)] },
             text: lines.join("\n"),
             data: { hosts, drift },

@@ -3,7 +3,7 @@ import { needsRepairWithoutApi, reconcileWithoutApiJob } from "../../actions/rec
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { markDrained } from "../../cluster/drains";
-import { knownDrains, readDrains, withoutDrained } from "../../engine/drained";
+import { knownDrains, readDrains } from "../../engine/drained";
 import { withoutDeclared } from "../../engine/outOfService";
 import { refuseUnknownHosts } from "../../engine/rolling";
 import { run } from "../../engine/run";
@@ -49,7 +49,7 @@ export function runReconcile(options: RunOptions & HostSelection, io: Io): Promi
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
-        const serving = withoutDrained(whole, await readDrains(whole));
-        return run(reconcileJob(serving, io, request), await probedSession(whole, options, io));
+        const job = reconcileJob(whole, io, request, await readDrains(whole));
+        return run(job, await probedSession(whole, options, io));
     });
 }

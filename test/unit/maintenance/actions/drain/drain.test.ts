@@ -2,24 +2,29 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { certsJob, rebootJob } from "../../../../../maintenance/actions/actions";
+import { rebootJob } from "../../../../../maintenance/actions/actions";
 import { drainJob } from "../../../../../maintenance/actions/drain/drain";
 import { undrainJob } from "../../../../../maintenance/actions/drain/undrain";
+import { reconcileJob } from "../../../../../maintenance/actions/reconcile/reconcile";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { program } from "../../../../../maintenance/cli/main";
-import { sessionOf } from "../../../../../maintenance/cli/session";
+import { renewCerts, sessionOf } from "../../../../../maintenance/cli/session";
 import { markDrained } from "../../../../../maintenance/cluster/drains";
 import { refuseWhileDrained } from "../../../../../maintenance/engine/drained";
 import { run } from "../../../../../maintenance/engine/run";
+import { keepalivedInventory, openHookControl } from "../../../../fakes/endpoint";
 import { fakeIo } from "../../../../fakes/fakeIo";
+import { kubeVipInventory } from "../../../../fakes/kubeVip";
+import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../cli/simExecution";
+import { FakeHook } from "../../endpoints/hook/fakeHook";
 import { mend } from "../../engine/simulation/drive";
 import { assertNothingBroken, assertNothingLeft, changeable } from "../../engine/simulation/invariants";
 import { random } from "../../engine/simulation/random";
 import { DAY, powerOff } from "../../engine/simulation/repair";
 import { shapedWorld } from "../../engine/simulation/shapedWorld";
 import { simPorts } from "../../engine/simulation/simPorts";
-import type { World } from "../../engine/simulation/world";
+import { quietWorld, type World } from "../../engine/simulation/world";
 
 describe("quorate drain and undrain", function () {
     this.timeout(60_000);
@@ -55,10 +60,9 @@ describe("quorate drain and undrain", function () {
         const [cluster, options] = [{ ...simCluster(world, ports()), ports }, command.opts()];
         const job = () =>
             ({ drain: drainJob, undrain: undrainJob })[verb]?.(cluster, host, options, io) ??
-            { reboot: rebootJob, certs: certsJob }[verb](cluster, options, io);
-        const code = await (verb === "resume"
-            ? continueRun(cluster, verb, options, io)
-            : run(job(), sessionOf(options, io)));
+            rebootJob(cluster, options, io);
+        const start = () => (verb === "certs" ? renewCerts(cluster, options, io) : run(job(), sessionOf(options, io)));
+        const code = await (verb === "resume" ? continueRun(cluster, verb, options, io) : start());
         return { code, text: printed().out + printed().err };
     }
 
@@ -116,6 +120,114 @@ describe("quorate drain and undrain", function () {
             await assert.rejects(quorate(second), new RegExp(`no second .*quorate undrain ${first}`));
             assert.equal(changeable(world), before);
         });
+
+    const isolation = () =>
+        structuredClone([
+            world.drains,
+            world.ingress,
+            world.apiDrained,
+            [...world.hosts.values()].map(({ cordonedBy }) => cordonedBy),
+        ]);
+
+    for (const name of ["w1", "cp1", "e1"]) {
+        it(`renews the expired certificates of ${name}, which stays drained`, async () => {
+            if (name === "e1") world = shapedWorld("lb1 lb2 e1* e2* e3* cp1 cp2 w1+ w2+");
+            await succeeds(`drain ${name}`);
+            const [host, before] = [world.hosts.get(name)!, isolation()];
+            Object.assign(host, { certificatesEnd: world.now - DAY, readyAt: Infinity });
+            await assert.rejects(quorate(`certs renew --host ${name},w2`), /is drained.*only host/);
+            assert.match(await succeeds(`certs renew --host ${name}`), /stays drained/);
+            assert.ok(host.certificatesEnd > world.now);
+            assert.deepEqual(isolation(), before);
+            host.readyAt = world.now;
+            await succeeds(`undrain ${name}`);
+            assertNothingBroken(world);
+            assertInService();
+        });
+    }
+
+    for (const [port, method] of [
+        ["certificates", "renewServers"],
+        ["hosts", "startApiServer"],
+    ])
+        it(`keeps the drain and no lock if ${method} fails in a renewal, and does not resume that after the return`, async () => {
+            await succeeds("drain cp1");
+            const before = isolation();
+            tamper = (all) => (all[port][method] = () => Promise.reject(new Error("disk full")));
+            assert.match((await quorate("certs renew --host cp1")).text, /disk full/);
+            assert.deepEqual([isolation(), world.lease?.holder], [before, ""]);
+            tamper = () => undefined;
+            await succeeds("undrain cp1");
+            assert.match((await quorate("resume")).text, /no longer drained/);
+            assertInService();
+        });
+
+    for (const host of ["w1", "cp1"])
+        it(`reconciles ${host}, which stays drained`, async () => {
+            await succeeds(`drain ${host}`);
+            await powerOff(world, host);
+            mend(world);
+            world.now += DAY;
+            const before = isolation();
+            const edits = [{ host, kind: "file", name: "/a", summary: "was edited", changes: [], step: "found" }];
+            const drift = {
+                compare: async () => ({ drift: [...edits], unknown: [] }),
+                repair: async () => (edits.pop(), []),
+            };
+            const cluster = {
+                ...simCluster(world, ports()),
+                ports,
+                recovery: { drift, restore: { traces: async () => ({}) } },
+            };
+            const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
+            const code = await run(reconcileJob(cluster, io, { host: [host] }, world.drains), sessionOf({}, io));
+            assert.deepEqual([code, edits, isolation()], [0, [], before], printed().out + printed().err);
+        });
+
+    for (const [design, inventory] of Object.entries({
+        "kube-vip": kubeVipInventory,
+        "keepalived alone": keepalivedInventory,
+    }))
+        it(`keeps the VIP of ${design} away from a stopped API server, also in a repeated drain`, async () => {
+            world = { ...quietWorld(inventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
+            const calls: string[] = [];
+            tamper = ({ virtualAddress, hosts, drains }) => {
+                virtualAddress.handOver = async () => void (world.addressOwner = "cp2");
+                virtualAddress.moveServices = async () => undefined;
+                for (const [port, method] of [
+                    [virtualAddress, "handOver"],
+                    [virtualAddress, "release"],
+                    [hosts, "stopApiServer"],
+                    [hosts, "startApiServer"],
+                    [drains, "hold"],
+                ]) {
+                    const original = port[method];
+                    port[method] = (...args) => (calls.push(method), original(...args));
+                }
+            };
+            for (const attempt of ["first", "repeated"]) {
+                world.addressOwner = "cp1";
+                await succeeds("drain cp1");
+                assert.deepEqual([...new Set(calls.splice(0))], ["handOver", "stopApiServer", "hold"], attempt);
+                await powerOff(world, "cp1");
+                mend(world);
+            }
+            await succeeds("undrain cp1");
+            assert.deepEqual(calls, ["startApiServer", "release"]);
+            assertInService();
+        });
+
+    it("drains a host through the load balancer hook, and returns it only in undrain", async () => {
+        world = quietWorld(inventoryWithHook(process.execPath));
+        const { call, told } = new FakeHook();
+        tamper = (all) => (all.balancers = openHookControl(world.inventory.balancerHook!, { clock: all.clock, call }));
+        const calls = () => [...new Set(told.splice(0))].filter((each) => each.endsWith("/cp1")).sort();
+        await succeeds("drain cp1");
+        await succeeds("reboot --host w1");
+        assert.deepEqual(calls(), ["drain ingress-http/cp1", "drain k8s-api/cp1"]);
+        await succeeds("undrain cp1");
+        assert.deepEqual(calls(), ["ready ingress-http/cp1", "ready k8s-api/cp1"]);
+    });
 
     it("stops at a gate, but not for a repeated drain or the return", async () => {
         const healthChecks = [{ name: "alerts", alertmanager: { service: "monitoring/alertmanager:9093" } }];

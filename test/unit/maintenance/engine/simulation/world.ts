@@ -144,7 +144,7 @@ export function quietWorld(inventory: ClusterInventory): World {
         apiDrained: new Set(),
         now: START,
         leader: members[0]!.name,
-        addressOwner: inventory.loadBalancers[0]!.host,
+        addressOwner: inventory.loadBalancers[0]?.host ?? "",
         controllers: inventory.hosts.find(({ role }) => role === "control-plane")!.name,
         lease: undefined,
         mirror: undefined,
