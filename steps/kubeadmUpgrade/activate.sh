@@ -14,7 +14,7 @@ if [ ! -e "$backup/activated" ]; then
     done
     timeout 300 sync -f "$backup"
     touch "$backup/activated"
-    sync "$backup"
+    sync -f "$backup"
 fi
 
 if $renews && [ ! -e "$backup/renewed" ]; then

@@ -97,9 +97,9 @@ keep_edited_units() {
     edited_units | while read -r file override; do
         mkdir -p "${override%/*}"
         cp -p "$file" "$override.quorate"
-        sync "$override.quorate"
+        sync -f "$override.quorate"
         mv -f "$override.quorate" "$override"
-        sync "${override%/*}"
+        sync -f "${override%/*}"
     done
 }
 

@@ -42,7 +42,7 @@ deb_fetch() {
 # deb_install FILE...: dpkg drops the hold of a package that it installs, so the holds are recorded first.
 deb_install() {
     timeout 60 apt-mark showhold >>"$cache/holds"
-    sync "$cache/holds"
+    sync -f "$cache/holds"
     with_package_lock timeout 900 dpkg --force-confdef --force-confold --install "$@" >/dev/null
 }
 

@@ -37,5 +37,5 @@ derived_source() { sed -n -e "$(source_edit "$1")" -e "${source_lines}p" "$sourc
 switch_source() {
     [ "$source_minor" != "$1" ] || return 0
     sed -i --follow-symlinks "$(source_edit "$1")" "$source_file"
-    sync "$source_file"
+    sync -f "$source_file"
 }
