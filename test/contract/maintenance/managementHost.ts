@@ -23,7 +23,7 @@ export class ManagementHost {
     /** Returns what the prober has found. */
     exceeded = () => "";
     /** Runs before each request to a port, with a name such as `hosts.reboot` and the arguments. */
-    before = (_request, ..._args) => undefined;
+    before = (_request, ..._args): unknown => undefined;
 
     async start(world, ports) {
         this.home = mkdtempSync(join(tmpdir(), "quorate-timer-"));
@@ -64,10 +64,15 @@ export class ManagementHost {
         const ports = mapValues({ ...this.ports, unattended: this.store }, (name, port) =>
             name === "clock" ? port : mapValues(port, (method, work) => mortal(`${name}.${method}`, work)),
         );
+        const cluster = simCluster(this.world, ports);
+        const lanes = mapValues(
+            cluster.laneSources(),
+            (_name, read) => () => (isDead ? new Promise(() => undefined) : read()),
+        );
         const { io, printed } = fakeIo({
             environment: { XDG_STATE_HOME: this.home },
             onInterrupt: (stop) => (this.interrupt = stop),
-            cluster: simCluster(this.world, ports),
+            cluster: { ...cluster, laneSources: () => lanes },
         });
         const notify = /pause/.test(words[0]) ? [] : ["--notify", this.url];
         const code = await Promise.race([run([...words, ...notify], io), killed]);

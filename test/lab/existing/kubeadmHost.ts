@@ -24,7 +24,7 @@ printf '#!/bin/sh\\n[ "$2" != --property=MainPID ] || echo 0\\n' >bin/systemctl;
 echo ready; read -r _`;
 
 /** A host with its own files, processes and network, but without systemd or kubelet. */
-export class KubeadmHost implements Remote {
+export class KubeadmHost implements Omit<Remote, "close"> {
     private constructor(
         private readonly holder: ChildProcess,
         private readonly root: string,

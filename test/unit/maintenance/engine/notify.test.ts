@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { restoreJob } from "../../../../maintenance/actions/restore/restore";
+import { Notifier } from "../../../../maintenance/engine/notifier";
 import { type Notice, notify } from "../../../../maintenance/engine/notify";
+import { fakeIo } from "../../../fakes/fakeIo";
 import { type EtcdFate, EtcdWorld, failing, SNAPSHOT } from "./simulation/etcdWorld";
 
 /** What a webhook receives after the notice of a restore's start. */
@@ -16,13 +21,17 @@ async function noticesOf(fate: EtcdFate): Promise<string> {
         });
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const state = mkdtempSync(join(tmpdir(), "quorate-notices-"));
     try {
-        const options = { notify: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
-        await new EtcdWorld().run((cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }), {
-            ...fate,
-            options,
-        });
+        const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+        const { io } = fakeIo({ environment: { XDG_STATE_HOME: state } });
+        const notifier = new Notifier({ url, command: "restore", source: "test", unattended: false }, io);
+        const restore = (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
+        const { code, error } = await new EtcdWorld().run(restore, { ...fate, options: { notifier } });
+        notifier.add(error);
+        await notifier.finish(code);
     } finally {
+        rmSync(state, { recursive: true });
         server.closeAllConnections();
         server.close();
     }

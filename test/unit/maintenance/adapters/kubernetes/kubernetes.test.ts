@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { systemClock } from "../../../../../maintenance/base/clock";
 import { openClusterPorts } from "../../../../../maintenance/adapters/openClusterPorts";
 import { kubernetesFacts } from "../../../../../maintenance/facts/gatherFacts";
 import { ConfigError } from "../../../../../model/configError";
@@ -70,6 +71,7 @@ function openKubernetes(access, timeout, outOfService = []) {
     const { at } = openClusterPorts(new FakeRemote({}), access, {
         inventory: { ...sampleInventory(), outOfService },
         timeout,
+        clock: systemClock,
     });
     return { facts: (url) => kubernetesFacts(at(url)), version: (url) => at(url).components.version() };
 }
