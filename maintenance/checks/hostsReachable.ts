@@ -19,9 +19,15 @@ export const hostsReachable: Check<SharedFacts> = {
                     subject: host.name,
                     found: withoutName(unreachable[host.name] ?? "", host.name),
                     expected: `SSH ${loginText(host)}`,
-                    next: SLOW.test(unreachable[host.name] ?? "")
-                        ? "it may only be slow: check its load and network, or raise --timeout"
-                        : "check its power, console and network; if it is permanently lost, remove it from the configuration",
+                    next: advice({ inventory, unreachable }, host.name),
                 }),
             ),
 };
+
+function advice({ inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">, host: string): string {
+    if (SLOW.test(unreachable[host] ?? ""))
+        return "it may only be slow: check its load and network, or raise --timeout";
+    return inventory.hosts.every(({ name }) => name in unreachable)
+        ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
+        : "check its power, console and network; if it is permanently lost, remove it from the configuration";
+}

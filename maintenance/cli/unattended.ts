@@ -94,6 +94,7 @@ class Invocation {
     private async preview(): Promise<number> {
         const state = await this.ports.unattended.read();
         const pause = activePause(state, this.ports.clock.now());
+        if (this.isOutsideWindow()) this.log(`warning: the window ${this.options.window} is closed`);
         if (pause) this.log(`warning: unattended runs are ${pauseText(pause)}`);
         this.refuseFault(state.fault);
         return this.startAffordable({ waitingSince: state.schedules[this.schedule.name]?.waitingSince });
@@ -139,10 +140,9 @@ class Invocation {
     /** @returns undefined outside the window and during a pause */
     private async startIfDue(): Promise<number | undefined> {
         const { supervisor, ports } = this;
-        const { window } = this.options;
-        if (window !== undefined && !isOpen(parseWindow(window), ports.clock.now())) {
+        if (this.isOutsideWindow()) {
             await supervisor.report().catch((error: unknown) => this.log(`warning: ${errorLine(error)}`));
-            return this.log(`the window ${window} is closed`);
+            return this.log(`the window ${this.options.window} is closed`);
         }
         const state = await supervisor.report();
         const pause = activePause(state, ports.clock.now());
@@ -161,6 +161,11 @@ class Invocation {
         this.log("hosts with the same role as a drained host wait until `quorate undrain`");
         const code = await this.start({ ...added, host });
         return options.dryRun || this.supervisor.hasRun ? code : this.start(added);
+    }
+
+    private isOutsideWindow(): boolean {
+        const { window } = this.options;
+        return window !== undefined && !isOpen(parseWindow(window), this.ports.clock.now());
     }
 
     private refuseFault(fault = this.supervisor.fault): void {

@@ -59,5 +59,5 @@ export function putBack({ balancer, backend, host, label = host, path }: ServerV
     const unless = "if no maintenance is running";
     if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;
     if (path !== undefined) return `${unless}: poundctl enable ${path}`;
-    return `${unless}: echo "set server ${backend}/${label} state ready" | socat - the admin socket`;
+    return `${unless}: echo "set server ${backend}/${label} state ready" | socat - SOCKET, where SOCKET is HAProxy's admin socket`;
 }

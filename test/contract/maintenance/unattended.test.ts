@@ -136,6 +136,11 @@ describe("unattended runs", () => {
         assert.deepEqual([host.stored, host.notices, files("")], [undefined, [], []]);
     });
 
+    it("say in a dry run that their window is closed, also with nothing due", async () => {
+        tomorrowAt(12);
+        assert.match(await exits(0, ...REBOOT, ...WINDOW, "--dry-run"), /the window .* is closed/);
+    });
+
     it("are quiet outside their window while the run of another timer is alive", async () => {
         at("pods.evict", () => host.kill());
         await exits("killed", ...PATCH);
