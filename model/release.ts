@@ -55,5 +55,9 @@ export const UNMANAGED = "0.0.0";
 
 /** The release of a node whose Kubernetes comes from packages. */
 export function packagedRelease(kubernetes: string, etcd = UNMANAGED): Release {
-    return releaseSchema.parse({ ...Object.fromEntries(RELEASE_KEYS.map((key) => [key, UNMANAGED])), kubernetes, etcd });
+    return releaseSchema.parse({
+        ...Object.fromEntries(RELEASE_KEYS.map((key) => [key, UNMANAGED])),
+        kubernetes,
+        etcd,
+    });
 }

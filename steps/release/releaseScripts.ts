@@ -221,7 +221,12 @@ export function setImageCommand(addon: Addon, image: string): string {
 const ADDON_CANARY = ["inSystem.sh", "rolloutCanary.sh"].map(load);
 
 /** On that node's host: gives a DaemonSet's pod there the image, and prints what is lacking; nothing once it works. Idempotent. */
-export function addonCanaryScript(addon: Addon, image: string, node: string, apiPort: number = PORTS.apiServer): string {
+export function addonCanaryScript(
+    addon: Addon,
+    image: string,
+    node: string,
+    apiPort: number = PORTS.apiServer,
+): string {
     const call = 'advance_canary "$addon" "$new_image" "$own_node"';
     const settings = { addon, new_image: image, own_node: node, api_port: apiPort };
     return maintenanceScript("addon-canary", settings, ...ADDON_CANARY, call);

@@ -35,7 +35,11 @@ export const configureCluster: Phase<Scope> = {
     purpose: "change",
     title: () => "update kubeadm's configuration and RBAC rules",
     run: (scope) =>
-        scope.ports.addons.configureCluster(controlPlane(scope).name, (line) => scope.progress.report(line), targetRelease(scope.settings).kubernetes),
+        scope.ports.addons.configureCluster(
+            controlPlane(scope).name,
+            (line) => scope.progress.report(line),
+            targetRelease(scope.settings).kubernetes,
+        ),
 };
 
 /** In the notes: an add-on's image before the run, written before anything changes. */
@@ -49,7 +53,8 @@ export function rollOut(addon: Addon): Phase<Scope> {
         name: `roll-out-${addon}`,
         purpose: "change",
         title: () => `roll out ${addon}`,
-        shouldRun: ({ inventory, settings: { upgrade } }) => upgrade.kubeadm ? addon in upgrade.kubeadm.addons : isOwnAddon(inventory, addon),
+        shouldRun: ({ inventory, settings: { upgrade } }) =>
+            upgrade.kubeadm ? addon in upgrade.kubeadm.addons : isOwnAddon(inventory, addon),
         async run(scope) {
             const { ports, settings, progress, notes } = scope;
             if (notes.read(verified(addon))) return;

@@ -64,7 +64,9 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const tags = controlPlane === undefined ? {} : await ports.kubeadm.imageTags(controlPlane, version);
     const etcdTag = etcdTarget(nodes, tags["etcd"]);
     const to = packagedRelease(version, tagVersion(etcdTag ?? ""));
-    const previews = await onEveryHost(involved, (name) => ports.kubeadm.preview(name, { kubernetes: version, etcdTag }));
+    const previews = await onEveryHost(involved, (name) =>
+        ports.kubeadm.preview(name, { kubernetes: version, etcdTag }),
+    );
     const packages = await gatherPackageFacts(inventory, wishes, ports, report);
     const hosts = inventory.hosts.map((host) => {
         const [node, preview] = [nodes.find((each) => each.host === host), previews.get(host.name)];
@@ -115,7 +117,8 @@ async function inspectAddons(
         if (addon.leftAlone !== undefined) continue;
         await ports.kubeadm.addonEdits(controlPlane, addon.name).then(
             (found) => edits.push(...found),
-            (error: unknown) => warnings.push(`edits of ${addon.name} are kept, but cannot be listed: ${errorLine(error)}`),
+            (error: unknown) =>
+                warnings.push(`edits of ${addon.name} are kept, but cannot be listed: ${errorLine(error)}`),
         );
     }
     return { images, addons, pulled, warnings, edits };

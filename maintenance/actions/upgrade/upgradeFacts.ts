@@ -104,7 +104,11 @@ export async function gatherUpgradeFacts(
 }
 
 /** What the API says against another version of the API servers. */
-export async function apiObstacles(hosts: readonly HostFacts[], to: Release, ports: ClusterPorts): Promise<readonly string[]> {
+export async function apiObstacles(
+    hosts: readonly HostFacts[],
+    to: Release,
+    ports: ClusterPorts,
+): Promise<readonly string[]> {
     const before = hosts.flatMap(({ host, from }) => (host.role === "control-plane" && from ? [from] : []));
     if (!before.some((from) => changedKeys(from, to).includes("kubernetes"))) return [];
     const isNewMinor = before.some((from) => minorDistance(from.kubernetes, to.kubernetes) > 0);

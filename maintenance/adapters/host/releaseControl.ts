@@ -102,9 +102,9 @@ export function openAddonControl(remote: Remote, inventory: ClusterInventory): A
         setImage: async (host, addon, image) =>
             void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
         async canary(host, addon, image) {
-const script = scripts.addonCanaryScript(addon, image, host, layoutOf(at(host)).apiPort);
-return (await run(host, script, `verifying the new ${addon}`)).trim();
-},
+            const script = scripts.addonCanaryScript(addon, image, host, layoutOf(at(host)).apiPort);
+            return (await run(host, script, `verifying the new ${addon}`)).trim();
+        },
         endCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
         async rollout(host, addon) {
             const script = scripts.rolloutScript(addon, inventory.outOfService);

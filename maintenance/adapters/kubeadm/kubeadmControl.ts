@@ -20,7 +20,11 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
         manifestVersions: async (host) => (await filesOf(host)).versions(),
         async imageTags(host, kubernetes) {
             const node = await filesOf(host);
-            const list = await node.run(listImagesScript(kubernetes), "listing images", node.configuration({ kubernetes }));
+            const list = await node.run(
+                listImagesScript(kubernetes),
+                "listing images",
+                node.configuration({ kubernetes }),
+            );
             const images = list.trim().split("\n").map(imageParts);
             return Object.fromEntries(images.map(({ repository, tag }) => [repository.replace(/.*\//, ""), tag]));
         },
@@ -33,7 +37,12 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
             return workloadEdits(`${ADDONS[addon]}/${addon}`, addon, JSON.parse(rendered) as Workload, live);
         },
         async pull(host, images, report) {
-            await runDetached(remote, inventoryHost(inventory, host), { ...PULL, script: pullScript(images) }, { report });
+            await runDetached(
+                remote,
+                inventoryHost(inventory, host),
+                { ...PULL, script: pullScript(images) },
+                { report },
+            );
         },
     };
 }

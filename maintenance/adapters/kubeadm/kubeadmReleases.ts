@@ -59,7 +59,8 @@ export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): 
             await packages.rollBack(host, version, (line) => reporter.report(line));
             await step(host, "roll-back-release", scripts.rollBackScript(runId, services), reporter);
         },
-        verifyLeaders: (host, reporter) => step(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), reporter),
+        verifyLeaders: (host, reporter) =>
+            step(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), reporter),
     };
 }
 

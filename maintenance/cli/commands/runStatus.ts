@@ -77,7 +77,12 @@ export async function withStatus<T>(
             ...facts.certificates,
             [KUBECONFIG]: answered(ownCertificates(access, inventory)),
         };
-        return await work(statusReport({ inventory, facts: { ...facts, certificates } }), remote, access, portsFor(inventory));
+        return await work(
+            statusReport({ inventory, facts: { ...facts, certificates } }),
+            remote,
+            access,
+            portsFor(inventory),
+        );
     } finally {
         remote.close();
     }

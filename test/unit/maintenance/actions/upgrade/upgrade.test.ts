@@ -78,7 +78,9 @@ describe("an upgrade", () => {
         it(`does not roll back a node whose uncordon had ${state} before the run was resumed`, async () => {
             const { world, hosts, staged: to } = staged(NEXT_MINOR);
             const { run } = await upgradeOf(world);
-            const killedAt = (entry) => entry.host === "w1" && (state === "started" ? entry.key === "uncordoned" : isPhase("uncordon", state)(entry));
+            const killedAt = (entry) =>
+                entry.host === "w1" &&
+                (state === "started" ? entry.key === "uncordoned" : isPhase("uncordon", state)(entry));
             await assert.rejects(run({ killedAfter: killedAt }));
             hosts.w1!.fault = "pod network";
             await assert.rejects(run(), /w1 failed .* it is not rolled back/);

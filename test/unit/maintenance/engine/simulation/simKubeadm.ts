@@ -51,15 +51,27 @@ export function withKubeadm(world: World, ports: ClusterPorts, request: Request)
                 const { files, running } = hosts[name]!;
                 return { kubernetes: [files.kubernetes], etcdTag: running.etcd && `${files.etcd}-0` };
             }),
-            imageTags: request((_name, version) => ({ etcd: `${staged.etcd}-0`, "kube-proxy": `v${version}`, coredns: "v1.14.2" })),
+            imageTags: request((_name, version) => ({
+                etcd: `${staged.etcd}-0`,
+                "kube-proxy": `v${version}`,
+                coredns: "v1.14.2",
+            })),
             preview: request((name) => {
                 expect(cache.has(name), `${name} lacks the new kubeadm`);
-                return { edits: [], manifestDiff: [], images: imagesOf(name), objections: [], warnings: [], ...previews[name] };
+                return {
+                    edits: [],
+                    manifestDiff: [],
+                    images: imagesOf(name),
+                    objections: [],
+                    warnings: [],
+                    ...previews[name],
+                };
             }),
             addonEdits: request(() => []),
             pull: request((name, images) => {
                 for (const image of images) {
-                    if (releases.kubeadm!.unpullable?.test(`${name} ${image}`)) throw new RemoteError(name, `cannot pull ${image}`, 1);
+                    if (releases.kubeadm!.unpullable?.test(`${name} ${image}`))
+                        throw new RemoteError(name, `cannot pull ${image}`, 1);
                     pulled.add(`${name} ${image}`);
                 }
             }),

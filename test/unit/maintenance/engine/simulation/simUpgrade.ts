@@ -34,7 +34,9 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
     };
     const { staged, kubeadm } = world.releases!;
     const query = { inventory, version: staged.kubernetes, wishes: options, ports, report() {} };
-    const facts = edit(await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)));
+    const facts = edit(
+        await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)),
+    );
     const drained = drainedBy(turnsOf(inventory, facts, options));
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
     return planUpgrade(await gatherTakeOutFacts(inventory, ports, wanted), facts, options);
