@@ -5,7 +5,7 @@ import type { RollingAction } from "../../engine/rolling";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
 import { proveCertificates } from "../../phases/certificates/proveCertificates";
 import type { HostScope } from "../../phases/hostScope";
-import { startMember } from "../drain/undrainPhases";
+import { startMember } from "../../phases/etcd/startMember";
 import { CERTS } from "./certs";
 
 /** A run that is resumed after `quorate undrain` would take the host out of service for good. */

@@ -3,7 +3,7 @@ import { vipOf } from "../../endpoints/design";
 import type { HostSequence, Sequences, Steps } from "../../engine/action";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
 import { memberBack } from "../../phases/etcd/memberBack";
-import { runsMember } from "../../phases/etcd/moveLeaderAway";
+import { startMember } from "../../phases/etcd/startMember";
 import type { HostScope } from "../../phases/hostScope";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { nodeBack } from "../../phases/node/nodeBack";
@@ -27,15 +27,6 @@ const awaitHost: Phase<HostScope> = {
         untilTaken(scope, { what: `${scope.host.name} to be turned on`, deadline: scope.settings.deadlines.boot }, () =>
             restoreNotes(scope),
         ),
-};
-
-/** Starts an etcd unit that the drain has stopped. */
-export const startMember: Phase<HostScope> = {
-    name: "start-member",
-    purpose: "control-plane",
-    title: ({ host }) => `make sure that etcd runs on ${host.name}`,
-    shouldRun: runsMember,
-    run: ({ host, ports }) => ports.drains.start(host.name, "etcd"),
 };
 
 /** Other hosts may have been drained or returned while this load balancer was out of service. */
