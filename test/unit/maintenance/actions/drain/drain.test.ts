@@ -11,6 +11,7 @@ import { program } from "../../../../../maintenance/cli/main";
 import { renewCerts, sessionOf } from "../../../../../maintenance/cli/session";
 import { markDrained } from "../../../../../maintenance/cluster/drains";
 import { refuseWhileDrained } from "../../../../../maintenance/engine/drained";
+import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { run } from "../../../../../maintenance/engine/run";
 import { keepalivedInventory, openHookControl } from "../../../../fakes/endpoint";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -154,11 +155,15 @@ describe("quorate drain and undrain", function () {
             await succeeds("drain cp1");
             const before = isolation();
             tamper = (all) => (all[port][method] = () => Promise.reject(new Error("disk full")));
+            // Both runs can start within one second, and their IDs then do not show which is newer.
+            const runs = runsFolder(world.inventory.clusterName, { XDG_STATE_HOME: join(home, "a") });
+            const [drain] = runIds(runs);
             assert.match((await quorate("certs renew --host cp1")).text, /disk full/);
+            const renewal = runIds(runs).find((id) => id !== drain);
             assert.deepEqual([isolation(), world.lease?.holder], [before, ""]);
             tamper = () => undefined;
             await succeeds("undrain cp1");
-            assert.match((await quorate("resume")).text, /no longer drained/);
+            assert.match((await quorate(`resume --run ${renewal}`)).text, /no longer drained/);
             assertInService();
         });
 
