@@ -154,6 +154,8 @@ describe("a snapshot of another installer's cluster", function () {
     });
 
     it("is made of the data from before a restore, to undo that", async () => {
+        // etcd commits to its database file every 100 ms, and before a defragmentation.
+        member().etcdctl("defrag");
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0a"), { recursive: true });
         const cluster = open();
         assert.ok((await cluster.ports.formerRevision("cp1", "0a")) > 0);
