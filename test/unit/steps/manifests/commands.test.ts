@@ -113,7 +113,9 @@ describe("the manifests of a control plane with external etcd @simulation", func
         const writers = stepFiles(".sh").filter(
             ({ name, text }) => !name.endsWith("watchdog.sh") && writes.test(code(text)),
         );
-        assert.deepEqual(writers.map(({ name }) => name.split("/").at(-1)).sort(), ["render.sh", "write.sh"]);
+        // The first renders only into a temporary directory, on clusters that quorate has not created.
+        const expected = ["kubeadmUpgrade/render.sh", "manifests/render.sh", "manifests/write.sh"];
+        assert.deepEqual(writers.map(({ name }) => name).sort(), expected);
     });
 
     it("keep a flag that pulumi up changes while an upgrade is stopped, when it is resumed", () => {
