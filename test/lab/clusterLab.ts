@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { type ChildProcess } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Context } from "mocha";
 import { parse, stringify } from "yaml";
 import { stackConfigFile, stackName, workloadsStackName } from "../../lab/cluster/pulumi";
 import { machineFacts, machineFindings } from "../../lab/machine";
 import type { Finished } from "../../lab/process";
+import { statePath } from "../../lab/settings";
 import { type Wait, until } from "../../lab/wait";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../model/workloadsConfig";
@@ -174,6 +175,16 @@ export function suiteCluster(...options: readonly string[]): ClusterLab {
     });
     after(async () => lab.stop());
     return lab;
+}
+
+/** A suite for one of a test's several profiles. With `QUORATE_TEST_LAB=existing`, only that of the running lab is defined. */
+export function describeProfile(profile: string, cases: () => void): void {
+    const running = existsSync(statePath("profile")) ? readFileSync(statePath("profile"), "utf8") : "default";
+    if (process.env["QUORATE_TEST_LAB"] === "existing" && running !== profile) return;
+    describe(`profile ${profile}`, function () {
+        this.timeout(60 * 60_000);
+        cases();
+    });
 }
 
 /** Waits for a command to succeed and print something that matches. */

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
 import { downloadVariant } from "../../../lab/kubeadm/variants";
 import { Progress } from "../../../lab/progress";
-import { statePath } from "../../../lab/settings";
 import type { StatusReport } from "../../../maintenance/report/statusShape";
 import { kubectlOk } from "../cluster/pods";
 import { nothingLeft } from "../cluster/traces";
-import { type ClusterLab, orSkip, suiteCluster, untilPrinted } from "../clusterLab";
+import { type ClusterLab, describeProfile, orSkip, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
 import { applied } from "../preparedCluster";
@@ -59,16 +57,6 @@ describeProfile("default", () => {
 
     repairCases(lab, () => lab);
 });
-
-/** With a running lab, only its profile. */
-function describeProfile(profile: string, cases: () => void): void {
-    const running = existsSync(statePath("profile")) ? readFileSync(statePath("profile"), "utf8") : "default";
-    if (process.env["QUORATE_TEST_LAB"] === "existing" && running !== profile) return;
-    describe(`profile ${profile}`, function () {
-        this.timeout(20 * 60_000);
-        cases();
-    });
-}
 
 /** Each needs a healthy cluster, and leaves one. */
 function repairCases(lab: ClusterLab, client: () => Client): void {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
 import { finish } from "../../../lab/process";
@@ -13,7 +13,7 @@ import { untilExpired } from "../cluster/broken";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
-import { type ClusterLab, suiteCluster } from "../clusterLab";
+import { type ClusterLab, describeProfile, suiteCluster } from "../clusterLab";
 import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
 import { jumpHostCase } from "../existing/jumpHost";
@@ -26,14 +26,11 @@ const GUIDE = path.join(root, "docs/guide/existing-cluster.md");
 let operator: Operator;
 
 for (const profile of ["kubeadm", "kubespray"] as const) {
-    describe(`a cluster of ${profile}`, function () {
-        this.timeout(60 * 60_000);
+    describeProfile(profile, () => {
         const lab = suiteCluster("--profile", profile);
         let environment: Operator["environment"] | undefined;
 
-        before(function () {
-            const chosen = path.join(lab.state, "profile");
-            if (!existsSync(chosen) || readFileSync(chosen, "utf8") !== profile) return this.skip();
+        before(() => {
             operator = new Operator(lab);
             environment = operator.environment;
         });

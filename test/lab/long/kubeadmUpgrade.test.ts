@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
@@ -9,12 +9,11 @@ import { KUBERNETES_SOURCE, repositoryOf } from "../../../lab/kubeadm/repositori
 import { prepareLab } from "../../../lab/prepare";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
-import { statePath } from "../../../lab/settings";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { kubectlOk } from "../cluster/pods";
 import { journal } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
-import { type ClusterLab, orSkip, suiteCluster } from "../clusterLab";
+import { type ClusterLab, describeProfile, orSkip, suiteCluster } from "../clusterLab";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, NODES, onEach } from "../existing/hosts";
 import { assertEditsWork, editByHand } from "../existing/manualEdits";
 import { Operator } from "../existing/operator";
@@ -35,7 +34,7 @@ const IGNORED = "--ignore-preflight-errors=SystemVerification,CreateJob";
 let operator: Operator;
 
 // The cases before `upgrade:` leave the old version; those after it need the new one.
-describeProfile("kubeadm", (lab) => {
+describeUpgrade("kubeadm", (lab) => {
     before(async () => {
         await editByHand(operator);
         await closeGaps(operator);
@@ -110,7 +109,7 @@ describeProfile("kubeadm", (lab) => {
     });
 });
 
-describeProfile("single", (lab) => {
+describeUpgrade("single", (lab) => {
     it("upgrade: needs --accept-downtime, and shares each drain with OS updates and the reboot", async () => {
         // The only worker's pods need another node.
         await kubectlOk(lab, "patch", "node/cp1.lab.test", "--patch", '{"spec":{"taints":[]}}');
@@ -158,12 +157,8 @@ function refusals(lab: ClusterLab): void {
     });
 }
 
-function describeProfile(profile: "kubeadm" | "single", cases: (lab: ClusterLab) => void): void {
-    const chosen = statePath("profile");
-    const isRunning = existsSync(chosen) && readFileSync(chosen, "utf8") === profile;
-    if (process.env["QUORATE_TEST_LAB"] === "existing" && !isRunning) return;
-    describe(`a Kubernetes upgrade of profile ${profile}`, function () {
-        this.timeout(30 * 60_000);
+function describeUpgrade(profile: "kubeadm" | "single", cases: (lab: ClusterLab) => void): void {
+    describeProfile(profile, () => {
         before(async function () {
             await orSkip(this);
             // The lab's network namespace cannot download anything.

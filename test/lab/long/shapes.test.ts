@@ -1,17 +1,16 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
 import { downloadVariant, type VariantName } from "../../../lab/kubeadm/variants";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
-import { statePath } from "../../../lab/settings";
 import { findHost } from "../../../lab/topology";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { kubectlOk } from "../cluster/pods";
 import { batchSizes, journal, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
-import { orSkip, suiteCluster } from "../clusterLab";
+import { describeProfile, orSkip, suiteCluster } from "../clusterLab";
 import { withApiClients } from "../existing/apiClient";
 import { etcdMaintenanceCase } from "../existing/etcdMaintenance";
 import { closeGaps, onEach } from "../existing/hosts";
@@ -27,7 +26,7 @@ const INHERENT_GAPS = ["single-endpoint"];
 let operator: Operator;
 
 for (const profile of ["keepalived", "kube-vip"] as const) {
-    describeProfile(profile, () => {
+    describeShape(profile, () => {
         it("reboot: with the printed lines, all hosts fail no request", async () => {
             await closeGaps(operator);
             await rebootsAll(operator, () => withoutFailedRequest(operator, "reboot"));
@@ -40,7 +39,7 @@ for (const profile of ["keepalived", "kube-vip"] as const) {
     });
 }
 
-describeProfile("kubespray-defaults", () => {
+describeShape("kubespray-defaults", () => {
     it("reboot: with two workers at a time, etcd keeps its quorum and no request fails", async () => {
         await closeGaps(operator, INHERENT_GAPS);
         await kubectlOk(operator.lab, "patch", "pdb/web", "--patch", '{"spec":{"maxUnavailable":2}}');
@@ -60,7 +59,7 @@ describeProfile("kubespray-defaults", () => {
     });
 });
 
-describeProfile("single", () => {
+describeShape("single", () => {
     const reboot = ["reboot", "--role", "control-plane"];
 
     it("reboot: needs --accept-downtime, and the application keeps serving", async () => {
@@ -82,12 +81,8 @@ describeProfile("single", () => {
 });
 
 /** A lab of this profile, with the cases that all shapes have. No case depends on another. */
-function describeProfile(profile: VariantName, cases: () => void): void {
-    const chosen = statePath("profile");
-    const isRunning = existsSync(chosen) && readFileSync(chosen, "utf8") === profile;
-    if (process.env["QUORATE_TEST_LAB"] === "existing" && !isRunning) return;
-    describe(`profile ${profile}`, function () {
-        this.timeout(30 * 60_000);
+function describeShape(profile: VariantName, cases: () => void): void {
+    describeProfile(profile, () => {
         before(async function () {
             await orSkip(this);
             await downloadVariant(profile, new Progress());
