@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { accessSync, constants, mkdirSync, readdirSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigError } from "../../../model/configError";
 import type { Clock } from "../../base/clock";
@@ -51,10 +51,14 @@ export function journalPath(runs: string, runId: string): string {
     return join(runs, runId, "journal.ndjson");
 }
 
-/** Ids of all runs on this machine, newest first. */
+/** Ids of all runs on this machine, newest first. Within one second, the directory that changed last counts as the newest. */
 export function runIds(runs: string): string[] {
+    const start = (id: string): string => id.replace(/-[0-9a-f]{4}$/, "");
+    const changedAt = (id: string): number => statSync(join(runs, id), { throwIfNoEntry: false })?.mtimeMs ?? 0;
     try {
-        return readdirSync(runs).sort().reverse();
+        return readdirSync(runs)
+            .sort((one, other) => start(one).localeCompare(start(other), "en") || changedAt(one) - changedAt(other))
+            .reverse();
     } catch (error) {
         if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
         throw error;

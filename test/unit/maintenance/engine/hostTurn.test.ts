@@ -3,7 +3,7 @@ import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { sampleInventory } from "../../../fakes/sampleCluster";
-import { mend } from "./simulation/drive";
+import { repairHosts } from "./simulation/drive";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./simulation/invariants";
 import { random } from "./simulation/random";
 import { Killed, openSession, type Fate } from "./simulation/simSession";
@@ -82,7 +82,7 @@ describe("a host whose driver was killed right before the order to reboot", () =
         const aborted = await turn.session();
         await assert.rejects(aborted.abort(turn.plan), stuck);
         assert.equal(turn.host.boots, 0);
-        mend(turn.world);
+        repairHosts(turn.world);
         await (await turn.session()).abort(turn.plan);
         assert.equal(turn.host.boots, 1);
         assertNothingBroken(turn.world);
@@ -218,7 +218,7 @@ describe("a host whose driver stands still for minutes between the last gate and
             const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*it stays out`);
             await assert.rejects(session.run(turn.plan), stuck);
             assert.equal(turn.host.boots, 0);
-            mend(turn.world);
+            repairHosts(turn.world);
             await (await turn.session()).run(turn.plan);
             assertNothingBroken(turn.world);
             assertAllBooted(turn.world, turn.plan);

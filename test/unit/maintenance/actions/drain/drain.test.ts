@@ -11,7 +11,6 @@ import { program } from "../../../../../maintenance/cli/main";
 import { renewCerts, sessionOf } from "../../../../../maintenance/cli/session";
 import { markDrained } from "../../../../../maintenance/cluster/drains";
 import { refuseWhileDrained } from "../../../../../maintenance/engine/drained";
-import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import { run } from "../../../../../maintenance/engine/run";
 import { keepalivedInventory, openHookControl } from "../../../../fakes/endpoint";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -19,7 +18,7 @@ import { kubeVipInventory } from "../../../../fakes/kubeVip";
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { simCluster } from "../../cli/simExecution";
 import { FakeHook } from "../../endpoints/hook/fakeHook";
-import { mend } from "../../engine/simulation/drive";
+import { repairHosts } from "../../engine/simulation/drive";
 import { assertNothingBroken, assertNothingLeft, changeable } from "../../engine/simulation/invariants";
 import { random } from "../../engine/simulation/random";
 import { DAY, powerOff } from "../../engine/simulation/repair";
@@ -99,7 +98,7 @@ describe("quorate drain and undrain", function () {
                 await succeeds(`reboot --role ${others}`),
                 new RegExp(`${host} is drained by \\S+@.* \\(disk\\)`),
             );
-            mend(world);
+            repairHosts(world);
             await succeeds(`undrain ${host}`);
             assertNothingBroken(world);
             assertInService();
@@ -116,7 +115,7 @@ describe("quorate drain and undrain", function () {
             world = shapedWorld(shape);
             await succeeds(`drain ${first}`);
             await powerOff(world, first);
-            mend(world);
+            repairHosts(world);
             const before = changeable(world);
             await assert.rejects(quorate(second), new RegExp(`no second .*quorate undrain ${first}`));
             assert.equal(changeable(world), before);
@@ -155,15 +154,11 @@ describe("quorate drain and undrain", function () {
             await succeeds("drain cp1");
             const before = isolation();
             tamper = (all) => (all[port][method] = () => Promise.reject(new Error("disk full")));
-            // Both runs can start within one second, and their IDs then do not show which is newer.
-            const runs = runsFolder(world.inventory.clusterName, { XDG_STATE_HOME: join(home, "a") });
-            const [drain] = runIds(runs);
             assert.match((await quorate("certs renew --host cp1")).text, /disk full/);
-            const renewal = runIds(runs).find((id) => id !== drain);
             assert.deepEqual([isolation(), world.lease?.holder], [before, ""]);
             tamper = () => undefined;
             await succeeds("undrain cp1");
-            assert.match((await quorate(`resume --run ${renewal}`)).text, /no longer drained/);
+            assert.match((await quorate("resume")).text, /no longer drained/);
             assertInService();
         });
 
@@ -171,7 +166,7 @@ describe("quorate drain and undrain", function () {
         it(`reconciles ${host}, which stays drained`, async () => {
             await succeeds(`drain ${host}`);
             await powerOff(world, host);
-            mend(world);
+            repairHosts(world);
             world.now += DAY;
             const before = isolation();
             const edits = [{ host, kind: "file", name: "/a", summary: "was edited", changes: [], step: "found" }];
@@ -215,7 +210,7 @@ describe("quorate drain and undrain", function () {
                 await succeeds("drain cp1");
                 assert.deepEqual([...new Set(calls.splice(0))], ["handOver", "stopApiServer", "hold"], attempt);
                 await powerOff(world, "cp1");
-                mend(world);
+                repairHosts(world);
             }
             await succeeds("undrain cp1");
             assert.deepEqual(calls, ["startApiServer", "release"]);
@@ -304,7 +299,7 @@ describe("quorate drain and undrain", function () {
         await succeeds("drain cp1 --reason disk");
         await succeeds("drain cp1");
         await powerOff(world, "cp1");
-        mend(world);
+        repairHosts(world);
         world.leader = "cp1";
         world.apiDrained.clear();
         await succeeds("drain cp1");
@@ -353,7 +348,7 @@ describe("quorate drain and undrain", function () {
         tamper = ({ nodes }) => (nodes.unreadyWork = async (_host, noted) => ((before = noted), []));
         for (const boots of [false, true]) {
             await succeeds("drain w1");
-            if (boots) await powerOff(world, "w1").then(() => mend(world));
+            if (boots) await powerOff(world, "w1").then(() => repairHosts(world));
             await succeeds("undrain w1");
             assert.equal(before !== undefined, boots);
         }

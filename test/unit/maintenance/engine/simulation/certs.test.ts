@@ -5,7 +5,7 @@ import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gat
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
-import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { driveToTheEnd, eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { anHourLater, electLeader } from "./meanwhile";
 import { random, type Random } from "./random";
@@ -84,7 +84,7 @@ describe("a simulated renewal of certificates @simulation", () => {
                         () => false,
                         (error: unknown) => error instanceof Killed,
                     );
-                    mend(world);
+                    repairHosts(world);
                     if (takenBack) await (await openSession(world, dice, entries, { pid: 101, action })).abort(plan);
                     else await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}), action });
                     assertNothingBroken(world);

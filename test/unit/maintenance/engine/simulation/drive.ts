@@ -53,13 +53,13 @@ export async function driveToTheEnd(
                 error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
             if (!isExpected) throw error;
         }
-        mend(world);
+        repairHosts(world);
         meanwhile?.();
     }
 }
 
 /** What an operator does between two attempts: gets hosts back that are stuck. */
-export function mend(world: World): void {
+export function repairHosts(world: World): void {
     world.now += 1000;
     for (const host of world.hosts.values()) {
         host.trouble = "none";

@@ -3,7 +3,7 @@ import { departureOf } from "../../../../../maintenance/actions/leave/departure"
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { Action } from "../../../../../maintenance/engine/action";
 import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
-import { eachSeed, mend } from "./drive";
+import { eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { electLeader } from "./meanwhile";
 import { random, type Random } from "./random";
@@ -43,7 +43,7 @@ async function leave(world: World, dice: Random, name: string, fates: (attempt: 
                 error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
             if (!isExpected || attempt === 100) throw error;
         }
-        mend(world);
+        repairHosts(world);
     }
 }
 

@@ -7,7 +7,7 @@ import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import { DeadlineError } from "../../../../../maintenance/base/until";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { driveToTheEnd, eachSeed, repairHosts } from "./drive";
 import { anHourLater, electLeader, takeDown } from "./meanwhile";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } from "./invariants";
 import { random } from "./random";
@@ -108,7 +108,7 @@ describe("a simulated rolling reboot @simulation", () => {
             entry.kind === "host" && entry.host === victim && entry.state === "back";
         const killed = await openSession(world, dice, entries, { pid: 100, fate: { killedAfter } });
         await assert.rejects(killed.run(plan), Killed);
-        mend(world);
+        repairHosts(world);
         anHourLater(world, dice);
         const role = step.role === "worker" ? "control-plane" : step.role;
         const others = [...world.hosts.values()].filter(({ host }) => host.role === role && host.name !== victim);
@@ -119,7 +119,7 @@ describe("a simulated rolling reboot @simulation", () => {
             (error) => error instanceof TurnFailed && /fix this, then run `quorate resume`/.test(error.message),
         );
         assert.equal(world.hosts.get(victim)!.boots, 0);
-        mend(world);
+        repairHosts(world);
         anHourLater(world, dice);
         await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
         assertNothingBroken(world);
@@ -214,7 +214,7 @@ describe("a simulated rolling reboot @simulation", () => {
         const abort = async (pid: number) => (await openSession(world, dice, entries, { pid })).abort(plan);
         await abort(101).catch((error: unknown) => {
             if (!(error instanceof TurnFailed)) throw error;
-            mend(world);
+            repairHosts(world);
             return abort(102);
         });
         assertNothingBroken(world);
@@ -236,7 +236,7 @@ describe("a simulated rolling reboot @simulation", () => {
             const { boots, cordonedBy } = world.hosts.get(name)!;
             assert.deepEqual({ name, boots, cordonedBy }, { name, boots: 0, cordonedBy: undefined });
         }
-        mend(world);
+        repairHosts(world);
         await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
         assertNothingBroken(world);
         assertNothingLeft(world);

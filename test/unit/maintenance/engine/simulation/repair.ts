@@ -9,7 +9,7 @@ import { handWrittenWorld, randomWorld, type World } from "./world";
 export const RUNS = Number(process.env["QUORATE_SIMULATIONS"] ?? 200);
 export const DAY = 86_400_000;
 
-/** Turns a host off, and notes what that breaks. `mend` turns it on. */
+/** Turns a host off, and notes what that breaks. `repairHosts` turns it on. */
 export async function powerOff(world: World, name: string): Promise<void> {
     world.hosts.get(name)!.trouble = "never-back";
     await simPorts(world, random(1), () => undefined).hosts.reboot(name);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { UNDRAIN_HOST } from "../../../../../maintenance/actions/drain/undrain";
-import { driveToTheEnd, eachSeed, mend } from "./drive";
+import { driveToTheEnd, eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { DAY, drainedRepair, kills, powerOff, RUNS } from "./repair";
 
@@ -9,7 +9,7 @@ describe("an undrain that is killed @simulation", () => {
         const { world, dice, name, plan } = await drainedRepair(seed);
         if (dice.chance(0.5)) await powerOff(world, name);
         world.now += DAY;
-        mend(world);
+        repairHosts(world);
         await driveToTheEnd(world, dice, { plan, action: UNDRAIN_HOST, fates: kills(dice) });
         assert.deepEqual(world.drains, {});
         assertNothingBroken(world);
