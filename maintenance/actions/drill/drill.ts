@@ -7,7 +7,7 @@ import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
 import { refuseWhileDrained } from "../../engine/drained";
 import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
-import { transientJob } from "../../engine/rolling";
+import { transientJob } from "../../engine/jobs";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";

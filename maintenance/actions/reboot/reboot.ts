@@ -9,7 +9,8 @@ import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedH
 import { declaredGates } from "../../engine/gates";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../engine/planText";
-import { rollingAction, rollingJob } from "../../engine/rolling";
+import { rollingJob } from "../../engine/jobs";
+import { rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../engine/settle";

@@ -20,7 +20,8 @@ import {
 import { declaredGates } from "../../engine/gates";
 import type { PlanRun } from "../../engine/runPlan";
 import { plannedHosts } from "../../engine/plan";
-import { leaseJob, type RollingAction, rollingAction } from "../../engine/rolling";
+import { leaseJob } from "../../engine/jobs";
+import { type RollingAction, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../engine/settings";
