@@ -1,4 +1,4 @@
-import { extname, join } from "node:path";
+import { basename, extname, join } from "node:path";
 import type { Document } from "yaml";
 
 /** In the order in which Pulumi looks for them. */
@@ -8,5 +8,6 @@ export const PROJECT_FILES: readonly string[] = ["Pulumi.json", "Pulumi.yaml", "
 export function stackFilePath(project: Document, stack: string, projectFile = "Pulumi.yaml"): string {
     // `config` as a path is the older name of `stackConfigDir`.
     const directory = [project.get("stackConfigDir"), project.get("config")].find((value) => typeof value === "string");
-    return join(directory ?? "", `Pulumi.${stack}${extname(projectFile)}`);
+    // A stack can also be named ORGANIZATION/PROJECT/STACK.
+    return join(directory ?? "", `Pulumi.${basename(stack)}${extname(projectFile)}`);
 }

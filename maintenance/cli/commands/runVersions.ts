@@ -3,7 +3,7 @@ import { urlSchema } from "../../../model/fields";
 import { CATALOGUE_DATE, releaseProblems } from "../../../steps/artifacts/catalogue";
 import { neededImages } from "../../../steps/artifacts/digests";
 import { type Component, downloads } from "../../../steps/artifacts/downloads";
-import { COMPONENTS } from "../../../steps/artifacts/newestVersions";
+import { COMPONENTS, minorOf } from "../../../steps/artifacts/newestVersions";
 import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -112,7 +112,7 @@ async function lookUp(
     const configured = String(spec.versions[component]);
     const row = { component, configured, isDefault: !cluster.versions[component], edits: [] };
     try {
-        const start = choice.version ?? configured;
+        const start = startOf(choice, configured);
         const version = pin && choice.isExact ? start : await newestPatch(component, start, source);
         const edits = pin ? await pinEdits(spec, component, version, source) : [];
         // An omitted key stays omitted unless its version changes: the cluster may have recorded another one.
@@ -121,6 +121,11 @@ async function lookUp(
     } catch (error) {
         return { ...row, error: (error as Error).message };
     }
+}
+
+/** The search in the stack's own minor version starts at its release, so that it cannot end at an older one. */
+function startOf({ version, isExact }: Choice, configured: string): string {
+    return version !== undefined && (isExact || minorOf(version) !== minorOf(configured)) ? version : configured;
 }
 
 function pin(rows: readonly Row[], stack: VersionedStack, options: VersionsOptions, io: Io): void {

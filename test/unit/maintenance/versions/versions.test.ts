@@ -131,6 +131,33 @@ config:
         assert.equal(Object.keys(accepted().artifacts.checksums).length, 8);
     });
 
+    it("returns to a release of the catalogue in a stack without a mirror", async () => {
+        const plain = original.replace(/mirror\n[^]*# ours/, "release");
+        writeFileSync(path(), plain);
+        for (const version of ["1.36.90", "1.36.91"]) {
+            served.clear();
+            publish("kubernetes", version);
+            await pin(`kubernetes=${version}`, "--from", mirror, "--registry", `${mirror}/k8s`);
+        }
+        await pin("kubernetes=1.36.3", "--from", "catalogue");
+        assert.equal(text(), plain);
+    });
+
+    it("searches the stack's own minor version from its release upward, so it never downgrades", async () => {
+        await pin("kubernetes=1.36.90");
+        assert.match((await pin("kubernetes=1.36", "--from", "catalogue")).out, /is unchanged/);
+        publish("kubernetes", "1.36.91");
+        await pin("kubernetes=1.36");
+        assert.equal(String(accepted().versions.kubernetes), "v1.36.91");
+    });
+
+    it("finds the file of a stack that is named with its organization", async () => {
+        for (const stack of ["acme/prod", "acme/shop/prod"]) {
+            const { out, err } = await versions("--stack", stack, "--from", "catalogue");
+            assert.match(out, /Versions of Pulumi\.prod\.yaml/, err);
+        }
+    });
+
     it("removes every warning about versions with one command", async () => {
         for (const component of COMPONENTS) publish(component, String(accepted().versions[component]));
         publish("containerd", "2.3.9");
@@ -182,6 +209,8 @@ config:
     for (const [style, change] of Object.entries({
         JSON: (text) => JSON.stringify(parse(text), null, 2),
         CRLF: (text) => text.replaceAll("\n", "\r\n"),
+        "a byte order mark and no last newline": (text) => `\uFEFF${text.trimEnd()}`,
+        "document markers and four spaces": (text) => `---\n${text.replace(/^ +/gm, "$&$&")}...\n`,
         "flow maps": (text) => text.replace(/versions:\n.*\n.*/, "versions: { kubernetes: '1.36.3' }"),
         "empty keys": (text) => text.replace("source:", "checksums: {} # none\n      digests:\n      source:"),
     })) {
