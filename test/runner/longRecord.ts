@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type DigestOf, type Results, type Run, withRun } from "./longResults";
+import type { DigestOf, Results, Run } from "./longResults";
 import { checkout } from "./programs";
 import { testInputs } from "./testInputs";
 
@@ -40,6 +40,6 @@ export function readResults(): Results {
 /** Records a run atomically. */
 export function recordRun(name: string, run: Run): void {
     const partial = `${FILE}.${process.pid}`;
-    writeFileSync(partial, JSON.stringify(withRun(readResults(), name, run), undefined, 2), { flush: true });
+    writeFileSync(partial, JSON.stringify({ ...readResults(), [name]: run }, undefined, 2), { flush: true });
     renameSync(partial, FILE);
 }

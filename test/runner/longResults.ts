@@ -15,8 +15,8 @@ export interface Run {
     readonly finishedAt?: number;
 }
 
-/** The last run of each test, by name, and whether any of its runs has passed. */
-export type Results = Readonly<Record<string, Run & { readonly hasEverPassed: boolean }>>;
+/** The last run of each test, by name. */
+export type Results = Readonly<Record<string, Run>>;
 
 function verdict({ passed, failed, skipped }: Run): "passed" | "failed" | "skipped" | "partly skipped" {
     if (failed > 0) return "failed";
@@ -24,23 +24,14 @@ function verdict({ passed, failed, skipped }: Run): "passed" | "failed" | "skipp
     return skipped > 0 ? "partly skipped" : "passed";
 }
 
-/** The results with this run as the test's last one. */
-export function withRun(results: Results, name: string, run: Run): Results {
-    const hasEverPassed = results[name]?.hasEverPassed === true || verdict(run) === "passed";
-    return { ...results, [name]: { ...run, hasEverPassed } };
-}
-
 /**
  * The tests whose last run has not passed on this code. Those that never ran come first, so that a resumed run does not start by
- * repeating a failure; then those that never passed; then the oldest results.
+ * repeating a failure; then the oldest results.
  */
 export function pending(names: readonly string[], results: Results, digestOf: DigestOf): string[] {
     const isDone = (name: string, run?: Run): boolean => run?.digest === digestOf(name) && verdict(run) === "passed";
-    const rank = (name: string): number => (results[name] === undefined ? 0 : results[name].hasEverPassed ? 2 : 1);
     const finished = (name: string): number => results[name]?.finishedAt ?? 0;
-    return names
-        .filter((name) => !isDone(name, results[name]))
-        .sort((one, other) => rank(one) - rank(other) || finished(one) - finished(other));
+    return names.filter((name) => !isDone(name, results[name])).sort((one, other) => finished(one) - finished(other));
 }
 
 const minutes = (seconds: number): string => `${(seconds / 60).toFixed(1)} min`;

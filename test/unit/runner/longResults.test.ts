@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { longTestFile } from "../../runner/longRecord";
-import { pending, type Results, resultTable, type Run, withRun } from "../../runner/longResults";
+import { pending, type Results, resultTable, type Run } from "../../runner/longResults";
 import { RELEASE_GATE } from "../../runner/releaseGate";
 
 const HOUR = 3_600_000;
 const PASS: Run = { commit: "aaaaaaaa", digest: "now", passed: 3, failed: 0, skipped: 0, seconds: 90 };
 
 const recorded = (...runs: readonly [string, Partial<Run>][]): Results =>
-    runs.reduce<Results>((results, [name, run]) => withRun(results, name, { ...PASS, ...run }), {});
+    Object.fromEntries(runs.map(([name, run]) => [name, { ...PASS, ...run }]));
 
 describe("results of long tests", () => {
     it("spare a test only if its last run passed whole, on the same code", () => {
@@ -29,11 +29,11 @@ describe("results of long tests", () => {
         );
     });
 
-    it("put tests that never ran first, then those that never passed", () => {
-        const results = recorded(["a", { digest: "before" }], ["b", {}], ["b", { failed: 1 }], ["c", { failed: 1 }]);
+    it("put tests that never ran first, and do not let one that always skips starve the others", () => {
+        const results = recorded(["a", { finishedAt: 2, passed: 0, skipped: 3 }], ["b", { finishedAt: 1 }]);
         assert.deepEqual(
-            pending(["a", "b", "c", "d", "e"], results, () => "now"),
-            ["d", "e", "c", "a", "b"],
+            pending(["a", "b", "c"], results, () => "later"),
+            ["c", "b", "a"],
         );
     });
 
