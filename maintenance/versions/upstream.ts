@@ -89,6 +89,9 @@ async function pullToken(challenge: string, source: string, ca: string | undefin
 function bodyOf({ status, body }: HttpResponse, url: string): Buffer {
     if (status === 200) return body;
     if (status === 404) throw new NotFoundError(`${url}: HTTP 404`);
+    // Not taken for an absent file: a rate limit would then hide the newest release.
+    if (status === 403)
+        throw new Error(`${url}: HTTP 403; if the source responds so for absent files, use --pin COMPONENT=VERSION`);
     throw new Error(`${url}: ${status === 401 ? NEEDS_LOGIN : `HTTP ${status}`}`);
 }
 

@@ -3,7 +3,7 @@ import { urlSchema } from "../../../model/fields";
 import { CATALOGUE_DATE, releaseProblems } from "../../../steps/artifacts/catalogue";
 import { neededImages } from "../../../steps/artifacts/digests";
 import { type Component, downloads } from "../../../steps/artifacts/downloads";
-import { COMPONENTS, minorOf } from "../../../steps/artifacts/newestVersions";
+import { COMPONENTS, minorOf, newestInCatalogue } from "../../../steps/artifacts/newestVersions";
 import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -113,6 +113,8 @@ async function lookUp(
     const row = { component, configured, isDefault: !cluster.versions[component], edits: [] };
     try {
         const start = startOf(choice, configured);
+        if (!source && !choice.isExact && start !== configured && !newestInCatalogue(component, minorOf(start)))
+            throw new Error(`the catalogue has no release of ${minorOf(start)}; omit --from catalogue`);
         const version = pin && choice.isExact ? start : await newestPatch(component, start, source);
         const edits = pin ? await pinEdits(spec, component, version, source) : [];
         // An omitted key stays omitted unless its version changes: the cluster may have recorded another one.

@@ -106,6 +106,21 @@ config:
         assert.equal(code, 1);
     });
 
+    it("does not show a release of a minor version that the catalogue lacks", async () => {
+        const { code, out, err } = await versions("kubernetes=1.90", "--from", "catalogue");
+        assert.doesNotMatch(out, /v1\.90\.0/);
+        assert.match(err, /the catalogue has no release of 1\.90/);
+        assert.equal(code, 1);
+    });
+
+    it("advises an exact version at a mirror that responds with 403 for absent files", async () => {
+        for (const { checksumUrl } of artifactsOf("kubernetes", "1.36.4").files)
+            served.set(checksumUrl.replace("https:/", ""), (response) => response.writeHead(403).end());
+        assert.match((await versions("--pin", "kubernetes")).err, /HTTP 403.*COMPONENT=VERSION/);
+        assert.equal(text(), original);
+        await pin("kubernetes=1.36.90");
+    });
+
     it("pins a version that the catalogue lacks, keeps every other line, and is then done", async () => {
         served.set("/moved", served.get(KUBELET));
         served.set(KUBELET, (response) => response.writeHead(302, { location: "/moved" }).end("moved"));
