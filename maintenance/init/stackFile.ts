@@ -6,6 +6,9 @@ import { withYamlEdit, withYamlValue, type YamlEdit } from "./yamlEdit";
 
 const KEY = "quorate:cluster";
 
+/** Pulumi resolves merge keys (`<<`), which YAML 1.2 lacks. */
+const AS_PULUMI = { merge: true };
+
 const APART =
     "The default overlaps the hosts' network. Must not overlap anything that pods need to reach; cannot be " +
     "changed later.";
@@ -40,7 +43,7 @@ export class StackFile {
         private readonly name: string,
         private readonly text: string,
     ) {
-        this.document = parseDocument(text);
+        this.document = parseDocument(text, AS_PULUMI);
         // Without the parser's message, which quotes the file.
         const problems = this.document.errors.map(({ code, linePos }) => ({
             path: `line ${linePos?.[0].line}`,
@@ -119,9 +122,9 @@ function commented(cluster: ClusterConfigInput): Document {
 }
 
 function holdsOnlyThisChange(before: string, after: string, cluster: unknown): boolean {
-    const result = parseDocument(after);
+    const result = parseDocument(after, AS_PULUMI);
     try {
-        const old = (parseDocument(before).toJS() ?? {}) as { readonly config?: object };
+        const old = (parseDocument(before, AS_PULUMI).toJS() ?? {}) as { readonly config?: object };
         const expected = { ...old, config: { ...old.config, [KEY]: cluster } };
         return result.errors.length === 0 && isDeepStrictEqual(result.toJS(), expected);
     } catch {

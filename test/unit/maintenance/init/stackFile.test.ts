@@ -111,3 +111,25 @@ describe("a stack file that gets a cluster", () => {
         assert.throws(() => new StackFile("Pulumi.prod.yaml", "config: [\n"), ConfigError);
     });
 });
+
+describe("a stack file with YAML merge keys", () => {
+    const text = `config:
+  shop:versions: &common { kubernetes: v1.36.3, runc: v1.4.3 }
+  quorate:cluster:
+    versions:
+      <<: *common
+`;
+    const file = new StackFile("Pulumi.prod.yaml", text);
+
+    it("is read as Pulumi reads it", () => {
+        assert.deepEqual(file.cluster, { versions: { kubernetes: "v1.36.3", runc: "v1.4.3" } });
+    });
+
+    it("overrides a merged value, and leaves its anchor alone", () => {
+        assert.equal(file.withEdits([{ path: ["versions", "runc"], value: "v1.5.2" }]), `${text}      runc: v1.5.2\n`);
+    });
+
+    it("refuses to remove a merged value", () => {
+        assert.throws(() => file.withEdits([{ path: ["versions", "runc"] }]), /without YAML anchors/);
+    });
+});
