@@ -119,5 +119,14 @@ describe("the CLI as one file", function () {
             await quorate(file, "init", "--yes", "--cwd", project, ...hosts.split(" "));
             assert.match(readFileSync(join(project, "Pulumi.prod.yaml"), "utf8"), /schema=node_modules\/quorate\/docs/);
         });
+
+        it(`names the schema of a checkout, which has no installed package: ${file}`, async () => {
+            const checkout = at(`${file}-checkout`);
+            for (const name of ["Pulumi.yaml", "docs/reference/stack.schema.json"])
+                cpSync(join(ROOT, name), join(checkout, name));
+            const hosts = `--control-planes 192.0.2.21@127.0.0.1 --ssh-port ${ssh.port} --endpoint 192.0.2.20`;
+            await quorate(file, "init", "--yes", "--cwd", checkout, ...hosts.split(" "));
+            assert.match(readFileSync(join(checkout, "Pulumi.prod.yaml"), "utf8"), /schema=docs\/reference/);
+        });
     }
 });
