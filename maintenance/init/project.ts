@@ -48,7 +48,8 @@ export function missingProject(folder: string, packageFolder: string): Readonly<
     const problem = (message: string) => new ConfigError("command line", [{ path: `--cwd ${folder}`, message }]);
     if (!has("node_modules/quorate")) {
         throw problem(
-            "is not a Pulumi project, and quorate is not installed there; install it, or choose another directory",
+            "is not a Pulumi project, and lacks the npm package that `pulumi up` runs; run init in a checkout of " +
+                "quorate, or run `npm pack` there and `npm init -y` and `npm install PATH/quorate-VERSION.tgz` here",
         );
     }
     if (has("index.js") || has("index.ts")) {

@@ -446,7 +446,7 @@ describe("quorate init", () => {
 
         it("refuses a folder without the package, and one with another program", async () => {
             const run = () => runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
-            await assert.rejects(run(), /quorate is not installed there/);
+            await assert.rejects(run(), /lacks the npm package .* checkout .* `npm install /);
             mkdirSync(join(folder, "node_modules/quorate"), { recursive: true });
             writeFileSync(join(folder, "index.ts"), "");
             await assert.rejects(run(), /has a program but no Pulumi\.yaml/);
