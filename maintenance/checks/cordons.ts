@@ -45,5 +45,5 @@ function nextFor(node: string, run: string | undefined): string {
     const uncordon = `run \`kubectl uncordon ${node}\``;
     if (!run) return `wait for its maintenance to finish, or ${uncordon}`;
     if (isUpRun(run)) return `run \`pulumi up\` if the host is being removed, otherwise ${uncordon}`;
-    return `run \`quorate resume\` or \`quorate abort\` on the machine that started the run; if that run is over, ${uncordon}`;
+    return `wait for it; if its process is gone, run \`quorate resume\` or \`quorate abort\` on the machine that started the run; if that run is over, ${uncordon}`;
 }

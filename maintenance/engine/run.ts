@@ -90,16 +90,18 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const runId = job.runId ?? newRunId(systemClock);
     const lock = new ClusterLock(job.lock, { clusterName: job.clusterName, runId, isNew: true }, session);
     const found = await unlessStopped(() => lock.inspect(), session);
-    if (session.dryRun) return preview(await unlessStopped(() => job.plan(found, runId), session), session);
+    const plan = () => job.plan(found, runId);
+    const planForReview = () => lock.planUnlocked(plan);
+    if (session.dryRun) return preview(await unlessStopped(planForReview, session), session);
     if (["lease", "transient"].includes(job.lock.kind)) makeRunsFolder(runsFolder(job.clusterName, io.environment));
 
     const isOnHosts = job.lock.kind === "hosts";
-    const first = ask || isOnHosts ? await unlessStopped(() => job.plan(found, runId), session) : undefined;
+    const first = ask || isOnHosts ? await unlessStopped(ask ? planForReview : plan, session) : undefined;
     const plannedAt = readClock(job.clock);
     if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(proposedText(first, session), ask), session);
     const current = async () => {
         await job.checkLocked?.();
-        if (first === undefined) return job.plan(found, runId);
+        if (first === undefined) return plan();
         const isFresh = ageOf(plannedAt, job.clock) < FRESH[isOnHosts ? "hosts" : "other"].milliseconds;
         return isFresh ? first : job.plan(await lock.inspect(), runId);
     };

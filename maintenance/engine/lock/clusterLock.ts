@@ -3,14 +3,15 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import { errorLine } from "../../base/errorLine";
 import { InterruptedError } from "../../base/interruptedError";
 import { LockHeldError } from "../../base/lockErrors";
+import { RefusedError } from "../../base/refusedError";
 import { lockableHosts, type RecoveryPorts } from "../../cluster/recoveryPorts";
-import type { RunLease } from "../../cluster/runStore";
+import type { LeaseRecord, RunLease } from "../../cluster/runStore";
 import type { RollingContext } from "../../phases/hostScope";
 import { runsFolder } from "../journal/runFolder";
 import type { Session } from "../session";
 import { bestEffortLease } from "./bestEffortLease";
 import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
-import { keepRenewing, takeLock, takeTurn } from "./lease";
+import { keepRenewing, seemsLive, takeLock, takeTurn } from "./lease";
 import { takeLocalLock } from "./localLock";
 import { RunLock } from "./runLock";
 
@@ -71,6 +72,23 @@ export class ClusterLock {
     }
 
     /**
+     * Plans without the lock, and names a live run that holds it. That run's hosts look broken, so no advice about them applies.
+     * @throws RefusedError
+     */
+    async planUnlocked<T>(plan: () => Promise<T>): Promise<T> {
+        const record = await this.readLease().catch(() => undefined);
+        if (record === undefined || !seemsLive(record)) return plan();
+        const held = `the cluster is under maintenance by ${record.holder}, since ${record.acquiredAt.toISOString()}`;
+        const planned = await plan().catch((error: unknown) => {
+            if (!(error instanceof RefusedError)) throw error;
+            const next = "nothing was changed; wait until that run has finished, then run again";
+            throw new RefusedError(error.subject, [held], next);
+        });
+        this.warn(`${held}; this plan may change, and cannot start until that run has finished`);
+        return planned;
+    }
+
+    /**
      * For a run that stops the API itself: it keeps the lock meanwhile, and can be resumed on the same machine.
      * @throws LockHeldError while another process of the run is alive
      */
@@ -116,6 +134,14 @@ export class ClusterLock {
             const next = `release it with \`quorate unlock --run ${this.holder.runId}\` once the host is reachable`;
             this.warn(`the host lock is left behind (${errorLine(error)}); ${next}`);
         });
+    }
+
+    private async readLease(): Promise<LeaseRecord | undefined> {
+        const { request } = this;
+        if (request.kind === "none") return undefined;
+        if (request.kind !== "hosts") return request.lease.read();
+        const opened = await request.ports.lease();
+        return opened?.store.read().finally(() => opened.close());
     }
 
     private async takeLease(overSsh: RunLease | undefined): Promise<RunLock | undefined> {

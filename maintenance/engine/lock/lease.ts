@@ -6,7 +6,7 @@ import { machineName } from "../../base/machineName";
 import { operatorName } from "../../base/operator";
 import { interruptibleClock, StopRequest } from "../../base/stopRequest";
 import { type LockHolder, parseHolder } from "../../cluster/lockHolder";
-import type { RunLease } from "../../cluster/runStore";
+import type { LeaseRecord, RunLease } from "../../cluster/runStore";
 import { isUpRun } from "../../cluster/upRun";
 import { hasEnded } from "../journal/runEnded";
 import type { LockOptions } from "./lockClaim";
@@ -64,6 +64,12 @@ export function isAliveHere(text: string): boolean {
 /** Whether a lock's holder was a process of this machine that is dead. */
 export function isDeadHere(holder: { readonly machine: string; readonly pid: number }): boolean {
     return holder.machine === machineName() && !isAlive(holder.pid);
+}
+
+/** Whether a Lease's holder seems to be running. Only for advice, because it compares the clocks of two machines. */
+export function seemsLive({ holder, renewedAt, durationSeconds }: LeaseRecord): boolean {
+    const isRenewed = Math.abs(systemClock.now().getTime() - renewedAt.getTime()) <= durationSeconds * 1000;
+    return isRenewed && (parseHolder(holder)?.machine === machineName() ? isAliveHere(holder) : holder !== "");
 }
 
 function isAlive(pid: number): boolean {

@@ -100,7 +100,7 @@ const CASES: readonly (readonly [title: string, change: Partial<TakeOutFacts>, g
         "a node cordoned by another run",
         nodes("w3", { cordoned: true, cordonedByRun: "run-0" }),
         "w1",
-        /by run run-0, which has not finished: run `quorate resume`/,
+        /by run run-0, which has not finished: wait for it; if its process is gone, run `quorate resume`/,
     ],
     [
         "a balancer that does not answer",
