@@ -39,7 +39,7 @@ export function statusReport(observation: Observation): StatusReport {
         etcd: etcdRows(observation),
         apiServers: apiServerRows(observation),
         balancerServers: balancerRows(observation),
-        virtualAddress: { address: inventory.endpoint.address, owners: ownersOf(facts, inventory.endpoint.address) },
+        virtualAddress: vipRow(observation),
         leases: (kubernetes?.leases ?? []).map((lease) => ({
             name: lease.name,
             holder: holderHost(lease, inventory),
@@ -67,6 +67,14 @@ export function statusReport(observation: Observation): StatusReport {
         })),
         unattended: facts.unattended.answered ? unattendedReport(facts.unattended.value, facts.observedAt) : null,
     };
+}
+
+function vipRow({ inventory, facts }: Observation): StatusReport["virtualAddress"] {
+    const { address } = inventory.endpoint;
+    const owners = ownersOf(facts, address);
+    const answers = Object.values(facts.balancerAddresses);
+    const isComplete = answers.length > 0 && answers.every(({ answered }) => answered);
+    return { address, owners, ownerUnknown: owners.length === 0 && !isComplete };
 }
 
 /** Everything that is not as it should be, root causes first and problems before warnings. */

@@ -78,7 +78,7 @@ export const SECTIONS: readonly Section[] = [
         rows: ({ virtualAddress, leases, hosts }, paint) => [
             ...(hosts.some(({ address }) => address === virtualAddress.address)
                 ? []
-                : [[`VIP ${virtualAddress.address}`, virtualAddress.owners.join(", ") || paint.bad("none"), NONE]]),
+                : [[`VIP ${virtualAddress.address}`, vipHolder(virtualAddress, paint), NONE]]),
             ...leases.map(({ name, holder, ageSeconds }) => [
                 name,
                 holder || paint.bad("none"),
@@ -163,6 +163,10 @@ export const SECTIONS: readonly Section[] = [
             ]),
     },
 ];
+
+function vipHolder({ owners, ownerUnknown }: StatusReport["virtualAddress"], paint: Paint): string {
+    return ownerUnknown ? "unknown" : owners.join(", ") || paint.bad("none");
+}
 
 function readyRows(owners: StatusReport["daemonSets"] | StatusReport["deployments"], paint: Paint) {
     return owners.map(({ namespace, name, desired, ready }) => [

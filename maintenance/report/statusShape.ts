@@ -34,7 +34,12 @@ export interface StatusReport {
     readonly apiServers: readonly ApiServerRow[];
     readonly balancerServers: readonly BalancerServerRow[];
     /** The endpoint's address and the load balancers that have it; exactly one should. */
-    readonly virtualAddress: { readonly address: string; readonly owners: readonly string[] };
+    readonly virtualAddress: {
+        readonly address: string;
+        readonly owners: readonly string[];
+        /** No owner was found, but a host that did not respond, or an external load balancer, may have the address. */
+        readonly ownerUnknown: boolean;
+    };
     readonly leases: readonly LeaseRow[];
     readonly nodes: readonly NodeRow[];
     readonly versions: readonly ObservedVersion[];

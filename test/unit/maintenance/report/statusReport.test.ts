@@ -79,11 +79,23 @@ describe("the status report", () => {
             ageSeconds: 2,
             durationSeconds: 15,
         });
-        assert.deepEqual(report.virtualAddress, { address: "10.89.0.10", owners: ["lb1"] });
+        assert.deepEqual(report.virtualAddress, { address: "10.89.0.10", owners: ["lb1"], ownerUnknown: false });
         assert.equal(report.apiServers.length, 6);
         assert.equal(report.balancerServers.length, 12);
         assert.deepEqual(JSON.parse(JSON.stringify(report)), report);
     });
+
+    for (const [when, balancerAddresses, holder] of [
+        ["no host has it", { lb1: answered([]), lb2: answered([]) }, "none"],
+        ["an unreachable host may have it", { lb1: unanswered("timed out"), lb2: answered([]) }, "unknown"],
+        ["no managed host can have it", {}, "unknown"],
+        ["a reachable host has it", { lb1: unanswered("timed out"), lb2: answered(["10.89.0.10"]) }, "lb2"],
+    ])
+        it(`shows the VIP's holder as ${holder} if ${when}`, () => {
+            const report = statusReport(observation(() => ({ balancerAddresses })));
+            assert.match(lineOf(statusTable(report, noColours), "VIP"), new RegExp(` ${holder} `));
+            assert.deepEqual(report.virtualAddress.owners, holder === "lb2" ? [holder] : []);
+        });
 
     it("gives findings their check and their sentence", () => {
         const [finding] = statusReport(observation(withDeadHost)).findings;
