@@ -4,13 +4,19 @@ export class RefusedError extends Error {
      * @param subject what was refused, for example `leave cp2`
      * @param seen every reason, each a sentence part
      * @param next what to do now
+     * @param format `list` gives each of several reasons its own line
      */
     constructor(
         readonly subject: string,
         readonly seen: readonly string[],
         readonly next: string,
+        format: "line" | "list" = "line",
     ) {
-        super(`${subject} refused: ${seen.join("; ")}; ${next}`);
+        super(
+            format === "list" && seen.length > 1
+                ? `${subject} refused:\n  ${seen.join("\n  ")}\n${next}`
+                : `${subject} refused: ${seen.join("; ")}; ${next}`,
+        );
         this.name = "RefusedError";
     }
 }

@@ -56,7 +56,7 @@ async function awaitPassing<C extends Context>(
         const isOverdue = found[timedOut](({ gate }) => clock.monotonic() - start >= gate.timeout.milliseconds);
         if (isOverdue || stop.reason !== undefined || (window !== undefined && !isOpen(window, clock.now())))
             return `${line}; ${gateAdvice(found)}`;
-        if (line !== reported) reporter.line(`waiting: ${line}`);
+        if (line !== reported) for (const text of blockageTexts(found)) reporter.line(`waiting: ${text}`);
         reported = line;
         await clock.pause(INTERVAL_MILLISECONDS);
     }

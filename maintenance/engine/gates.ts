@@ -91,7 +91,7 @@ export async function checkGates(run: GatedRun<RollingContext>): Promise<string[
     const [alerts, pods] = await Promise.all([alertBlockages(run), podBlockages(run, hosts)]);
     const found = [...alerts, ...(undeferred(hosts, pods).length === 0 ? pods : [])];
     if (found.length === 0) return blockageTexts(pods);
-    throw new RefusedError(run.action.noun, blockageTexts(found), `nothing was changed; ${gateAdvice(found)}`);
+    throw new RefusedError(run.action.noun, blockageTexts(found), `nothing was changed; ${gateAdvice(found)}`, "list");
 }
 
 /** @throws ConfigError naming every argument of `--ignore-gate` that is not a gate */

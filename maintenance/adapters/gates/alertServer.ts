@@ -2,9 +2,11 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import type { Duration } from "../../../model/duration";
 import type { AlertServer } from "../../../model/gates";
+import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
 import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
+import { withHint } from "./hints";
 
 const MAX_MIB = 32;
 /** The statuses whose body says what is wrong with a query or a matcher. */
@@ -17,10 +19,17 @@ export async function readServer(
     path: string,
     timeout: Duration,
 ): Promise<string> {
-    if (server.service !== undefined) return readService(api, server.service, path);
     const signal = AbortSignal.timeout(timeout.milliseconds);
-    return readUrl(server, path, signal).catch((error: unknown) => {
-        throw signal.aborted ? new Error(`no response within ${timeout}`) : error;
+    const reading =
+        server.service === undefined
+            ? readUrl(server, path, signal).catch((error: unknown) => {
+                  throw signal.aborted ? new Error(`no response within ${timeout}`) : error;
+              })
+            : readService(api, server.service, path);
+    return reading.catch((error: unknown) => {
+        // OpenSSL's message has a thread ID, so each refusal would be notified as a new one.
+        const failure = errorLine(error).replace(/^.*:SSL routines:\w*:([^:]*).*/, "the TLS handshake failed: $1");
+        throw new Error(withHint(failure, server));
     });
 }
 
@@ -58,5 +67,5 @@ async function readUrl(server: AlertServer, path: string, signal: AbortSignal): 
     if (!INVALID_QUERY.includes(statusCode)) throw new Error(`HTTP ${statusCode}`);
     // A proxy may quote the request.
     for (const text of [secret, login?.slice(login.indexOf(":") + 1)]) if (text) body = body.replaceAll(text, "***");
-    throw new Error(`HTTP ${statusCode}: ${body.trim().slice(0, 300)}`);
+    throw new Error(`HTTP ${statusCode}: ${body.trim().replace(/\s+/g, " ").slice(0, 300)}`);
 }
