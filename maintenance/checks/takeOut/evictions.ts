@@ -1,4 +1,5 @@
 import { groupBy } from "../../../model/groupBy";
+import { shortList } from "../../base/shortList";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
@@ -27,11 +28,15 @@ export const podsCanMove: Check<PodFacts> = {
     title: "every pod of the hosts that go can be evicted, and run elsewhere",
 
     findings: (view) => [
-        ...view.blocked
-            .filter(({ pod }) => !stays(view, pod.node))
-            .filter((each) => isRefused(each, view))
-            .map((each) => against(blockedText(each), blockedRemedy(each, view))),
-        ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)).map(hindered),
+        ...blockedFindings(
+            view.blocked.filter((each) => !stays(view, each.pod.node) && isRefused(each, view)),
+            (each) => blockedRemedy(each, view),
+        ),
+        ...oncePerReason(
+            view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),
+            ({ pod }) => pod,
+            (each, pod) => hindered({ ...each, pod }),
+        ),
         ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ],
 };
@@ -80,14 +85,10 @@ export const evictionsAfterCordon: Check<PodFacts> = {
     title: "no eviction depends on an operator's reaction to the cordon",
 
     findings: (view) =>
-        view.blocked
-            .filter((each) => !stays(view, each.pod.node) && !isRefused(each, view))
-            .map((each) =>
-                against(
-                    blockedText(each),
-                    "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
-                ),
-            ),
+        blockedFindings(
+            view.blocked.filter((each) => !stays(view, each.pod.node) && !isRefused(each, view)),
+            () => "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
+        ),
 };
 
 /** Nodes with such pods may hold copies of the same data, whatever their PDBs say. */
@@ -134,8 +135,30 @@ export const podCaveats: Check<TakeOutFacts> = {
     },
 };
 
-function blockedText({ pod, budget, reason }: BlockedPod): string {
-    const which = `pod ${pod.namespace}/${pod.name} on ${pod.node}`;
+/** Merges findings that differ only in the pod's name. */
+function oncePerReason<T>(
+    pods: readonly T[],
+    nameOf: (pod: T) => string,
+    findingOf: (pod: T, name: string) => Finding,
+): Finding[] {
+    return [...groupBy(pods, (pod) => JSON.stringify(findingOf(pod, ""))).values()].flatMap(([first, ...others]) => {
+        if (first === undefined) return [];
+        const finding = findingOf(first, nameOf(first));
+        const also = others.length === 0 ? "" : ` (also ${shortList(others.map(nameOf))})`;
+        return { ...finding, found: finding.found + also };
+    });
+}
+
+function blockedFindings(blocked: readonly BlockedPod[], next: (each: BlockedPod) => string): Finding[] {
+    return oncePerReason(
+        blocked,
+        ({ pod }) => `${pod.namespace}/${pod.name}`,
+        (each, name) => against(blockedText(each, name), next(each)),
+    );
+}
+
+function blockedText({ pod, budget, reason }: BlockedPod, name: string): string {
+    const which = `pod ${name} on ${pod.node}`;
     if (budget === "") return `${which} cannot be evicted (${reason})`;
     return `PodDisruptionBudget ${budget} blocks ${which} (${reason})`;
 }

@@ -61,6 +61,20 @@ describe("the plan where pods cannot be moved", () => {
         assert.deepEqual(planned.warnings, ["pod shop/copy-1 on w3 is the last attempt of Job copy: wait"]);
     });
 
+    it("gives a reason once for all pods of a node that share it", () => {
+        const blocked = ["a", "b", "c"].map((name) => ({
+            pod: samplePod("w1", name),
+            budget: "shop/web",
+            reason: "needs 3",
+        }));
+        const alike = { node: "w2", isLasting: true, why: "fits nowhere else", next: "move it" };
+        const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...alike }));
+        assert.deepEqual(plan({ blocked, obstacles }, "block").objections, [
+            "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption",
+            "pod shop/d on w2 fits nowhere else (also shop/e): move it",
+        ]);
+    });
+
     it("warns once of all pods of a DaemonSet", () => {
         const alike = { isLasting: false, why: "stays", next: "look", kin: "logs" };
         const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...alike }));
