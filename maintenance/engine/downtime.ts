@@ -7,7 +7,7 @@ import type { Context, RollingContext } from "../phases/hostScope";
 import type { Action, Downtime } from "./action";
 import type { JournalEntry } from "./journal/journal";
 import { hostsIn } from "./journal/runState";
-import type { Plan } from "./plan";
+import { type Plan, plannedHosts } from "./plan";
 
 type PlannedRun<C extends Context> = C & { readonly action: Action<C>; readonly plan: Plan };
 
@@ -81,9 +81,10 @@ export function acceptedOutages(run: PlannedRun<RollingContext>, facts: TakeOutF
         .filter(isCertain)
         .filter(({ part }) => !settings.acceptDowntime && part !== action.downtime?.implied);
     if (unaccepted.length === 0) return outages;
+    const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
     throw new RefusedError(
         action.noun,
         unaccepted.map(({ detail }) => detail),
-        "nothing was changed; pass --accept-downtime to accept this, or select other hosts with --host",
+        `nothing was changed; pass --accept-downtime to accept this${otherwise}`,
     );
 }

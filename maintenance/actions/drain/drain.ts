@@ -28,6 +28,7 @@ import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { RollingContext } from "../../phases/hostScope";
 import { drainSequence } from "./drainPhases";
+import { checkHostArgument } from "./hostArgument";
 import { readDrainSettings } from "./record";
 
 /** What the operator asks of `quorate drain` and `quorate undrain`. */
@@ -83,6 +84,7 @@ async function areDrained({ ports }: RollingContext, hosts: readonly string[]): 
 
 /** @throws ConfigError for an unknown host */
 export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {
+    checkHostArgument(cluster, host, options);
     const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: options.reason };
     const settings = { ...drainSettings(options), drain };
     const request = { ...options, host: [host] };

@@ -104,6 +104,15 @@ describe("quorate drain and undrain", function () {
             assertInService();
         });
 
+    it("never mention --host, which they do not have", async () => {
+        for (const verb of ["drain", "undrain"]) {
+            await assert.rejects(quorate(`${verb} w9`), /\n {2}w9: is no host/);
+            await assert.rejects(quorate(`${verb} w1 --out-of-service w1`), /\n {2}w1: is out of service/);
+        }
+        world = shapedWorld("lb1 lb2 cp1* cp2* cp3* w1+ w2");
+        await assert.rejects(quorate("drain w1"), /pass --accept-downtime to accept this$/);
+    });
+
     for (const [first, second, shape] of [
         ["cp1", "drain cp2", "lb1 lb2 cp1* cp2* cp3* w1+ w2+"],
         ["cp1", "drain cp2", "lb1 lb2 cp1* cp2* cp3* cp4* cp5* w1+ w2+"],
