@@ -142,6 +142,9 @@ function pin(rows: readonly Row[], stack: VersionedStack, options: VersionsOptio
     );
     if (refused.length > 0) throw new ConfigError("the source's checksums", refused);
     for (const { path, message } of versionWarnings(spec, options.stack)) warn(io, `${path}: ${message}`);
+    for (const { component, configured, version = configured } of options.stack === undefined ? [] : rows)
+        if (version.localeCompare(configured.replace(/-.*/, ""), "en", { numeric: true }) < 0)
+            warn(io, `versions.${component}: ${version} is older than the configured ${configured}`);
     if (options.dryRun) return void io.stdout.write(dataText(added.reduce(edited, {}), dataFormat(options) ?? "yaml"));
     const next = `${BEFORE_UP[stack.cluster.artifacts?.source ?? ""] ?? ""}run \`pulumi up\`, and on an existing cluster \`quorate upgrade\``;
     const hasChanged = stack.save?.(edits);

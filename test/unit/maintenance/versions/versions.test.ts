@@ -135,6 +135,11 @@ config:
         assert.match((await pin("kubernetes=1.36.90")).out, /is unchanged/);
     });
 
+    it("warns when it pins an older release", async () => {
+        assert.doesNotMatch((await pin("kubernetes=1.36.90")).err, /older/);
+        assert.match((await pin("kubernetes=1.36.3")).err, /v1\.36\.3 is older than the configured v1\.36\.90/);
+    });
+
     it("removes only the previous version's values", async () => {
         await pin("kubernetes=1.36.90");
         await pin("kubernetes=1.36.3");
