@@ -5,7 +5,7 @@ import { addClusterOptions, inGroup, type ClusterOptions } from "../options/comm
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
-import { requestOptions } from "../options/requestOptions";
+import { PROBER_DEFAULTS, requestOptions } from "../options/requestOptions";
 import type { Method } from "../../probe/ingressRequests";
 import { type ServedStatuses, servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 
@@ -41,7 +41,7 @@ export function probeCommand(io: Io): Command {
                 "Exits with 0 within the error budget, 1 over the budget, and 2 if the measurement is " +
                 "inconclusive or the usage is wrong.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "5s" });
+    addClusterOptions(command, { meaning: "timeout for each request", value: PROBER_DEFAULTS.timeout });
     inGroup("The measurement:", OPTIONS).forEach((option) => command.addOption(option));
     command.addHelpText(
         "after",
@@ -69,7 +69,11 @@ const OPTIONS: readonly Option[] = [
     new Option("--expect-status <list>", "HTTP status codes that count as success, e.g. 200,308")
         .argParser((text) => orUsageError(() => servedStatuses(text)))
         .default(SUCCESS, SUCCESS.text),
-    rateOption("--rate <number>", "ingress requests per second, half of them on keep-alive connections", 100),
+    rateOption(
+        "--rate <number>",
+        "ingress requests per second, half of them on keep-alive connections",
+        PROBER_DEFAULTS.rate,
+    ),
     new Option("--no-api", "do not probe the API; needs no kubeconfig"),
     rateOption("--api-rate <number>", "API reads and writes per second", 8),
     rateOption("--backend-rate <number>", "direct requests per second to each backend server", 1),

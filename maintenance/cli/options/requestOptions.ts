@@ -21,3 +21,6 @@ export function requestOptions(prefix: "--" | "--probe-"): Option[] {
         ),
     ];
 }
+
+/** Of `quorate probe`, and so of the prober that a run starts. */
+export const PROBER_DEFAULTS = { rate: 100, timeout: "5s" } as const;

@@ -4,11 +4,11 @@ import { parseNewWindow } from "../../base/window";
 import type { Notifier } from "../../engine/notifier";
 import type { Supervisor } from "../../engine/unattended/supervisor";
 import type { Method } from "../../probe/ingressRequests";
-import { servedStatuses } from "../../probe/servedStatuses";
+import { servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 import { type BudgetOptions, budgetOptions } from "./budgetOptions";
 import { type ClusterOptions, inGroup } from "./commonOptions";
 import { addNames, durationOption, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
-import { requestOptions } from "./requestOptions";
+import { PROBER_DEFAULTS, requestOptions } from "./requestOptions";
 
 /** Options of every command that changes a cluster. */
 export interface ChangeOptions extends ClusterOptions {
@@ -92,16 +92,16 @@ export function ingressOptions(): Option[] {
         ...requestOptions("--probe-"),
         new Option(
             "--probe-expect-status <list>",
-            "HTTP statuses that count as success (default: the prober's)",
+            `HTTP statuses that count as success (default: ${SUCCESS.text})`,
         ).argParser((text) => orUsageError(() => servedStatuses(text).text)),
-        rateOption("--probe-rate <number>", "ingress requests a second (default: the prober's)"),
+        rateOption("--probe-rate <number>", `ingress requests a second (default: ${PROBER_DEFAULTS.rate})`),
     ];
 }
 
 /** What the prober is told. Beside `--no-probe` it would be without effect, and is a usage error that names both. */
 const PROBER_OPTIONS: readonly Option[] = [
     ...ingressOptions(),
-    limitOption("--probe-timeout <duration>", "timeout for each of its requests (default: the prober's)"),
+    limitOption("--probe-timeout <duration>", `timeout for each of its requests (default: ${PROBER_DEFAULTS.timeout})`),
     ...budgetOptions(),
 ].map((option) => option.conflicts("probe"));
 
