@@ -27,7 +27,8 @@ export const hostsReachable: Check<SharedFacts> = {
 function advice({ inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">, host: string): string {
     if (SLOW.test(unreachable[host] ?? ""))
         return "it may only be slow: check its load and network, or raise --timeout";
+    const ifSlow = unreachable[host]?.startsWith("no response within") ? "; if it is only slow, raise --timeout" : "";
     return inventory.hosts.every(({ name }) => name in unreachable)
         ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
-        : "check its power, console and network; if it is permanently lost, remove it from the configuration";
+        : `check its power, console and network; if it is permanently lost, remove it from the configuration${ifSlow}`;
 }

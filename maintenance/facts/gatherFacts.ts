@@ -52,7 +52,16 @@ export async function gatherFacts(
     const apiServers = apiServerFacts(inventory, ports, timeout);
     const fromApi = <T>(read: (server: ClusterPorts) => Promise<T>) =>
         askApi(inventory, apiServers, timeout, (url) => read(ports.at(url)));
-    const services = askHosts(inventory.hosts, ({ name }) => ports.hosts.services(name));
+    const askServices = (hosts: readonly InventoryHost[]) => askHosts(hosts, ({ name }) => ports.hosts.services(name));
+    const firstServices = askServices(inventory.hosts);
+    const certificates = askHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name));
+    const packages = askHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name));
+    // This query decides whether a host is reachable, so it is repeated on a busy host that has responded to another.
+    const services = Promise.all([firstServices, certificates, packages]).then(async ([first, ...others]) => {
+        const isBusy = ({ name }: InventoryHost): boolean =>
+            !first[name]?.answered && others.some((answers) => answers[name]?.answered);
+        return { ...first, ...(await askServices(inventory.hosts.filter(isBusy))) };
+    });
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
     const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], ({ name }) =>
         ports.hosts.releaseState(name),
@@ -62,7 +71,7 @@ export async function gatherFacts(
     const pending = {
         units: partOf(services, "units"),
         controlPlaneServices: partOf(services, "controlPlane"),
-        certificates: askHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name)),
+        certificates,
         etcd: etcdFacts(inventory, ports.etcd, timeout),
         etcdDisks: askHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),
         hostLocks: askHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
@@ -74,7 +83,7 @@ export async function gatherFacts(
         dnsFailures: askHosts(controlPlanes, ({ name }) => ports.hosts.dnsFailure(name)),
         activeReleases: partOf(releases, "active"),
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
-        packages: askHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name)),
+        packages,
         apiServers,
         balancers: byHost(balancers, ({ name }) => ask(() => ports.balancers.servers(name), timeout)),
         balancerAddresses: askHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),

@@ -8,6 +8,8 @@ import { nothingLeft } from "./runs";
 const TABLE = "ip quorate_jump_test";
 /** The firewall applies to this group alone, so that the lab's own tools still reach their hosts. */
 const GROUP = 61089;
+/** The queries of `status` run on all hosts at once, and the lab's hosts share the cores of one machine. */
+const TIMEOUT = "15s";
 
 /** Needs a discovered, healthy cluster of any variant, and leaves it so. Reboots cp1, which carries the first tunnel. */
 export function jumpHostCase(current: () => Operator): void {
@@ -17,11 +19,11 @@ export function jumpHostCase(current: () => Operator): void {
         const discover = `discover --ssh-address cp1.lab.test=cp1 ${balancers.map((host) => `--balancer ${host}`).join(" ")}`;
         const direct = await succeeds(operator.shell(`node_modules/.bin/quorate ${discover}`));
         const apiServers = ({ stdout }) => JSON.parse(stdout).apiServers.map(({ address, ready }) => [address, ready]);
-        const expected = apiServers(await operator.succeeds("status", "--json"));
+        const expected = apiServers(await operator.succeeds("status", "--json", "--timeout", TIMEOUT));
         const before = await bootIds(lab, ["cp1"]);
         await behindJumpHost(operator, async (quorate) => {
             assert.equal((await quorate(discover)).stdout, direct.stdout);
-            const status = await quorate("status --cluster cluster.yaml --json");
+            const status = await quorate(`status --cluster cluster.yaml --json --timeout ${TIMEOUT}`);
             assert.match(status.stderr, /tunneling through SSH/);
             assert.deepEqual(apiServers(status), expected);
             await quorate("doctor --cluster cluster.yaml");

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parseTraces } from "../../../../maintenance/adapters/host/restoreOutput";
 import { balancerServers } from "../../../../maintenance/checks/balancerServers";
+import { hostsReachable } from "../../../../maintenance/checks/hostsReachable";
 import { sharedFacts } from "../../../../maintenance/facts/sharedFacts";
 import { ask, unanswered } from "../../../../maintenance/facts/answer";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
@@ -73,6 +74,25 @@ describe("gathering facts", () => {
         assert.deepEqual(facts.units.cp1, unanswered("no response within 200ms"));
         assert.equal(facts.units.cp2?.answered, true);
         assert.deepEqual(facts.kubernetes, unanswered("no response within 200ms"));
+    });
+
+    it("does not call a busy host unreachable because one of its queries was late", async () => {
+        const facts = healthyFacts(inventory);
+        const ports = observationPorts(inventory, facts);
+        const late = new Set(["lb1", "cp1", "w2"]);
+        const services = (host) => (late.delete(host) ? never() : ports.hosts.services(host));
+        assert.deepEqual(await gather({ ...ports, hosts: { ...ports.hosts, services } }), facts);
+    });
+
+    it("waits only once for a host that responds to nothing, and mentions --timeout", async () => {
+        const ports = observationPorts(inventory, healthyFacts(inventory));
+        const asked = [];
+        for (const port of [ports.hosts, ports.certificates])
+            for (const [name, query] of Object.entries(port))
+                port[name] = (host) => (host === "w2" && asked.push(name) ? never() : query(host));
+        const facts = await gather(ports);
+        assert.equal(asked.filter((name) => name === "services").length, 1);
+        assert.match(hostsReachable.findings(sharedFacts({ inventory, facts }))[0].next, /raise --timeout/);
     });
 
     it("asks a control plane for the nodes when nothing answers at the endpoint", async () => {
