@@ -178,11 +178,11 @@ export function suiteCluster(...options: readonly string[]): ClusterLab {
 }
 
 /** A suite for one of a test's several profiles. With `QUORATE_TEST_LAB=existing`, only that of the running lab is defined. */
-export function describeProfile(profile: string, cases: () => void): void {
+export function describeProfile(profile: string, timeoutMs: number, cases: () => void): void {
     const running = existsSync(statePath("profile")) ? readFileSync(statePath("profile"), "utf8") : "default";
     if (process.env["QUORATE_TEST_LAB"] === "existing" && running !== profile) return;
     describe(`profile ${profile}`, function () {
-        this.timeout(60 * 60_000);
+        this.timeout(timeoutMs);
         cases();
     });
 }

@@ -14,7 +14,7 @@ type Client = Pick<ClusterLab, "quorate" | "state" | "startQuorate">;
 
 const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light)];
 
-describeProfile("kubeadm", () => {
+describeProfile("kubeadm", 20 * 60_000, () => {
     before(async function () {
         await orSkip(this);
         await downloadVariant("kubeadm", new Progress());
@@ -32,7 +32,7 @@ describeProfile("kubeadm", () => {
     repairCases(lab, () => operator);
 });
 
-describeProfile("default", () => {
+describeProfile("default", 20 * 60_000, () => {
     const lab = suiteCluster();
 
     it("up: pulumi up returns neither a drained control plane nor a drained worker", async () => {

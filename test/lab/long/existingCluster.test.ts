@@ -26,7 +26,7 @@ const GUIDE = path.join(root, "docs/guide/existing-cluster.md");
 let operator: Operator;
 
 for (const profile of ["kubeadm", "kubespray"] as const) {
-    describeProfile(profile, () => {
+    describeProfile(profile, 60 * 60_000, () => {
         const lab = suiteCluster("--profile", profile);
         let environment: Operator["environment"] | undefined;
 

@@ -158,7 +158,7 @@ function refusals(lab: ClusterLab): void {
 }
 
 function describeUpgrade(profile: "kubeadm" | "single", cases: (lab: ClusterLab) => void): void {
-    describeProfile(profile, () => {
+    describeProfile(profile, 30 * 60_000, () => {
         before(async function () {
             await orSkip(this);
             // The lab's network namespace cannot download anything.

@@ -82,7 +82,7 @@ describeShape("single", () => {
 
 /** A lab of this profile, with the cases that all shapes have. No case depends on another. */
 function describeShape(profile: VariantName, cases: () => void): void {
-    describeProfile(profile, () => {
+    describeProfile(profile, 30 * 60_000, () => {
         before(async function () {
             await orSkip(this);
             await downloadVariant(profile, new Progress());
