@@ -11,6 +11,7 @@ import { stateDirectory } from "../../lab/settings";
 import { findHost } from "../../lab/topology";
 import { labNamespace, newLabDirectory } from "../runner/abandonedLabs";
 import { TYPESCRIPT } from "../runner/typescript";
+import { saveFailedReports } from "./failedReports";
 
 /** `npm run lab` without npm. */
 export const LAB: readonly string[] = ["node", ...TYPESCRIPT, "lab/main.ts"];
@@ -41,6 +42,10 @@ export class HostsLab {
 
     async stop(): Promise<void> {
         if (this.isExisting) return;
+        for (const part of ["runs", "probes"]) {
+            const copies = saveFailedReports(path.join(this.state, part), path.join(projectDirectory, "out", part));
+            for (const copy of copies) console.log(`    saved a report that is over budget: ${copy}`);
+        }
         if (this.isStarted) {
             const { status, stderr } = await this.lab("down");
             // The directory stays, so that the runner finds the lab.
