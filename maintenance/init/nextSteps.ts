@@ -1,7 +1,7 @@
 import { folderBackend } from "../../model/stateBackend";
 import { CATALOGUE_DATE } from "../../steps/artifacts/catalogue";
 
-const STATE = "/srv/pulumi-state";
+const STATE = "$HOME/pulumi-state";
 const KEY = "~/.ssh/id_ed25519";
 const PASSPHRASE = "~/.quorate-passphrase";
 const INGRESS =
@@ -19,7 +19,7 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
             `recommended: pins the patch releases since quorate's catalogue of ${CATALOGUE_DATE}`,
         ],
         [
-            `mkdir -p ${STATE} && pulumi login '${folderBackend(STATE)}'`,
+            `mkdir -p "${STATE}" && pulumi login "${folderBackend(STATE)}"`,
             "unless you are logged in: where Pulumi stores its state; or use s3://... or another backend",
         ],
         [

@@ -18,7 +18,7 @@ describe("a folder as the backend of a pulumi that may be killed", function () {
             files.filter((file) => file.endsWith(".attrs")),
             [],
         );
-        assert.ok(manual("guide/own-hosts.md").includes(`pulumi login '${folderBackend("/srv/pulumi-state")}'`));
+        assert.ok(manual("guide/own-hosts.md").includes(`pulumi login "${folderBackend("$HOME/pulumi-state")}"`));
     });
 
     it("is read again, whole, after the manual's remedy for a sidecar that was left empty", async () => {

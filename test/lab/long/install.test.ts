@@ -91,7 +91,7 @@ describe("a new user who follows the manual in an empty directory", function () 
         const printed = await isolated(fenced(GUIDE, "path") + INIT);
         const [, commands] = /^( +mkdir [^]*?^ +pulumi preview .*)$/m.exec(printed) ?? [];
         assert.ok(commands, printed);
-        const preview = await isolated(filled(commands, "/srv/pulumi-state", path.join(home, "state")));
+        const preview = await isolated(commands);
         for (const created of [
             /quorate:index:HaCluster\s+prod\s+create/,
             /command:local:Command\s+cp3-accept\s+create/,
