@@ -92,8 +92,11 @@ export function lanesOf(cluster: MaintenanceCluster): Execution["lanes"] {
     return (write) => observeLanes(laneQuestions(cluster.inventory, cluster.laneSources()), systemClock, write);
 }
 
-/** @throws ConfigError naming every argument of `--host` that is no host */
-export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory): void {
+/**
+ * @param prefix what precedes a name on the command line
+ * @throws ConfigError naming every unknown host
+ */
+export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory, prefix = "--host "): void {
     const { hosts, clusterName, outOfService } = inventory;
     const names = hosts.map(({ name }) => name);
     const skipped = (name: string): string =>
@@ -103,7 +106,7 @@ export function refuseUnknownHosts(wanted: readonly string[], inventory: Cluster
     const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
     const problems = wanted
         .filter((name) => !names.includes(name))
-        .map((name) => ({ path: `--host ${name}`, message: outOfService?.includes(name) ? skipped(name) : unknown }));
+        .map((name) => ({ path: prefix + name, message: outOfService?.includes(name) ? skipped(name) : unknown }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
 }
 

@@ -18,7 +18,8 @@ import { declaredGates } from "../../engine/gates";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../engine/planText";
 import { rollingJob } from "../../engine/jobs";
-import { rollingAction } from "../../engine/rolling";
+import { withoutDeclared } from "../../engine/outOfService";
+import { refuseUnknownHosts, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../engine/settings";
@@ -28,7 +29,6 @@ import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
 import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
 import type { RollingContext } from "../../phases/hostScope";
 import { drainSequence } from "./drainPhases";
-import { checkHostArgument } from "./hostArgument";
 import { readDrainSettings } from "./record";
 
 /** What the operator asks of `quorate drain` and `quorate undrain`. */
@@ -84,7 +84,7 @@ async function areDrained({ ports }: RollingContext, hosts: readonly string[]): 
 
 /** @throws ConfigError for an unknown host */
 export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {
-    checkHostArgument(cluster, host, options);
+    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory, "");
     const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: options.reason };
     const settings = { ...drainSettings(options), drain };
     const request = { ...options, host: [host] };

@@ -12,14 +12,14 @@ import { hostsIn } from "../../engine/journal/runState";
 import { stepLines } from "../../engine/planLines";
 import { possibleSteps } from "../../engine/planText";
 import { leaseJob } from "../../engine/jobs";
-import { rollingAction } from "../../engine/rolling";
+import { withoutDeclared } from "../../engine/outOfService";
+import { refuseUnknownHosts, rollingAction } from "../../engine/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleAfter } from "../../engine/settle";
 import { readDownServers } from "../../facts/takeOut/readDownServers";
 import type { RollingContext } from "../../phases/hostScope";
 import type { HostRequest } from "./drain";
-import { checkHostArgument } from "./hostArgument";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
 
 /** `quorate undrain`: the second half of a reboot. It has no gate, because an unhealthy cluster needs its host all the more. */
@@ -58,7 +58,7 @@ export function undrainJob(
         const edit = remediesFor(cluster.inventory).editKey("remove its `outOfService` key");
         throw new ConfigError("command line", [{ path: host, message: `is declared out of service; first ${edit}` }]);
     }
-    checkHostArgument(cluster, host, options);
+    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory, "");
     const settings = { ...drainSettings(options), sigtermDelay: undefined };
     const request = { ...options, host: [host] };
     const { words } = UNDRAIN_HOST;
