@@ -122,8 +122,7 @@ class VipMove {
         if (host !== owner && (await this.isStillServing(host))) {
             const step = { ...CLOSING, script: await this.vip.closingScript(host) };
             const cut = (await runDetached(remote, this.host(host), step, { clock, report: this.report })).trim();
-            if (cut !== "0")
-                warn?.(`${host}: ${cut} connections were closed, still open after ${LAST_REQUESTS_SECONDS} s`);
+            if (cut !== "0") warn?.(`${host}: ${cut} connections did not end in time, and were closed`);
         }
         await this.stopForwarding(host, [owner]);
         if (host !== owner) await this.vip.rejoin(owner);

@@ -133,7 +133,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
         lacksFlannel: lacksFlannel(node),
         excluded: node.metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value,
         cordonedByRun: facts.cordoned ? node.metadata?.annotations?.[CORDONED_BY] : undefined,
-        notReadyTaints: taints.map(({ key }) => key).filter((key) => NOT_READY_TAINTS.has(key)),
+        notReadyTaints: [...new Set(taints.map(({ key }) => key))].filter((key) => NOT_READY_TAINTS.has(key)),
         avoided: taints.some(({ key }) => key === AVOIDED_TAINT),
         reserved: taints.some(({ key, effect }) => key === CONTROL_PLANE_TAINT && effect !== "PreferNoSchedule"),
         bootId: node.status?.nodeInfo?.bootID ?? "",

@@ -143,11 +143,8 @@ describe("nodes over the Kubernetes API", () => {
     });
 
     it("tells the taints of a node that is not ready from those that people and kubelets have set", async () => {
-        const taints = ["dedicated", "not-ready", "unreachable", "network-unavailable", "disk-pressure"].map(
-            (name) => ({
-                key: `node.kubernetes.io/${name}`,
-                effect: "NoExecute",
-            }),
+        const taints = ["dedicated", "not-ready", "unreachable", "network-unavailable", "disk-pressure"].flatMap(
+            (name) => ["NoSchedule", "NoExecute"].map((effect) => ({ key: `node.kubernetes.io/${name}`, effect })),
         );
         const nodes = await open(new OneNode(node({ taints })));
         assert.deepEqual((await nodes.node("w1"))?.notReadyTaints, [
