@@ -66,6 +66,17 @@ function destroying(attempt: { destroy(): void }): (error: unknown) => never {
     };
 }
 
+/**
+ * Has TLS delay its handshake until the request has the socket, as it does for a socket of its own. Current releases of Node.js 22
+ * and 24 fail a request with "socket hang up" if its socket has unread data by then, which a fast server's handshake is.
+ */
+function asConnecting(socket: Duplex): Duplex {
+    setImmediate(() => {
+        if (!socket.destroyed) Object.assign(socket, { connecting: false }).emit("connect");
+    });
+    return Object.assign(socket, { connecting: true });
+}
+
 /** Makes an HTTPS agent open its connections with `dial`. TLS still ends at the server, and verifies the address in the URL. */
 export function useDial(agent: http.Agent | undefined, dial: Dial, timeout: Duration): void {
     if (!(agent instanceof https.Agent)) return;
@@ -75,6 +86,7 @@ export function useDial(agent: http.Agent | undefined, dial: Dial, timeout: Dura
     const createConnection = (options: https.RequestOptions, done: (error: unknown, socket?: Duplex) => void): void => {
         const signal = AbortSignal.timeout(timeout.milliseconds);
         dial(options.host ?? "", Number(options.port), signal)
+            .then(asConnecting)
             .then((socket) => startTls.call(agent, { ...options, socket }).once("close", () => socket.destroy()))
             .then(
                 (socket) => done(null, socket),
