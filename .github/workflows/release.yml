@@ -21,8 +21,10 @@ jobs:
       # The executable includes this Node.js.
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 24
           check-latest: true
+      - name: Remove its symbol table, which takes 18 MB
+        run: sudo strip "$(command -v node)"
       - run: npm ci
       - run: node_modules/.bin/mocha --exit test/integration/singleFile.test.ts
       - run: npm run build:cli -- --executable

@@ -15,6 +15,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -23,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
       - uses: actions/setup-go@v5
         with:
           go-version-file: lab/artifacts/modules/lab/go.mod
