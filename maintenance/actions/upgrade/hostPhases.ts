@@ -1,4 +1,6 @@
+import { layoutOf } from "../../../model/hostLayout";
 import { isNode } from "../../../model/hosts";
+import { minorDistance } from "../../../model/release";
 import type { KubeletChange } from "../../../steps/kubelet/stagedSettings";
 import { bypassesLocalBalancer, type ReleaseChange, type Service } from "../../../steps/release/releaseScripts";
 import { RemoteError } from "../../adapters/ssh/remote";
@@ -52,6 +54,18 @@ function changeOf(scope: Scope): ReleaseChange {
     const to = targetRelease(scope.settings);
     const { from = to, restarts } = workOf(scope);
     return { runId: scope.runId, from, to, restarts, etcdTag: scope.settings.upgrade.kubeadm?.etcdTag };
+}
+
+/**
+ * The services to restart. A kubelet of another minor version derives new UIDs from unchanged manifests, and starts a second etcd pod,
+ * which crash-loops until the first one has stopped.
+ */
+function restartsOf(scope: Scope): readonly Service[] {
+    const { restarts } = workOf(scope);
+    const hasEtcdPod = isNode(scope.host) && runsMember(scope) && layoutOf(scope.host).etcdUnit === undefined;
+    if (!hasEtcdPod || !changesRelease(scope) || restarts.includes("etcd")) return restarts;
+    const { from, to } = changeOf(scope);
+    return minorDistance(from.kubernetes, to.kubernetes) === 0 ? restarts : [...restarts, "etcd"];
 }
 
 function kubeletChangeOf(scope: Scope): KubeletChange {
@@ -202,7 +216,7 @@ export const activateRelease: Phase<Scope> = {
             return ports.releases.activate(host.name, changeOf(scope), scope.progress);
         }
         // A member that has never restarted still runs the previous release.
-        const restarts = workOf(scope).restarts.filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
+        const restarts = restartsOf(scope).filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
         await withdrawForRollback(scope, restarts);
         await ports.releases.rollBack(host.name, runId, restarts, scope.progress);
     },
@@ -224,7 +238,7 @@ export const restartHost: Phase<Scope> = {
             await notes.write(RESTART, (await isToReboot(scope)) ? "reboot" : "services");
         if (restartOf(scope) === "reboot") return rebootHost.run(scope);
         if (restartOf(scope) === "services restarted") return;
-        const { restarts } = workOf(scope);
+        const restarts = restartsOf(scope);
         await scope.confirmOut();
         if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)

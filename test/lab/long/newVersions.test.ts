@@ -9,6 +9,7 @@ import { findHost, labNetwork } from "../../../lab/topology";
 import { KNOWN_DIGESTS } from "../../../steps/artifacts/catalogue";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
+import { kubectlOk } from "../cluster/pods";
 import { assertEmptyPreview, assertNothingToUpgrade, releaseOf, upgrade } from "../cluster/upgraded";
 import { orSkip, suiteCluster } from "../clusterLab";
 import { LOGIN, REGISTRY } from "../labRegistry";
@@ -119,6 +120,11 @@ describe("versions that the catalogue lacks, from a mirror", function () {
         await upgrade(lab, "--no-snapshot", ...underLoad(RATE.light));
         assert.equal(countedInRun(lab).failed, 0);
         await assertRelease("newer");
+        const restarts = "--output=jsonpath={.items[*].status.containerStatuses[0].restartCount}";
+        assert.equal(
+            await kubectlOk(lab, "--namespace=kube-system", "get", "pods", "--selector=component=etcd", restarts),
+            "0 0 0",
+        );
         await healthy(lab);
         await assertNothingToUpgrade(lab);
         await assertEmptyPreview(lab);

@@ -90,6 +90,17 @@ describe("an upgrade", () => {
             assertConsistent(world);
         });
 
+    for (const [fault, outcome] of [
+        [undefined, "finished"],
+        ["canary", "failed"],
+    ] as const)
+        it(`stops an unchanged etcd pod before a kubelet of another minor version starts, in a ${outcome} run`, async () => {
+            const { world, hosts } = staged({ ...NEXT_MINOR, etcd: OLD_RELEASE.etcd });
+            hosts.cp2!.fault = fault;
+            assert.equal((await (await upgradeOf(world)).run()).kind, outcome);
+            assertConsistent(world);
+        });
+
     it("transfers etcd leadership before a rollback restarts the member", async () => {
         const { world, hosts } = staged(NEXT_MINOR);
         hosts.cp2!.fault = "canary";

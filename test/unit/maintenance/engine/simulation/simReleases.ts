@@ -143,6 +143,9 @@ function restart(world: World, name: string, services: readonly Service[]): void
     const startsPods = services.includes("kubelet") && running["control-plane"] !== undefined;
     const isReplaced =
         startsPods && running.etcd && READ_AT_STARTUP.etcd.some((key) => running.etcd![key] !== files[key]);
+    const hasNewUids = startsPods && minorDistance(running.kubelet!.kubernetes, files.kubernetes) !== 0;
+    if (hasNewUids && running.etcd && !host.host.layout?.etcdUnit && !services.includes("etcd"))
+        world.violations.push(`the kubelet of ${name} started a second etcd pod`);
     if (services.includes("etcd") || isReplaced) {
         world.violations.push(...brokenByServersEnd(world, host, "restarted etcd"));
         if (!isNode(host.host)) host.readyAt = world.now + START_MILLISECONDS;
