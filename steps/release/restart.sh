@@ -4,6 +4,8 @@ if [[ " ${restarts[*]} " == *" etcd "* ]]; then
         timeout 60 systemctl daemon-reload || exit 1
         timeout 120 systemctl stop "$etcd_unit" && timeout 60 systemctl start --no-block "$etcd_unit" || exit 1
     else
+        # A worker's kubelet still runs.
+        [[ " ${restarts[*]} " != *" kubelet "* ]] || timeout 120 systemctl stop kubelet || exit 1
         # kubelet would replace it only after the API server has started on it.
         end_servers etcd 60 || exit 1
     fi

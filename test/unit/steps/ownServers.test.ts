@@ -79,6 +79,11 @@ describe("a host whose pods have control planes of their own", () => {
         assert.deepEqual([ended(), host().calls().at(-1)], [["kill -TERM 11"], "systemctl restart kubelet"]);
     });
 
+    it("stops kubelet before its etcd pod, which that kubelet would start again", () => {
+        assert.equal(host().run(restartScript(["kubelet", "etcd"])).code, 0);
+        assert.match(host().calls().join(), /systemctl stop kubelet,.*kill -TERM 11,.*systemctl restart kubelet$/);
+    });
+
     it("has its own killed when they do not end, an API server without etcd soon", () => {
         const told = (signal: string) => `grep -q "^kill -${signal}" "${host().at("/calls")}"`;
         host().fake("pgrep", `${told("KILL")} || echo 11`);
