@@ -10,6 +10,8 @@ import { orSkip, suiteCluster } from "../clusterLab";
 import { countedInRun, countedText } from "../probing";
 
 const NODES = HOSTS.filter((host) => !host.startsWith("lb"));
+/** MetalLB moves an address away from its preferred node, and back. */
+const ADDRESS_MOVES = 2;
 
 describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writes", function () {
     this.timeout(30 * 60_000);
@@ -32,7 +34,10 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         assert.match(stdout + stderr, /^Application: .*\bPOST\b/m);
         assert.match(stderr, /\d{3,} acknowledged, 0 lost/);
         assert.match(stderr, /switchovers 1, failovers 0/);
-        assert.match(stderr, /of \d{3,} requests failed: 0 on new connections/);
+        // A move resets a request in flight, with or without a drain. A refusal or a timeout means that no node served the address.
+        const resets = stderr.match(/, new connection, read ECONNRESET$/gm)?.length ?? 0;
+        assert.ok(resets <= ADDRESS_MOVES, `${resets} new connections were reset`);
+        assert.match(stderr, new RegExp(`of \\d{3,} requests failed: ${resets} on new connections`));
         await nothingLeft(lab);
         const pods = await kubectlOk(lab, "get", "pods", "--namespace=tenant");
         assert.match(pods, /^crash-loop-/m);
