@@ -6,6 +6,7 @@ import { finish } from "../../../lab/process";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
+import { until } from "../../../lab/wait";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
@@ -170,6 +171,7 @@ function data(lab: ClusterLab): void {
             quorate discover ${CONTROL_PLANES.map((host) => `--control-plane ${host}`).join(" ")} --save expired.yaml
             quorate certs renew --cluster expired.yaml --yes`);
         assert.equal(status, 0, stderr);
+        await untilLeadersRenew(lab);
         await operator.awaitHealthy();
         const completed = await operator.shell(`
             quorate discover --balancer lb1 --balancer lb2 --save expired.yaml
@@ -195,6 +197,23 @@ function data(lab: ClusterLab): void {
         assert.equal(Buffer.from(value, "base64").toString(), "readable");
         assert.equal((await kubectlOk(lab, "get", "configmap", name, "--ignore-not-found")).trim(), "");
     });
+}
+
+/** `status` accepts a stopped leader's Lease for twice its duration, so it can pass before an election, and fail during it. */
+async function untilLeadersRenew(lab: ClusterLab): Promise<void> {
+    const since = Date.now();
+    for (const name of ["kube-controller-manager", "kube-scheduler"]) {
+        await until({
+            what: `${name} to renew its Lease`,
+            deadlineMs: 120_000,
+            intervalMs: 500,
+            observe: () =>
+                lab.kubectl("get", "lease", name, "--namespace=kube-system", "--output=jsonpath={.spec.renewTime}"),
+            satisfied: ({ stdout }) => Date.parse(stdout.trim()) > since,
+            describe: ({ stdout, stderr }) => stdout + stderr,
+        });
+    }
+    console.log(`      both Leases were renewed after ${Math.round((Date.now() - since) / 1000)} s`);
 }
 
 function ssh(lab: ClusterLab): void {
