@@ -60,7 +60,7 @@ function changeOf(scope: Scope): ReleaseChange {
  * The services to restart. A kubelet of another minor version derives new UIDs from unchanged manifests, and starts a second etcd pod,
  * which crash-loops until the first one has stopped.
  */
-function restartsOf(scope: Scope): readonly Service[] {
+function servicesToRestart(scope: Scope): readonly Service[] {
     const { restarts } = workOf(scope);
     const hasEtcdPod = isNode(scope.host) && runsMember(scope) && layoutOf(scope.host).etcdUnit === undefined;
     if (!hasEtcdPod || !changesRelease(scope) || restarts.includes("etcd")) return restarts;
@@ -216,7 +216,7 @@ export const activateRelease: Phase<Scope> = {
             return ports.releases.activate(host.name, changeOf(scope), scope.progress);
         }
         // A member that has never restarted still runs the previous release.
-        const restarts = restartsOf(scope).filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
+        const restarts = servicesToRestart(scope).filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
         await withdrawForRollback(scope, restarts);
         await ports.releases.rollBack(host.name, runId, restarts, scope.progress);
     },
@@ -238,7 +238,7 @@ export const restartHost: Phase<Scope> = {
             await notes.write(RESTART, (await isToReboot(scope)) ? "reboot" : "services");
         if (restartOf(scope) === "reboot") return rebootHost.run(scope);
         if (restartOf(scope) === "services restarted") return;
-        const restarts = restartsOf(scope);
+        const restarts = servicesToRestart(scope);
         await scope.confirmOut();
         if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
         if (restarts.length > 0)
