@@ -42,10 +42,17 @@ export class HostsLab {
 
     async stop(): Promise<void> {
         if (this.isExisting) return;
-        for (const part of ["runs", "probes"]) {
-            const copies = saveFailedReports(path.join(this.state, part), path.join(projectDirectory, "out", part));
-            for (const copy of copies) console.log(`    saved a report that is over budget: ${copy}`);
+        try {
+            for (const part of ["runs", "probes"]) {
+                const copies = saveFailedReports(path.join(this.state, part), path.join(projectDirectory, "out", part));
+                for (const copy of copies) console.log(`    saved a report that is over budget: ${copy}`);
+            }
+        } finally {
+            await this.remove();
         }
+    }
+
+    private async remove(): Promise<void> {
         if (this.isStarted) {
             const { status, stderr } = await this.lab("down");
             // The directory stays, so that the runner finds the lab.
