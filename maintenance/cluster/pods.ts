@@ -74,6 +74,11 @@ export interface BudgetView {
     readonly pods: readonly string[];
     /** Those that are on a node and are not ready, and so count against it. */
     readonly unready?: readonly Pick<EvictablePod, "name" | "node">[];
+    /**
+     * Names of pods whose eviction was granted, but which are not deleted yet. If the request was interrupted, they count against
+     * the PDB for two minutes.
+     */
+    readonly disrupted?: readonly string[];
 }
 
 /**

@@ -105,6 +105,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
         const unready = selected
             .filter(isUnready)
             .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
+        const disrupted = Object.keys(status?.disruptedPods ?? {});
         return {
             namespace,
             name: metadata?.name ?? "",
@@ -112,6 +113,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
             ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
             pods: selected.map((pod) => pod.metadata?.uid ?? ""),
             ...(unready.length > 0 && { unready }),
+            ...(disrupted.length > 0 && { disrupted }),
         };
     });
 }

@@ -46,7 +46,14 @@ export const podsCanMove: Check<PodFacts> = {
  * interchangeable: no operator frees one of them, unless it manages the PDB.
  */
 function isRefused({ pod, budget }: BlockedPod, view: PodFacts): boolean {
-    return view.baseline === undefined || (budget !== "" && !mayBeOperated(pod, view));
+    if (view.baseline === undefined) return true;
+    return budget !== "" && !mayBeOperated(pod, view) && unfinishedEviction(budget, view) === undefined;
+}
+
+/** The cause, if the PDB blocks only until Kubernetes releases a disruption. A killed drain can leave one. */
+function unfinishedEviction(budget: string, { budgets }: PodFacts): string | undefined {
+    const pods = budgets.find(({ namespace, name }) => `${namespace}/${name}` === budget)?.disrupted;
+    return pods && `the PDB counts an unfinished eviction of ${shortList(pods)}, which expires within 2 minutes`;
 }
 
 function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
@@ -87,7 +94,8 @@ export const evictionsAfterCordon: Check<PodFacts> = {
     findings: (view) =>
         blockedFindings(
             view.blocked.filter((each) => !stays(view, each.pod.node) && !isRefused(each, view)),
-            () => "an operator may lift this after the cordon; otherwise --policy applies at --drain-timeout",
+            ({ budget }) =>
+                `${unfinishedEviction(budget, view) ?? "an operator may lift this after the cordon"}; otherwise --policy applies at --drain-timeout`,
         ),
 };
 
@@ -165,6 +173,8 @@ function blockedText({ pod, budget, reason }: BlockedPod, name: string): string 
 
 function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): string {
     if (budget === "") return remedy(reason);
+    const unfinished = unfinishedEviction(budget, view);
+    if (unfinished !== undefined) return `${unfinished}: wait for that`;
     return mayBeOperated(pod, view)
         ? "an operator may lift this after the cordon; to try that, run without --strict"
         : budgetRemedy(pod, view);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { gatePods } from "../../../maintenance/phases/departure/gatePods";
 import { cordonForDrain } from "../../../maintenance/phases/node/cordon";
 import { evictRest } from "../../../maintenance/phases/pods/evictRest";
+import { Duration } from "../../../model/duration";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 
@@ -126,6 +127,26 @@ describe("maintenance of a cluster that is in use", () => {
             };
             expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0], /warning: .*the operator will roll it/);
             assert.equal(broker.uid, "pod-w1+");
+        });
+
+        it("waits for a PDB that still counts an interrupted eviction", async () => {
+            onEach("Deployment/web");
+            budget("web", 1);
+            const [web, expiry] = [cluster.budgets[0], cluster.world.now + 120_000];
+            cluster.operator = () => (web.disruptedPods = cluster.world.now < expiry ? { "pod-w1": new Date(0) } : {});
+            const cause = /unfinished eviction of pod-w1, which expires within 2 minutes/;
+            expect(await cluster.reboot({ strict: true }), 4, [0, 0, 0], cause);
+            expect(await cluster.reboot({ drainTimeout: Duration.seconds(300) }), 0, [1, 1, 1], cause);
+            assertOneAtATime();
+        });
+
+        it("refuses a PDB that allows nothing, although another counts an interrupted eviction", async () => {
+            onEach("Deployment/web");
+            const cart = cluster.add("Deployment/cart", "cart", "w1");
+            budget("web", 0, (pod) => pod !== cart);
+            budget("cart", 1, (pod) => pod === cart);
+            cluster.budgets[1].disruptedPods = { cart: new Date(0) };
+            expect(await cluster.reboot(), 4, [0, 0, 0], /shop\/web blocks [^;]*run more replicas/);
         });
 
         it("refuses a Deployment whose PDB allows nothing, unless an operator manages that PDB", async () => {

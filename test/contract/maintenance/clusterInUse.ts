@@ -38,7 +38,7 @@ const OPTIONS = {
 export class ClusterInUse {
     world = quietWorld(sampleInventory());
     pods = [];
-    /** Each with `name`, `selects(pod)` and `maxUnavailable`. */
+    /** Each with `name`, `selects(pod)`, `maxUnavailable` and optionally `disruptedPods`. */
     budgets = [];
     /** Returns the custom resources. */
     resources = () => [];
@@ -183,8 +183,9 @@ export class ClusterInUse {
         return { body: {} };
     }
 
-    allowed({ selects, maxUnavailable }) {
-        return Math.max(0, maxUnavailable - this.pods.filter((pod) => selects(pod) && !this.isReady(pod)).length);
+    allowed({ selects, maxUnavailable, disruptedPods = {} }) {
+        const down = this.pods.filter((pod) => selects(pod) && (!this.isReady(pod) || pod.name in disruptedPods));
+        return Math.max(0, maxUnavailable - down.length);
     }
 
     objects(resource) {
@@ -195,7 +196,7 @@ export class ClusterInUse {
             return this.budgets.map((budget) => ({
                 metadata: { namespace: "shop", name: budget.name, ownerReferences: budget.ownerReferences },
                 spec: { selector: { matchLabels: { [budget.name]: "true" } } },
-                status: { disruptionsAllowed: this.allowed(budget) },
+                status: { disruptionsAllowed: this.allowed(budget), disruptedPods: budget.disruptedPods },
             }));
         const owners = [...new Set(this.pods.map(({ owner }) => owner))];
         return owners

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
+import { Beside } from "../cluster/beside";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { nothingLeft } from "../cluster/traces";
 import { type ClusterLab, suiteCluster, untilPrinted } from "../clusterLab";
@@ -24,6 +24,19 @@ describe("an application without preStop or PDB, on quorate's cluster", function
         assert.ok(countedInRun(lab).failed > 0, stderr + stdout);
     });
 
+    it("waits for a PDB that counts an interrupted eviction", async () => {
+        const inSystem = ["--namespace", "kube-system"];
+        const pods = await lab.kubectl("get", "pods", ...inSystem, "--selector=k8s-app=kube-dns", "--output=json");
+        const { metadata, spec } = JSON.parse(pods.stdout).items.find((pod) => !pod.metadata.deletionTimestamp);
+        // What the API server writes before it deletes the pod. It expires after two minutes, of which 45 s are left.
+        const granted = { disruptionsAllowed: 0, disruptedPods: { [metadata.name]: new Date(Date.now() - 75_000) } };
+        const patch = ["--subresource=status", "--type=merge", `--patch=${JSON.stringify({ status: granted })}`];
+        await kubectlOk(lab, "patch", "pdb", "coredns", ...inSystem, ...patch);
+        const { status, stderr } = await lab.quorate("reboot", spec.nodeName, "--no-probe", ...ROUTE);
+        assert.equal(status, 0, stderr);
+        assert.ok(stderr.includes(`unfinished eviction of ${metadata.name}`), stderr);
+    });
+
     describe("with the fastest failure detection, kubelet resumes and its node stays Ready", () => {
         before(async () => {
             lab.configure((cluster) => ({ ...cluster, failureDetection: { preset: "fast" } }));
@@ -32,7 +45,7 @@ describe("an application without preStop or PDB, on quorate's cluster", function
 
         it("when quorate is killed in a pause", () =>
             inPause(lab, async (node, quorate) => {
-                quorate.kill("SIGKILL");
+                quorate.signal("SIGKILL");
                 await lab.on(node, awaitKubelet("!=", 15));
             }));
 
@@ -96,14 +109,13 @@ async function inPause(lab: ClusterLab, disturb): Promise<void> {
     const renewed = () => read(".spec.renewTime", "lease", node, "--namespace=kube-node-lease");
     const before = await readySince();
     assert.match(before.stdout, /Z$/);
-    const quorate = lab.startQuorate("reboot", node, "--no-probe", ...ROUTE);
-    const exited = once(quorate, "exit");
+    const quorate = new Beside(lab.startQuorate("reboot", node, "--no-probe", ...ROUTE));
     try {
-        await lab.on(node, awaitKubelet("=", 120));
+        await lab.on(node, awaitKubelet("=", 120)).catch((error) => assert.fail(`${error}\n${quorate.said}`));
         await disturb(node, quorate);
     } finally {
-        quorate.kill("SIGKILL");
-        await exited;
+        quorate.signal("SIGKILL");
+        await quorate.ended;
     }
     await untilPrinted("a renewed Lease", 20_000, renewed, new RegExp(`^(?!${(await renewed()).stdout})`));
     assert.deepEqual(await readySince(), before);
