@@ -78,7 +78,7 @@ export interface BudgetView {
      * Names of pods whose eviction was granted, but which are not deleted yet. If the request was interrupted, they count against
      * the PDB for two minutes.
      */
-    readonly disrupted?: readonly string[];
+    readonly disrupted?: { readonly pods: readonly string[]; readonly allowedAfterExpiry: number };
 }
 
 /**

@@ -106,6 +106,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
             .filter(isUnready)
             .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
         const disrupted = Object.keys(status?.disruptedPods ?? {});
+        const allowedAfterExpiry = Math.max(0, selected.filter(serves).length - (status?.desiredHealthy ?? Infinity));
         return {
             namespace,
             name: metadata?.name ?? "",
@@ -113,7 +114,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
             ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
             pods: selected.map((pod) => pod.metadata?.uid ?? ""),
             ...(unready.length > 0 && { unready }),
-            ...(disrupted.length > 0 && { disrupted }),
+            ...(disrupted.length > 0 && { disrupted: { pods: disrupted, allowedAfterExpiry } }),
         };
     });
 }

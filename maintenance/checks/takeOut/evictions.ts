@@ -52,8 +52,9 @@ function isRefused({ pod, budget }: BlockedPod, view: PodFacts): boolean {
 
 /** The cause, if the PDB blocks only until Kubernetes releases a disruption. A killed drain can leave one. */
 function unfinishedEviction(budget: string, { budgets }: PodFacts): string | undefined {
-    const pods = budgets.find(({ namespace, name }) => `${namespace}/${name}` === budget)?.disrupted;
-    return pods && `the PDB counts an unfinished eviction of ${shortList(pods)}, which expires within 2 minutes`;
+    const disrupted = budgets.find(({ namespace, name }) => `${namespace}/${name}` === budget)?.disrupted;
+    if (disrupted === undefined || disrupted.allowedAfterExpiry === 0) return undefined;
+    return `the PDB counts an unfinished eviction of ${shortList(disrupted.pods)}, which expires within 2 minutes`;
 }
 
 function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
@@ -75,8 +76,10 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Fin
         );
     return [...groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
         const budget = first && budgets.find((each) => !each.isManaged && each.pods.includes(first.uid));
-        if (budget === undefined || others.length === 0 || others.length < budget.disruptionsAllowed) return [];
-        const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${budget.disruptionsAllowed} of ${others.length + 1} such pods to wait for ${node}`;
+        if (budget === undefined || others.length === 0) return [];
+        const allowed = budget.disrupted?.allowedAfterExpiry ?? budget.disruptionsAllowed;
+        if (others.length < allowed) return [];
+        const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${allowed} of ${others.length + 1} such pods to wait for ${node}`;
         return first ? [hindered({ ...first.each, why: `${first.each.why}, and ${limit}` })] : [];
     });
 }

@@ -149,6 +149,13 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot(), 4, [0, 0, 0], /shop\/web blocks [^;]*run more replicas/);
         });
 
+        it("refuses a PDB that will still allow nothing when an interrupted eviction expires", async () => {
+            onEach("Deployment/web")[1].isBroken = true;
+            budget("web", 1);
+            cluster.budgets[0].disruptedPods = { "pod-w1": new Date(0) };
+            expect(await cluster.reboot(), 4, [0, 0, 0], /pods that are not ready \(pod-w2 on w2\)/);
+        });
+
         it("refuses a Deployment whose PDB allows nothing, unless an operator manages that PDB", async () => {
             onEach("Deployment/web");
             budget("web", 0);
@@ -186,6 +193,13 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
             budget("cache", 1);
             expect(await cluster.reboot(), 4, [1, 0, 0], /allows 1 of 2 such pods.*nothing was changed/);
+        });
+
+        it("does not count an interrupted eviction against two such pods", async () => {
+            for (const name of ["a", "b"]) cluster.add("Deployment/cache", name, "w1", { pin: "selector" });
+            budget("cache", 2);
+            cluster.budgets[0].disruptedPods = { a: new Date(0) };
+            expect(await cluster.reboot({ host: ["w1"], dryRun: true }), 0, [0, 0, 0]);
         });
 
         it("takes no second pod down while the first has not returned, even with --policy force", async () => {

@@ -196,7 +196,11 @@ export class ClusterInUse {
             return this.budgets.map((budget) => ({
                 metadata: { namespace: "shop", name: budget.name, ownerReferences: budget.ownerReferences },
                 spec: { selector: { matchLabels: { [budget.name]: "true" } } },
-                status: { disruptionsAllowed: this.allowed(budget), disruptedPods: budget.disruptedPods },
+                status: {
+                    disruptionsAllowed: this.allowed(budget),
+                    desiredHealthy: this.pods.filter(budget.selects).length - budget.maxUnavailable,
+                    disruptedPods: budget.disruptedPods,
+                },
             }));
         const owners = [...new Set(this.pods.map(({ owner }) => owner))];
         return owners
