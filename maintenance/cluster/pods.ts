@@ -81,6 +81,11 @@ export interface BudgetView {
     readonly disrupted?: { readonly pods: readonly string[]; readonly allowedAfterExpiry: number };
 }
 
+/** The disruptions that a PDB allows once its interrupted evictions have expired. */
+export function settledDisruptions({ disrupted, disruptionsAllowed }: BudgetView): number {
+    return disrupted?.allowedAfterExpiry ?? disruptionsAllowed;
+}
+
 /**
  * `blocked`: not now, in the server's own words; `budget` is `namespace/name`, empty when something else blocks.
  * `forbidden`: these credentials may evict nothing there, now or later.

@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { ownerKey } from "./ownerTurns";
-import type { BudgetView, EvictablePod } from "./pods";
+import { type BudgetView, type EvictablePod, settledDisruptions } from "./pods";
 
 interface PodsAndBudgets {
     readonly pods: readonly EvictablePod[];
@@ -12,7 +12,7 @@ export function primaryBudgets({ pods, budgets }: PodsAndBudgets): Record<string
     const stateful = new Set(pods.filter(({ storage }) => storage).map(({ uid }) => uid));
     return Object.fromEntries(
         budgets
-            .filter((budget) => budget.disruptionsAllowed === 0 && budget.pods.length === 1)
+            .filter((budget) => settledDisruptions(budget) === 0 && budget.pods.length === 1)
             .flatMap(({ name, pods: [uid = ""] }) => (stateful.has(uid) ? [[uid, name]] : [])),
     );
 }

@@ -1,7 +1,7 @@
 import { groupBy } from "../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
 import { ownerKey } from "../cluster/ownerTurns";
-import { boundTest, type EvictablePod, type PodIdentity, type Workload } from "../cluster/pods";
+import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../cluster/pods";
 import { primaryBudgets } from "../cluster/primaries";
 import { baselineOf, type RunBaseline } from "../cluster/runBaseline";
 import type { HostScope } from "./hostScope";
@@ -44,7 +44,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     ]);
     const now = baselineOf(faults).ready;
     const isBound = boundTest(obstacles);
-    const exhausted = new Set(budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods)));
+    const exhausted = new Set(budgets.flatMap((budget) => (settledDisruptions(budget) > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
     for (const [key, own] of groupBy(pods, ownerKey)) {
         const { namespace, owner } = own[0] as EvictablePod;

@@ -2,7 +2,7 @@ import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/ownerTurns";
-import type { EvictablePod, PodObstacle } from "../../cluster/pods";
+import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../cluster/pods";
 import type { BlockedPod, PodFacts, TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
 import { against, listed, stays, type Check, type Finding, type Going } from "../check";
 
@@ -77,7 +77,7 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Fin
     return [...groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
         const budget = first && budgets.find((each) => !each.isManaged && each.pods.includes(first.uid));
         if (budget === undefined || others.length === 0) return [];
-        const allowed = budget.disrupted?.allowedAfterExpiry ?? budget.disruptionsAllowed;
+        const allowed = settledDisruptions(budget);
         if (others.length < allowed) return [];
         const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${allowed} of ${others.length + 1} such pods to wait for ${node}`;
         return first ? [hindered({ ...first.each, why: `${first.each.why}, and ${limit}` })] : [];

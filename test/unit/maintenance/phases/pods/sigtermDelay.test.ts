@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { primaryBudgets } from "../../../../../maintenance/cluster/primaries";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
+import { recordWorkloads } from "../../../../../maintenance/phases/workloadRecord";
 import { Duration } from "../../../../../model/duration";
 import { RebootingHost } from "../rebootingHost";
 
@@ -117,6 +119,21 @@ describe("the SIGTERM of an evicted pod without a preStop hook", () => {
             if (services) ports.pods.readyEndpoints = () => Promise.resolve(services.map((uids) => new Set(uids)));
             if (note) host.notes.set("workloads", note);
             assert.deepEqual([await drain(), pauses], [[-500], []]);
+        });
+    }
+
+    for (const [title, allowedAfterExpiry, delay, primaries] of [
+        ["is delayed for a pod with a volume whose PDB only counts an interrupted eviction", 1, 5000, {}],
+        ["is not delayed for a primary whose PDB also counts an interrupted eviction", 0, -500, { "0-0": "db" }],
+    ]) {
+        it(title, async () => {
+            const { drain, host, ports } = node({ pod: { storage: true } });
+            const disrupted = { pods: ["0-0"], allowedAfterExpiry };
+            const budgets = [{ name: "db", disruptionsAllowed: 0, pods: ["0-0"], disrupted }];
+            Object.assign(ports.pods, { budgets: async () => budgets, obstacles: async () => [] });
+            const found = primaryBudgets({ pods: await ports.pods.evictable(["w1"]), budgets });
+            await recordWorkloads({ ...host.scope, ports }, undefined);
+            assert.deepEqual([await drain(), found], [[delay], primaries]);
         });
     }
 
