@@ -119,7 +119,7 @@ function hostDiagnoses(cluster: Examination): Growing[] {
         const cause = hostCause(host, cluster);
         return cause ? [{ subject: `${isNode(host) ? "node" : "host"} ${host.name}`, ...cause, affects: [] }] : [];
     });
-    const isLate = ({ rule }: Diagnosis) => Number(rule === "services-unreachable");
+    const isLate = ({ rule }: Diagnosis) => Number(["services-unreachable", "pod-traffic-dropped"].includes(rule));
     return found.sort((a, b) => isLate(a) - isLate(b));
 }
 

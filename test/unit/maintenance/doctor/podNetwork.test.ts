@@ -43,6 +43,15 @@ describe("quorate doctor and a node that does not forward its pods' packets", ()
         assert.deepEqual(await findings([web("w1"), web("w2")], ["w1"], ["shop"]), FOUND);
     });
 
+    it("lists it after a broken node, which may run the DNS server", async () => {
+        const podQueries = [{ node: "cp1", namespace: "shop", name: "web", failure: "no address" }];
+        const examined = { ...cluster({ lines: { unit: ["containerd inactive"] } }), podQueries };
+        assert.deepEqual(
+            (await diagnose(examined, [], probes)).map(({ rule }) => rule),
+            ["containerd-stopped", "pod-traffic-dropped"],
+        );
+    });
+
     it("uses the probe pod of a run that has stopped", async () => {
         assert.deepEqual(await findings([web("w1", { "quorate.dev/network-probe": "a" })], ["w1"], ["shop"]), FOUND);
     });
