@@ -1,7 +1,7 @@
 # Prints the services that would not start with their files as they are now, one a line. Covers `units`, and every running
 # service whose program has a function validate_NAME. Changes nothing. Needs unitCommand.sh.
 
-run_program() { timeout --kill-after=5 30 "$binary" "$@" </dev/null; }
+run_program() { timeout --kill-after=5 "$test_seconds" "$binary" "$@" </dev/null; }
 
 # Each gets the arguments of the unit's ExecStart.
 validate_haproxy() { run_program -c "$@"; }
@@ -55,11 +55,11 @@ unit_fault() {
     local said status
     command -v "$binary" >/dev/null || { echo "$binary is missing"; return; }
     [ "$(property NeedDaemonReload)" != yes ] ||
-        ! timeout 30 systemd-analyze verify --man=no "$service" 2>&1 | grep -m 1 -E "^$service: .*(is not executable|Refusing)" || return
+        ! timeout "$test_seconds" systemd-analyze verify --man=no "$service" 2>&1 | grep -m 1 -E "^$service: .*(is not executable|Refusing)" || return
     declare -F "validate_${binary##*/}" >/dev/null || return
     said=$(load_unit && "validate_${binary##*/}" "${arguments[@]}" 2>&1) && return
     status=$?
-    [ $status != 124 ] || said="its configuration test timed out"
+    [ $status != 124 ] || said="its configuration test timed out after ${test_seconds}s; a longer --timeout extends that"
     said=$(first_error <<<"$said")
     echo "${said:-its configuration test exited with $status}"
 }
@@ -80,7 +80,7 @@ check_unit() {
     [ -z "$fault" ] || echo "${service%.service} would not start again ($fault): $remedy"
 }
 
-services=$(timeout 30 systemctl show '*.service' \
+services=$(timeout "$test_seconds" systemctl show '*.service' \
     --property=Id,SubState,MainPID,ExecStart,Environment,EnvironmentFiles,WorkingDirectory,RootDirectory,RootImage,NeedDaemonReload) || exit
 properties=
 while IFS= read -r line; do

@@ -1,3 +1,4 @@
+import type { Duration } from "../../model/duration";
 import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
 import { loadScript } from "../hostScript";
@@ -51,18 +52,22 @@ export function bootIdScript(host: InventoryHost): string {
 
 const CONFIGURATIONS = ["unitCommand.sh", "configurations.sh"].map((name) => loadScript(__dirname, name));
 
-/** Prints the services that would not survive a restart, one a line. @param units are checked even while they are stopped */
-export function restartObstaclesScript(units: readonly string[]): string {
-    return maintenanceScript("restart-obstacles", { units }, ...CONFIGURATIONS);
+/**
+ * Prints the services that would not survive a restart, one a line.
+ * @param units are checked even while they are stopped
+ * @param timeout for each configuration test
+ */
+export function restartObstaclesScript(units: readonly string[], timeout: Duration): string {
+    return maintenanceScript("restart-obstacles", { units, test_seconds: timeout.wholeSeconds }, ...CONFIGURATIONS);
 }
 
 /** Prints why a host cannot be rebooted safely, one reason a line. @param units must start at boot */
-export function rebootObstaclesScript({ role }: InventoryHost, units: readonly string[]): string {
+export function rebootObstaclesScript({ role }: InventoryHost, units: readonly string[], timeout: Duration): string {
     // Without the first two, the API server would not be found, and so not be stopped before the reboot.
     const programs = [...(role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
     return maintenanceScript(
         "reboot-obstacles",
-        { programs, units },
+        { programs, units, test_seconds: timeout.wholeSeconds },
         loadScript(__dirname, "obstacles.sh"),
         ...CONFIGURATIONS,
     );

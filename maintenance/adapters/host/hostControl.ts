@@ -44,6 +44,8 @@ import { readServices } from "./systemd";
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */
 const PACKAGES = Duration.seconds(90);
+/** For a service's configuration test, unless `--timeout` is longer. */
+const CONFIGURATION_TEST = Duration.seconds(30);
 
 const START: Omit<DetachedStep, "script"> = {
     unit: START_API_SERVER_UNIT,
@@ -87,8 +89,9 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             parsePackageState(await run(host, SHOW_PACKAGE_STATE, "checking its packages", PACKAGES)),
         async rebootObstacles(host, boots) {
             const units = unitsOf(inventory, at(host));
-            const script = boots ? rebootObstaclesScript(at(host), units) : restartObstaclesScript(units);
-            return (await run(host, script, "checking its services", PACKAGES)).split("\n").filter(Boolean);
+            const each = timeout.isLongerThan(CONFIGURATION_TEST) ? timeout : CONFIGURATION_TEST;
+            const script = boots ? rebootObstaclesScript(at(host), units, each) : restartObstaclesScript(units, each);
+            return (await run(host, script, "checking its services", each.times(3))).split("\n").filter(Boolean);
         },
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
+import { Duration } from "../../../model/duration";
 import { rebootObstaclesScript } from "../../../steps/reboot/rebootScripts";
 import { bashHost } from "../../unit/steps/bashHost";
 import { debianProgram } from "./balancerPrograms";
@@ -34,7 +35,7 @@ describe("a running service whose configuration has changed on disk", function (
     });
 
     /** As `systemctl show` describes a unit whose EnvironmentFile overrides the path of the configuration. */
-    function obstacles(program, args, config, { state = "running", units = [] } = {}) {
+    function obstacles(program, args, config, { state = "running", units = [], seconds = 30 } = {}) {
         const binary = host().at(`/fakes/${program}`);
         host().write("/config", config);
         host().write(
@@ -48,7 +49,8 @@ describe("a running service whose configuration has changed on disk", function (
             `Id=edge.service\nSubState=${state}`,
         ];
         host().write("/shown", `Id=other.service\n\n${unit.join("\n")}\n`);
-        const { code, stdout, stderr } = host().run(rebootObstaclesScript({ role: "load-balancer" }, units));
+        const script = rebootObstaclesScript({ role: "load-balancer" }, units, Duration.seconds(seconds));
+        const { code, stdout, stderr } = host().run(script);
         assert.equal(code, 0, stderr);
         return stdout;
     }
@@ -60,6 +62,11 @@ describe("a running service whose configuration has changed on disk", function (
         assert.match(obstacles("haproxy", args, broken), /^edge would not start again \(.*missing.http.*\): fix.*\n$/);
         assert.equal(obstacles("haproxy", args, broken, { state: "dead" }), "");
         assert.match(obstacles("haproxy", args, broken, { state: "dead", units: ["edge"] }), /missing.http/);
+    });
+
+    it("names the way to give a slow configuration test more time", () => {
+        host().fake("haproxy", "exec tail -f /dev/null");
+        assert.match(obstacles("haproxy", "", HAPROXY, { seconds: 1 }), /timed out after 1s; a longer --timeout/);
     });
 
     it("is refused if Pound, sshd or nginx rejects it", () => {

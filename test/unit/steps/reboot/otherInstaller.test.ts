@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { unreadyApiServer } from "../../../../maintenance/adapters/host/apiServerOnHost";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
+import { Duration } from "../../../../model/duration";
 import { startApiServerScript } from "../../../../steps/apiServer/apiServerScripts";
 import { bootIdScript, rebootObstaclesScript, rebootScript } from "../../../../steps/reboot/rebootScripts";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
@@ -50,7 +51,8 @@ describe("the reboot of another installer's host", () => {
     describe("is refused", () => {
         const obstacles = (systemctl = "") => {
             host().fake("systemctl", `case $* in ${systemctl} is-enabled*) echo enabled ;; esac`);
-            return host().runWith(["timeout", "awk", "grep"], rebootObstaclesScript(cp1, ["crio", "kubelet"])).stdout;
+            const script = rebootObstaclesScript(cp1, ["crio", "kubelet"], Duration.seconds(30));
+            return host().runWith(["timeout", "awk", "grep"], script).stdout;
         };
         beforeEach(() =>
             ["pgrep", "ps", "curl", "flock", "systemd-run", "swapon"].forEach((name) => host().fake(name)),

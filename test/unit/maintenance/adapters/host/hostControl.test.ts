@@ -45,6 +45,17 @@ describe("hosts over SSH", () => {
         assert.match(next, /^it may only be slow.*--timeout$/);
     });
 
+    it("gives configuration tests --timeout, and at least 30 s", async () => {
+        const exec = async (_, script, { timeout }) => ({
+            code: 0,
+            stdout: `${/test_seconds=\D*(\d+)/.exec(script)?.[1]}\n${timeout.wholeSeconds}`,
+        });
+        const limits = (seconds, boots) =>
+            openHostControl({ exec }, { inventory, timeout: Duration.seconds(seconds) }).rebootObstacles("w1", boots);
+        assert.deepEqual(await limits(20, true), ["30", "90"]);
+        for (const boots of [true, false]) assert.deepEqual(await limits(100, boots), ["100", "300"]);
+    });
+
     it("tells whether a host needs a reboot, as far as the host can", async () => {
         const answers = ["yes\n", "no\n", "unknown\n"].map((stdout) =>
             scripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
