@@ -3,13 +3,14 @@
 
 # For awk: reads sessions from `show sess`, a line "clients", and sockets from `ss -HtinO`. Prints how many of the clients have a
 # session, then the commands for HAProxy that end the quiet ones. `sent` and `received` are milliseconds since the balancer did either.
-# `choosy` waits for the best moments only.
+# Each `stage`, from 1 to 3, accepts more moments.
 quiet_ones='
 BEGIN {
     # HTTP/2 clients acknowledge an answer with a frame of their own that wants no answer.
     acknowledged = 50
-    # Between these times after an answer, a client that asks regularly will not ask again so soon.
-    soon = 30; late = 500
+    # Between these times after an answer, a client that asks regularly will not ask again so soon. The connection closes some
+    # time after `ss` has seen it, so the first stage leaves a margin.
+    soon = 30; late = stage == 1 ? 250 : 500
     # Whoever has neither asked nor heard anything for so long is about to do so no more than at any other time. Longer than the
     # two seconds after which the leaders of the controllers of Kubernetes renew their leases.
     long = 2500
@@ -33,12 +34,21 @@ $4 in session {
     fresh = answered && sent >= soon && sent <= late
     # A client keeps time by its requests, so after a slow answer the next one is due (TRAPS 82); and what follows on an answer at
     # once may be a request. Whoever hears something long after it has asked watches.
-    if (choosy) fresh = fresh && sent <= received && (received <= late || received >= long)
+    if (stage < 3) fresh = fresh && sent <= received && (received <= late || received >= long)
     idle = answered && sent >= long && received >= long
     waiting = sent >= very_long && received >= very_long
     if (!young[$4] && (fresh || idle || waiting)) commands = commands "shutdown session " session[$4] ";"
 }
 END { print left + 0; print commands }'
+
+# retry_in_stages SECONDS COMMAND...: until COMMAND succeeds. Its last argument is the stage; each gets a third of the time.
+retry_in_stages() {
+    local start stage
+    start=$(date +%s)
+    for stage in 1 2 3; do
+        ! retry $((start + $1 * stage / 3 - $(date +%s))) 0.1 "${@:2}" "$stage" || return 0
+    done
+}
 
 # has_ended SOCKETS: succeeds if no connection passes this filter of `ss`, or if the filter is empty.
 has_ended() { [ -z "$1" ] || [ "$(ss -Htn state established state fin-wait-1 "$1" | wc -l)" = 0 ]; }
@@ -66,13 +76,13 @@ ask_worker() {
     if [ "$1" = current ]; then echo "$2" | admin; else echo "@!$1; $2" | admin_socket=$master_at admin; fi
 }
 
-# end_quiet_ones WORKERS SOCKETS SESSIONS CHOOSY: those of this moment. Succeeds when there is nothing more to do.
+# end_quiet_ones WORKERS SOCKETS SESSIONS STAGE: those of this moment. Succeeds when there is nothing more to do.
 end_quiet_ones() {
     local worker lines plan is_done=true
     left=0
     for worker in $1; do
         lines=$(ask_worker "$worker" "show sess" | grep -E -- " $3") || continue
-        plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$2"; } | awk -v choosy="$4" "$quiet_ones")
+        plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$2"; } | awk -v stage="$4" "$quiet_ones")
         [ "${plan%%[!0-9]*}" != 0 ] || continue
         left=$((left + ${plan%%[!0-9]*}))
         ! ask_worker "$worker" "${plan#*[!0-9]}" >/dev/null || is_done=false
@@ -81,12 +91,8 @@ end_quiet_ones() {
 }
 
 # end_quietly_in WORKERS SECONDS SOCKETS SESSIONS: for so long at most, those whose clients' sockets pass this filter of `ss`, and whose
-# lines of `show sess` match this expression. `left` is how many there still are. In the last third of the time a fair moment is
-# better than none.
-end_quietly_in() {
-    local last=$(($2 / 3))
-    retry $(($2 - last)) 0.1 end_quiet_ones "$1" "$3" "$4" 1 || retry "$last" 0.1 end_quiet_ones "$1" "$3" "$4" 0 || true
-}
+# lines of `show sess` match this expression. `left` is how many there still are.
+end_quietly_in() { retry_in_stages "$2" end_quiet_ones "$1" "$3" "$4"; }
 
 # end_quietly SECONDS SOCKETS SESSIONS: in all workers.
 end_quietly() {

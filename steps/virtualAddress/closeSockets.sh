@@ -8,7 +8,7 @@ declare -A first_seen=()
 # Prints the address and port of each client.
 clients() { ss -Htn state established "$sockets" | awk '{ gsub(/\[|\]|::ffff:/, ""); print $4 }'; }
 
-# close_idle CHOOSY: succeeds when no connection is left. The kernel does not report a connection's age.
+# close_idle STAGE: succeeds when no connection is left. The kernel does not report a connection's age.
 close_idle() {
     local client sessions='' idle
     for client in $(clients); do
@@ -16,7 +16,7 @@ close_idle() {
         sessions+="$client proto=tcpv4 src=$client age=$((SECONDS - ${first_seen[$client]}))s "$'\n'
     done
     [ -n "$sessions" ] || return 0
-    idle=$({ echo "${sessions}clients"; ss -HtinO state established "$sockets"; } | awk -v choosy="$1" "$quiet_ones")
+    idle=$({ echo "${sessions}clients"; ss -HtinO state established "$sockets"; } | awk -v stage="$1" "$quiet_ones")
     [[ $idle == *session* ]] || return 1
     # A few at a time: the last of a long list would no longer be idle.
     idle=$(cut -d ';' -f 1-100 <<<"${idle#*$'\n'}")
@@ -26,6 +26,6 @@ close_idle() {
     return 1
 }
 
-retry $((seconds / 2)) 0.1 close_idle 1 || retry $((seconds / 2)) 0.1 close_idle 0
+retry_in_stages "$seconds" close_idle
 clients | wc -l
 timeout 10 ss -HtnK state established "$sockets" >/dev/null 2>&1 || true

@@ -15,6 +15,7 @@ const CLIENTS = [
         received: 200,
         ends: "late",
     },
+    { peer: "10.89.0.1:1012", what: "may send two requests a second", sent: 460, received: 480, ends: "second" },
     { peer: "10.89.0.1:1010", what: "was answered slowly, and is due again", sent: 400, received: 1200, ends: "late" },
     { peer: "10.89.0.1:1011", what: "watches, and has had an event", sent: 200, received: 9000, ends: "at once" },
     { peer: "10.89.0.1:1003", what: "waits for an answer", sent: 450, received: 300, ends: "never" },
@@ -77,7 +78,7 @@ describe("a balancer that has given the address away", () => {
     for (const [index, { what, ends }] of CLIENTS.entries()) {
         it(`ends the API connection of a client that ${what}: ${ends}`, () => {
             const look = told.findIndex((commands) => commands.includes(`shutdown session 0x7f${index};`));
-            assert.equal(look, { "at once": 0, late: 2, never: -1 }[ends], told.join("\n"));
+            assert.equal(look, { "at once": 0, second: 1, late: 2, never: -1 }[ends], told.join("\n"));
         });
     }
 
