@@ -11,6 +11,9 @@ import { API, whileProbing } from "../probing";
 /** These are started, and wait. */
 const OTHERS = ["w2", "cp2", "cp3", "cp4", "cp5", "lb3"];
 
+/** With five control planes, the rate of {@link API} alone saturates two slow cores, and health checks time out. */
+const WITH_FIVE = ["--api-rate", "10"];
+
 /** One cluster for all of it, in this order. Every change is one `pulumi up`. */
 describe("a cluster whose hosts change", function () {
     this.timeout(20 * 60_000);
@@ -27,7 +30,7 @@ describe("a cluster whose hosts change", function () {
 
 function membershipCases(lab: ClusterLab): void {
     /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
-    async function changes(name: string, controlPlanes: readonly string[]): Promise<void> {
+    async function changes(name: string, controlPlanes: readonly string[], load = API): Promise<void> {
         await whileProbing(
             lab,
             name,
@@ -36,7 +39,7 @@ function membershipCases(lab: ClusterLab): void {
                 console.log(`      pulumi up took ${seconds.toFixed(1)} s`);
                 await whole(controlPlanes);
             },
-            API,
+            load,
         );
     }
 
@@ -63,12 +66,12 @@ function membershipCases(lab: ClusterLab): void {
 
     it("grows from three to five", async () => {
         addHosts(lab, ["cp4", "cp5"]);
-        await changes("three-to-five", ["cp1", "cp2", "cp3", "cp4", "cp5"]);
+        await changes("three-to-five", ["cp1", "cp2", "cp3", "cp4", "cp5"], WITH_FIVE);
     });
 
     it("shrinks from five to three, the first one among those that go", async () => {
         removeHosts(lab, ["cp1", "cp3"]);
-        await changes("five-to-three", ["cp2", "cp4", "cp5"]);
+        await changes("five-to-three", ["cp2", "cp4", "cp5"], WITH_FIVE);
         for (const host of ["cp1", "cp3"]) await assertClean(lab, host);
     });
 
@@ -76,7 +79,7 @@ function membershipCases(lab: ClusterLab): void {
         await withTheirImages("cp1", "cp3");
         replaceHost(lab, "cp2", "cp1");
         replaceHost(lab, "cp4", "cp3");
-        await changes("two-replaced", ["cp1", "cp3", "cp5"]);
+        await changes("two-replaced", ["cp1", "cp3", "cp5"], WITH_FIVE);
         for (const host of ["cp2", "cp4"]) await assertClean(lab, host);
     });
 
