@@ -113,14 +113,14 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
 
 type Growing = Diagnosis & { readonly affects: string[] };
 
-/** An unreachable Service is often caused by another node, so that comes last. */
+/** Failed DNS queries are often caused by another node, so they come last. */
 function hostDiagnoses(cluster: Examination): Growing[] {
     const found = cluster.inventory.hosts.flatMap((host) => {
         const cause = hostCause(host, cluster);
         return cause ? [{ subject: `${isNode(host) ? "node" : "host"} ${host.name}`, ...cause, affects: [] }] : [];
     });
-    const isLate = ({ rule }: Diagnosis) => Number(["services-unreachable", "pod-traffic-dropped"].includes(rule));
-    return found.sort((a, b) => isLate(a) - isLate(b));
+    const rank = ({ rule }: Diagnosis): number => ["pod-traffic-dropped", "services-unreachable"].indexOf(rule);
+    return found.sort((a, b) => rank(a) - rank(b));
 }
 
 /** The replicas of a workload that fail alike are one finding. */

@@ -52,6 +52,15 @@ describe("quorate doctor and a node that does not forward its pods' packets", ()
         );
     });
 
+    it("lists it before a node that only fails to reach the DNS server", async () => {
+        const podQueries = [{ node: "w2", namespace: "shop", name: "web", failure: "no address" }];
+        const examined = { ...cluster({ lines: { dns: ["no address"] } }), podQueries };
+        assert.deepEqual(
+            (await diagnose(examined, [], probes)).map(({ rule }) => rule),
+            ["pod-traffic-dropped", "services-unreachable"],
+        );
+    });
+
     it("uses the probe pod of a run that has stopped", async () => {
         assert.deepEqual(await findings([web("w1", { "quorate.dev/network-probe": "a" })], ["w1"], ["shop"]), FOUND);
     });
