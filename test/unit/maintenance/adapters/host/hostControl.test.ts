@@ -56,6 +56,14 @@ describe("hosts over SSH", () => {
         for (const boots of [true, false]) assert.deepEqual(await limits(100, boots), ["100", "300"]);
     });
 
+    it("waits for a command whose timeout is longer than a timer can be", async () => {
+        const exit = new Promise((_, reject) => setTimeout(() => reject(new Error("awaited")), 50));
+        const slow = { start: () => ({ exit, abort: () => undefined }) };
+        const exec = (host, command, { timeout }) => runCommand(slow, { host, command, timeout });
+        const hosts = openHostControl({ exec }, { inventory, timeout: Duration.days(14) });
+        await assert.rejects(hosts.rebootObstacles("w1", true), /awaited/);
+    });
+
     it("tells whether a host needs a reboot, as far as the host can", async () => {
         const answers = ["yes\n", "no\n", "unknown\n"].map((stdout) =>
             scripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
