@@ -31,16 +31,19 @@ describe("a cluster whose hosts change", function () {
 function membershipCases(lab: ClusterLab): void {
     /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
     async function changes(name: string, controlPlanes: readonly string[], load = API): Promise<void> {
+        // On two cores, the SSH commands of `quorate status` starve five etcd members.
+        const isCrowded = controlPlanes.length > 3;
         await whileProbing(
             lab,
             name,
             async () => {
                 const { seconds } = await applied(lab);
                 console.log(`      pulumi up took ${seconds.toFixed(1)} s`);
-                await whole(controlPlanes);
+                if (!isCrowded) await whole(controlPlanes);
             },
             load,
         );
+        if (isCrowded) await whole(controlPlanes);
     }
 
     async function whole(controlPlanes: readonly string[]): Promise<void> {
