@@ -13,7 +13,7 @@ import type { EndpointContext } from "../context";
 
 /** For API connections to have a moment without a request under way. */
 const QUIET_SECONDS = 15;
-/** Until they have ended, or are counted. */
+/** Until those of one backend have ended, or are counted. */
 export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
 
 type Route = Pick<ApiRoute, "backend" | "server">;
@@ -60,7 +60,8 @@ export function openHaproxy(
             const routes = routesTo({ purpose: "api", host }, balancer, found).filter(({ ports }) => ports.length > 0);
             const script = endApiConnectionsScript(found.adminSocket, routes, QUIET_SECONDS);
             const what = `closing the API connections to ${host}`;
-            const counts = await execOk(remote, on, script, { timeout: END_API_CONNECTIONS_DEADLINE, what });
+            const timeout = END_API_CONNECTIONS_DEADLINE.times(Math.max(1, routes.length));
+            const counts = await execOk(remote, on, script, { timeout, what });
             return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
         },
     };

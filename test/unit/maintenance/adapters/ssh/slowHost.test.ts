@@ -52,6 +52,15 @@ describe("shell that waits on a host where every program takes a second, and a p
         assert.equal(await openBalancerControl(remote, sampleInventory()).endApiConnections("cp1"), 2);
     });
 
+    it("has that time for each backend that leads to the API server", async () => {
+        const inventory = sampleInventory();
+        for (const { backends, frontends } of inventory.loadBalancers) {
+            backends.push({ ...backends.find(({ purpose }) => purpose === "api"), name: "internal" });
+            frontends.push({ ...frontends[0], backend: "internal", port: 7443 });
+        }
+        assert.equal(await openBalancerControl(remote, inventory).endApiConnections("cp1"), 2);
+    });
+
     it("gives the connections of an address up that do not end, and cuts them", () => {
         const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
         assert.equal(host().run(endConnectionsScript(moving, 15, 30)).stdout, "1\n");
