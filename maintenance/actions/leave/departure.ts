@@ -16,6 +16,7 @@ import { evictRest } from "../../phases/pods/evictRest";
 import { evictStorage } from "../../phases/pods/evictStorage";
 import { surge } from "../../phases/pods/surge";
 import { volumesDetached } from "../../phases/pods/volumesDetached";
+import { withdrawRemovedApi } from "../../phases/traffic/withdrawApi";
 import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 
 /** What is still there of a host that leaves. */
@@ -75,6 +76,7 @@ function away({ role, onHost, nodeReady, member, balances, inRotation }: Remains
         ...(onHost && inRotation === true ? [[withdrawIngress]] : []),
         ...(onHost && nodeReady ? emptied : []),
         ...(member ? [[moveLeaderAway]] : []),
+        ...(onHost && role === "control-plane" && inRotation !== true ? [[withdrawRemovedApi]] : []),
         ...(onHost && role === "control-plane" ? [[stopApiServer({ withIngress: false })]] : []),
         ...(member ? [[gateMembership("gate-again")]] : []),
     ];

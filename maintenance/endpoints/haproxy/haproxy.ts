@@ -57,7 +57,13 @@ export function openHaproxy(
         async endApiConnections(host) {
             const found = await control();
             if (found === undefined) return 0;
-            const routes = routesTo({ purpose: "api", host }, balancer, found).filter(({ ports }) => ports.length > 0);
+            // Old workers keep connections to a server that the configuration no longer has.
+            const servers = isHandWritten
+                ? found.servers
+                : balancer.backends.map(({ name }) => ({ backend: name, name: host }));
+            const routes = routesTo({ purpose: "api", host }, balancer, { ...found, servers }).filter(
+                ({ ports }) => ports.length > 0,
+            );
             const script = endApiConnectionsScript(found.adminSocket, routes, QUIET_SECONDS);
             const what = `closing the API connections to ${host}`;
             const timeout = END_API_CONNECTIONS_DEADLINE.times(Math.max(1, routes.length));

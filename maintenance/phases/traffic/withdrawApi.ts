@@ -1,24 +1,47 @@
 import type { HostScope, RollingContext } from "../hostScope";
 import { END_API_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
+import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 
-/**
- * Sends new API connections to other servers and ends the old ones while nothing is under way on them. Balancers cut all of
- * them at once, requests included, when an API server that ends fails their check.
- */
-export const withdrawApi: Phase<HostScope<Omit<RollingContext, "settings"> & { readonly settings: unknown }>> = {
+type Scope = HostScope<Omit<RollingContext, "settings"> & { readonly settings: unknown }>;
+
+const WITHDRAWAL: Omit<Phase<Scope>, "run"> = {
     name: "withdraw-api",
     purpose: "traffic",
     title: ({ host }) => `take ${host.name} out of API rotation`,
     shouldRun: apiBehindBalancers,
     deadline: () => END_API_CONNECTIONS_DEADLINE,
+};
 
-    async run({ host, ports, progress }) {
-        await ports.balancers.setApi(host.name, "drain");
-        const left = await ports.balancers.endApiConnections(host.name);
-        if (left > 0) progress.warn(`${left} API connections were never idle; they close when the API server stops`);
+/**
+ * Sends new API connections to other servers and ends the old ones while nothing is under way on them. Balancers cut all of
+ * them at once, requests included, when an API server that ends fails their check.
+ */
+export const withdrawApi: Phase<Scope> = {
+    ...WITHDRAWAL,
+
+    async run(scope) {
+        await scope.ports.balancers.setApi(scope.host.name, "drain");
+        await closeConnections(scope);
     },
 
     undo: ({ host, ports }) => ports.balancers.setApi(host.name, "ready"),
 };
+
+/**
+ * For a control plane that the load balancers no longer list: its connections have survived their reload. A failure is only a
+ * warning, so that an unreachable load balancer blocks no removal.
+ */
+export const withdrawRemovedApi: Phase<Scope> = {
+    ...WITHDRAWAL,
+    run: (scope) =>
+        closeConnections(scope).catch((error: unknown) =>
+            scope.progress.warn(`API connections may stay open until the API server stops: ${errorLine(error)}`),
+        ),
+};
+
+async function closeConnections({ host, ports, progress }: Scope): Promise<void> {
+    const left = await ports.balancers.endApiConnections(host.name);
+    if (left > 0) progress.warn(`${left} API connections were never idle; they close when the API server stops`);
+}

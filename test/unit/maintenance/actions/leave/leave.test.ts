@@ -11,6 +11,7 @@ const CONTROL_PLANE = [
     "gate-pods",
     ...DRAIN,
     "move-leader",
+    "withdraw-api",
     "stop-api-server",
     "gate-again",
     "remove-member",
@@ -26,6 +27,16 @@ describe("the phases of a departure", () => {
         assert.deepEqual(await leaving(new LeaveCluster(), "w3"), WORKER);
         assert.deepEqual(await leaving(new LeaveCluster(), "cp3"), CONTROL_PLANE);
         assert.deepEqual(await leaving(new LeaveCluster(), "lb1"), ["hand-over-address", "reset", "forget-balancer"]);
+    });
+
+    it("close the API connections of a control plane, and only warn if a load balancer is unreachable", async () => {
+        const role = "control-plane";
+        const [[phase]] = departureOf({ role, onHost: true }).sequences[role].away;
+        const endApiConnections = (host) => Promise.reject(new Error(`lb2 is unreachable for ${host}`));
+        const warnings = [];
+        const progress = { warn: (text) => warnings.push(text) };
+        await phase.run({ host: { name: "cp3" }, ports: { balancers: { endApiConnections } }, progress });
+        assert.match(warnings.join(), /lb2 is unreachable for cp3/);
     });
 
     it("can be turned back until the first one that takes something away for good", () => {
@@ -114,7 +125,13 @@ describe("the phases of a departure", () => {
         const cluster = new LeaveCluster();
         cluster.members?.delete("cp3");
         cluster.nodes.delete("cp3");
-        assert.deepEqual(await leaving(cluster, "cp3"), ["stop-api-server", "stop-kubelet", "move-leases", "reset"]);
+        assert.deepEqual(await leaving(cluster, "cp3"), [
+            "withdraw-api",
+            "stop-api-server",
+            "stop-kubelet",
+            "move-leases",
+            "reset",
+        ]);
         cluster.installed.delete("cp3");
         assert.deepEqual(await leaving(cluster, "cp3"), []);
         cluster.installed.delete("w3");

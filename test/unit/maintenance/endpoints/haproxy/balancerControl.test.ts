@@ -99,6 +99,12 @@ describe("control of the balancers", () => {
         assert.match(haproxies.scripts[0] ?? "", /^sockets=\('\( sport = :6443 \)'\)$/m);
     });
 
+    it("ends the connections to a removed API server, which old workers keep after a reload", async () => {
+        const haproxies = new FakeHaproxies();
+        await open(haproxies).endApiConnections("cp9");
+        assert.match(haproxies.scripts[0], /^sessions=.* srv=cp9 '\)$/m);
+    });
+
     it("shows states and sessions", async () => {
         const control = open(new FakeHaproxies());
         await control.setIngress("cp1", "maint");
