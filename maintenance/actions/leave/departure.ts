@@ -67,17 +67,18 @@ function sequenceOf(remains: Remains): Sequence | undefined {
 }
 
 /** The API server ends while its member of etcd is still one: no request is cut (TRAPS 27, 66). */
-function away({ role, onHost, nodeReady, member, balances, inRotation }: Remains): Steps {
+function away({ role, onHost, nodeReady, member, balances, inRotation = false }: Remains): Steps {
     if (role === "load-balancer") return [[handOverAddress]];
     return [
         ...(member ? [[gateMembership("gate")]] : []),
         ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
-        ...(onHost && inRotation === true ? [[withdrawIngress]] : []),
+        ...(onHost && inRotation ? [[withdrawIngress]] : []),
         ...(onHost && nodeReady ? emptied : []),
         ...(member ? [[moveLeaderAway]] : []),
-        ...(onHost && role === "control-plane" && inRotation !== true ? [[withdrawRemovedApi]] : []),
-        ...(onHost && role === "control-plane" ? [[stopApiServer({ withIngress: false })]] : []),
+        ...(onHost && role === "control-plane"
+            ? [[withdrawRemovedApi(inRotation)], [stopApiServer({ withIngress: false })]]
+            : []),
         ...(member ? [[gateMembership("gate-again")]] : []),
     ];
 }

@@ -30,16 +30,21 @@ export const withdrawApi: Phase<Scope> = {
 };
 
 /**
- * For a control plane that the load balancers no longer list: its connections have survived their reload. A failure is only a
- * warning, so that an unreachable load balancer blocks no removal.
+ * For a control plane that is removed. A failure is only a warning, so that an unreachable load balancer blocks no removal.
+ * @param inRotation whether the load balancers still list it; if not, its connections have survived their reload
  */
-export const withdrawRemovedApi: Phase<Scope> = {
-    ...WITHDRAWAL,
-    run: (scope) =>
-        closeConnections(scope).catch((error: unknown) =>
-            scope.progress.warn(`API connections may stay open until the API server stops: ${errorLine(error)}`),
-        ),
-};
+export function withdrawRemovedApi(inRotation: boolean): Phase<Scope> {
+    return {
+        ...(inRotation ? withdrawApi : WITHDRAWAL),
+
+        async run(scope) {
+            const warn = (error: unknown): void =>
+                scope.progress.warn(`API connections may stay open until the API server stops: ${errorLine(error)}`);
+            if (inRotation) await scope.ports.balancers.setApi(scope.host.name, "drain").catch(warn);
+            await closeConnections(scope).catch(warn);
+        },
+    };
+}
 
 async function closeConnections({ host, ports, progress }: Scope): Promise<void> {
     const left = await ports.balancers.endApiConnections(host.name);

@@ -8,6 +8,7 @@ import { assertWithout, secretsOf } from "../cluster/secrets";
 import { orSkip, untilPrinted } from "../clusterLab";
 import { MachinesLab, succeeded } from "../machines/machinesLab";
 import { type PlannedHost, deletionsFile } from "../machines/plan";
+import { whileProbing } from "../probing";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 const DEFAULT_PROVIDER = /::pulumi:providers:\w+::default/;
@@ -44,9 +45,9 @@ describe("a program that creates its machines, a cluster and a workload", functi
         return (await untilPrinted("two ready pods", 180_000, observe, /^2 /)).stdout.slice(2);
     }
 
-    /** The cluster is healthy, has exactly these workers on these machines, and has kept its objects. */
-    async function assertRunsOn(workers: Readonly<Record<string, string>>): Promise<void> {
-        const machines = Object.entries({ cp1: "cp1", cp2: "cp2", cp3: "cp3", ...workers });
+    /** The cluster is healthy, has the control planes and exactly these hosts on these machines, and has kept its objects. */
+    async function assertRunsOn(hosts: Readonly<Record<string, string>>): Promise<void> {
+        const machines = Object.entries({ cp1: "cp1", cp2: "cp2", cp3: "cp3", ...hosts });
         assert.deepEqual(lab.machines(), machines.map(([, machine]) => machine).sort());
         assert.equal(await readyDeployment(), deploymentUid, "the Deployment was recreated");
         await healthy(lab);
@@ -124,6 +125,13 @@ describe("a program that creates its machines, a cluster and a workload", functi
         const output = stdout + stderr;
         assert.notEqual(status, 0, output);
         for (const remedy of [/\brestore\b/, /\brecover\b/]) assert.match(output, remedy, output);
+    });
+
+    it("moves a control plane to a machine with a new address, and no API request fails", async () => {
+        lab.planHosts((hosts) => ({ ...hosts, cp3: { role: "control-plane", machine: "cp4", generation: 2 } }));
+        await whileProbing(lab, "control-plane-moved", () => lab.deploy(), ["--api-rate", "10"]);
+        assert.deepEqual(await memberNames(lab, "cp1"), CONTROL_PLANES);
+        await assertRunsOn({ cp3: "cp4", w1: "w3", w9: "w2" });
     });
 
     it("resets every host before it deletes the machines, and leaves an empty stack", async () => {

@@ -39,6 +39,25 @@ describe("the phases of a departure", () => {
         assert.match(warnings.join(), /lb2 is unreachable for cp3/);
     });
 
+    it("drain an API server that is still in rotation, and a rollback ends the drain", async () => {
+        const role = "control-plane";
+        const phases = departureOf({ role, onHost: true, inRotation: true }).sequences[role].away.flat();
+        const phase = phases.find(({ name }) => name === "withdraw-api");
+        const calls = [];
+        const balancers = {
+            setApi: async (host, state) => void calls.push(`${state} ${host}`),
+            endApiConnections: async (host) => void calls.push(`close ${host}`),
+        };
+        const scope = { host: { name: "cp3" }, ports: { balancers }, progress: { warn: (text) => calls.push(text) } };
+        await phase.run(scope);
+        await phase.undo(scope);
+        assert.deepEqual(calls.splice(0), ["drain cp3", "close cp3", "ready cp3"]);
+
+        balancers.setApi = () => Promise.reject(new Error("lb2 is unreachable"));
+        await phase.run(scope);
+        assert.match(calls.join(), /lb2 is unreachable,close cp3/);
+    });
+
     it("can be turned back until the first one that takes something away for good", () => {
         const first = (role: Remains["role"]) => {
             const member = role === "control-plane";

@@ -60,7 +60,7 @@ describe("a host whose name passes to a machine with another address", () => {
     it("is taken out of ingress rotation, drained and reset while it still runs", async () => {
         for (const name of ["w3", "cp3"]) {
             const phases = await leaving(new LeaveCluster(), name, { successor: fresh });
-            const usual = (await leaving(new LeaveCluster(), name)).filter((phase) => phase !== "withdraw-api");
+            const usual = await leaving(new LeaveCluster(), name);
             assert.deepEqual(phases, usual.toSpliced(usual.indexOf("cordon"), 0, "withdraw-ingress"));
         }
     });
