@@ -26,9 +26,13 @@ export function isOneOf({ purpose, host }: Servers, server: ServerView): boolean
     return server.purpose === purpose && server.host === host;
 }
 
-/** Controls load balancers of any kinds concurrently. */
+/** Controls load balancers of any kinds concurrently. A failure is thrown after all have finished. */
 export function controlAll(balancers: readonly Balancer[]): Omit<BalancerControl, "gaps" | "unserved"> {
-    const onAll = <T>(work: (balancer: Balancer) => Promise<T>) => Promise.all(balancers.map(work));
+    const onAll = async <T>(work: (balancer: Balancer) => Promise<T>): Promise<T[]> => {
+        const results = balancers.map(work);
+        await Promise.allSettled(results);
+        return Promise.all(results);
+    };
     const views = async (each: Balancer, wanted?: Servers) => serverViews(await each.servers(wanted), each.declared);
     const set: Balancer["set"] = async (...change) => void (await onAll((each) => each.set(...change)));
     return {

@@ -30,12 +30,13 @@ export const withdrawApi: Phase<Scope> = {
 };
 
 /**
- * For a control plane that is removed. A failure is only a warning, so that an unreachable load balancer blocks no removal.
+ * For a control plane that is removed. A failure is only a warning, so that an unreachable load balancer blocks no removal
+ * or rollback.
  * @param inRotation whether the load balancers still list it; if not, its connections have survived their reload
  */
 export function withdrawRemovedApi(inRotation: boolean): Phase<Scope> {
     return {
-        ...(inRotation ? withdrawApi : WITHDRAWAL),
+        ...WITHDRAWAL,
 
         async run(scope) {
             const warn = (error: unknown): void =>
@@ -43,6 +44,13 @@ export function withdrawRemovedApi(inRotation: boolean): Phase<Scope> {
             if (inRotation) await scope.ports.balancers.setApi(scope.host.name, "drain").catch(warn);
             await closeConnections(scope).catch(warn);
         },
+
+        ...(inRotation && {
+            undo: ({ host, ports, progress }) =>
+                ports.balancers
+                    .setApi(host.name, "ready")
+                    .catch((error: unknown) => progress.warn(`${host.name} may stay drained: ${errorLine(error)}`)),
+        }),
     };
 }
 

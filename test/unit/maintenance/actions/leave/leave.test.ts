@@ -55,7 +55,8 @@ describe("the phases of a departure", () => {
 
         balancers.setApi = () => Promise.reject(new Error("lb2 is unreachable"));
         await phase.run(scope);
-        assert.match(calls.join(), /lb2 is unreachable,close cp3/);
+        await phase.undo(scope);
+        assert.match(calls.join(), /lb2 is unreachable,close cp3,cp3 may stay drained.*lb2 is unreachable/);
     });
 
     it("can be turned back until the first one that takes something away for good", () => {

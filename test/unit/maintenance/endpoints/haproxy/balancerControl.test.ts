@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
+import { controlAll } from "../../../../../maintenance/endpoints/balancer";
 import { unservedBackends, unservedLocally } from "../../../../../maintenance/endpoints/unserved";
 import type { ExecOptions, Remote, RemoteHost } from "../../../../../maintenance/adapters/ssh/remote";
 import { UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
@@ -103,6 +105,16 @@ describe("control of the balancers", () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).endApiConnections("cp9");
         assert.match(haproxies.scripts[0], /^sessions=.* srv=cp9 '\)$/m);
+    });
+
+    it("reports the failure of one load balancer only after the others have finished", async () => {
+        let isClosed = false;
+        const control = controlAll([
+            { endApiConnections: () => Promise.reject(new Error("lb1 is unreachable")) },
+            { endApiConnections: () => setImmediate().then(() => (isClosed = true)) },
+        ]);
+        await assert.rejects(control.endApiConnections("cp1"), /lb1 is unreachable/);
+        assert.ok(isClosed);
     });
 
     it("shows states and sessions", async () => {
