@@ -124,7 +124,7 @@ export class ClusterLab extends HostsLab {
         return path.join(this.state, "outputs.json");
     }
 
-    private quorateWords(words: readonly string[]): string[] {
+    protected quorateWords(words: readonly string[]): string[] {
         const outputs = ["--outputs", this.outputs, "--identity", path.join(this.state, "keys/id_ed25519")];
         return ["node", "dist/maintenance/cli/main.js", ...words, ...outputs];
     }

@@ -42,10 +42,10 @@ export class MachinesLab extends ClusterLab {
     }
 
     /** Reads the stack instead of a file of outputs. */
-    override quorate(...words: readonly string[]): Promise<Finished> {
+    protected override quorateWords(words: readonly string[]): string[] {
         const stack = ["--stack", this.stack, "--cwd", __dirname];
         const identity = ["--identity", path.join(this.state, "keys/id_ed25519")];
-        return this.program("node", "dist/maintenance/cli/main.js", ...words, ...stack, ...identity);
+        return ["node", "dist/maintenance/cli/main.js", ...words, ...stack, ...identity];
     }
 
     /** Edits the program's hosts. */
