@@ -58,6 +58,7 @@ export class Master {
     private hasEnded = false;
     private readonly child: ChildProcess;
 
+    /** @param timeout in whole seconds, as ssh requires */
     constructor(
         host: RemoteHost,
         private readonly timeout: Duration,
@@ -70,7 +71,7 @@ export class Master {
         const { user, port, hostKey } = host.ssh;
         const options = [
             ...OPTIONS,
-            `ConnectTimeout=${Math.max(1, Math.round(timeout.milliseconds / 1000))}`,
+            `ConnectTimeout=${timeout.milliseconds / 1000}`,
             ...(hostKey === undefined ? [] : pin(hostKey, join(directory, "known_hosts"))),
             ...(bastion ? [`ProxyCommand=ssh ${clientArguments(bastion.socket).join(" ")} -W '[%h]:%p' bastion`] : []),
         ];

@@ -45,12 +45,14 @@ async function dial(
     let seen: RemoteError | undefined;
     for (;;) {
         const through = await bastion?.connect();
-        const left = Duration.milliseconds(Math.max(1, Math.round(end - systemClock.monotonic())));
+        const start = systemClock.monotonic();
+        const left = Duration.seconds(Math.max(1, Math.round((end - start) / 1000)));
         const master = new Master(host, left, settings, through?.master);
         if (await master.login()) return new MasterConnection(master, host, settings);
         const error = loginFailure(host, master.errors);
         if (!(error instanceof UnreachableError || error instanceof BrokenConnectionError)) throw error;
-        if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= end) {
+        // An attempt that times out is the last one, even if rounding has left some time.
+        if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= Math.min(end, start + left.milliseconds)) {
             // The last attempt often has no time left; the one before has seen more.
             const last = seen ?? error;
             throw through === undefined ? last : await through.blame(last);
