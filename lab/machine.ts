@@ -18,6 +18,8 @@ export interface MachineFacts {
     readonly memoryBytes: number;
     /** Free space of the file systems of the cache and of the state. */
     readonly freeBytes: { readonly cache: number; readonly state: number };
+    /** The size of the state's file system, which every host sees as its disk. */
+    readonly stateDiskBytes: number;
     /** Whether the state folder is itself on an overlay, over which the kernel layers no other. */
     readonly stateOnOverlay: boolean;
     /** Whether the cache is filled already, so that little space is needed. */
@@ -40,6 +42,8 @@ export interface MachineFinding {
 
 const gibibyte = 1024 ** 3;
 const needed = { diskCold: 18 * gibibyte, diskWarm: 3 * gibibyte, memory: 6 * gibibyte };
+/** What the hosts of the largest profile write. */
+const hostsBytes = 11 * gibibyte;
 const sysResourceBit = 24n;
 
 /** Looks at this machine. Never throws for what is missing. */
@@ -56,6 +60,7 @@ export async function machineFacts(): Promise<MachineFacts> {
         processors: os.cpus().length,
         memoryBytes: os.totalmem(),
         freeBytes: { cache: (await space(cacheDirectory(), root)).free, state: state.free },
+        stateDiskBytes: state.size,
         stateOnOverlay: state.overlay,
         cacheFilled: existsSync(`${cacheDirectory()}/tools`),
         sysResource: linux && hasCapability(readFileSync("/proc/self/status", "utf8"), sysResourceBit),
@@ -122,6 +127,13 @@ function notes(facts: MachineFacts): MachineFinding[] {
                 "accept that",
         );
     }
+    const missing = 0.15 * facts.stateDiskBytes + hostsBytes - facts.freeBytes.state;
+    if (missing > 0) {
+        texts.push(
+            "warning: the lab may fill the disk to 85%, at which quorate refuses new hosts and snapshots; " +
+                `free up ${gib(missing)}, for example with \`go clean -cache\``,
+        );
+    }
     return texts.map((text) => ({ kind: "note", text, exitStatus: exitCode.ok }));
 }
 
@@ -169,9 +181,9 @@ function configured(option: string): boolean {
 
 const overlayMagic = 0x794c7630;
 
-async function space(directory: string, create: boolean): Promise<{ free: number; overlay: boolean }> {
+async function space(directory: string, create: boolean): Promise<{ free: number; size: number; overlay: boolean }> {
     if (create) await mkdir(directory, { recursive: true });
-    if (!existsSync(directory)) return { free: 0, overlay: false };
-    const { bavail, bsize, type } = await statfs(directory);
-    return { free: bavail * bsize, overlay: type === overlayMagic };
+    if (!existsSync(directory)) return { free: 0, size: 0, overlay: false };
+    const { bavail, blocks, bsize, type } = await statfs(directory);
+    return { free: bavail * bsize, size: blocks * bsize, overlay: type === overlayMagic };
 }

@@ -11,6 +11,7 @@ const good: MachineFacts = {
     processors: 4,
     memoryBytes: 16 * gibibyte,
     freeBytes: { cache: 50 * gibibyte, state: 50 * gibibyte },
+    stateDiskBytes: 100 * gibibyte,
     stateOnOverlay: false,
     cacheFilled: false,
     sysResource: true,
@@ -59,6 +60,15 @@ describe("lab machine", () => {
 
     it("needs less disk once the cache is filled", () => {
         assert.deepEqual(refusals({ cacheFilled: true, freeBytes: { cache: 4 * gibibyte, state: 4 * gibibyte } }), []);
+    });
+
+    it("warns of a disk that the hosts may fill to 85%", () => {
+        const aboutDisk = (size: number) =>
+            machineFindings({ ...good, stateDiskBytes: size * gibibyte }).filter(({ text }) => text.includes("85%"));
+        assert.deepEqual(aboutDisk(250), []);
+        const [warning] = aboutDisk(300);
+        assert.equal(warning?.kind, "note");
+        assert.match(warning.text, /free up 6\.0 GiB/);
     });
 
     it("does not refuse for a kernel feature that it cannot tell", () => {
