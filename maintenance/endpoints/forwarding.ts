@@ -109,8 +109,9 @@ class VipMove {
             throw error;
         }
         await this.vip.moved?.(from);
-        for (const name of successors) if (name !== next) await this.removeRule(name);
         await this.finish(from, next);
+        // Last: backups of equal priority may both announce the VIP, and clients then send to the loser for some seconds.
+        for (const name of successors) if (name !== next) await this.removeRule(name);
         return next;
     }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { until } from "../../../lab/wait";
+import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../../maintenance/base/clock";
 import { discoverKeepalived } from "../../../maintenance/endpoints/keepalived/withoutHaproxy";
 import { shellQuote } from "../../../steps/shellQuote";
@@ -16,7 +17,7 @@ const CLIENTS = `const https = require("https"), fs = require("fs");
 const post = (agent) => new Promise((done) => https
     .request({ host: "${VIP}", port: process.argv[1], method: "POST", agent, rejectUnauthorized: false }, (response) => response.on("data", (name) => done(String(name))))
     .on("error", ({ code }) => done(code)).end());
-async function client([keepAlive, interval]) {
+async function client({ keepAlive, interval }) {
     const agent = new https.Agent({ keepAlive }), seen = [];
     for (let isLast = false; !isLast; await new Promise((done) => setTimeout(done, interval))) {
         isLast = fs.existsSync("/run/stop");
@@ -24,7 +25,9 @@ async function client([keepAlive, interval]) {
     }
     return [...new Set(seen)];
 }
-Promise.all([[false, 200], [true, 1500], [true, 2000]].map(client)).then((all) => console.log(JSON.stringify(all)));`;
+Promise.all(JSON.parse(process.argv[2]).map(client)).then((all) => console.log(JSON.stringify(all)));`;
+const RECONNECTING = { keepAlive: false, interval: 200 };
+const KEEP_ALIVE = [1500, 2000].map((interval) => ({ keepAlive: true, interval }));
 
 describe("real keepalived without HAProxy", function () {
     this.timeout(240_000);
@@ -37,13 +40,13 @@ describe("real keepalived without HAProxy", function () {
     });
     after(() => hosts?.close());
 
-    async function open(port: number, proxy?: string) {
+    async function open(port: number, proxy?: string, remote: Remote = hosts) {
         const inventory = keepalivedInventory({ proxy });
         inventory.hosts = inventory.hosts
             .filter(({ name }) => name in ADDRESSES)
             .map((host) => ({ ...host, address: ADDRESSES[host.name] }));
         Object.assign(inventory.endpoint, { address: VIP, port });
-        const vip = openVirtualAddress(new DetachedHost(hosts), inventory, systemClock, assert.fail);
+        const vip = openVirtualAddress(new DetachedHost(remote), inventory, systemClock, assert.fail);
         await until({
             what: "one owner",
             deadlineMs: 60_000,
@@ -52,6 +55,27 @@ describe("real keepalived without HAProxy", function () {
             describe: String,
         });
         return { inventory, vip, owner: (await vip.owners())[0]! };
+    }
+
+    async function assertMoves(vip, owner: string, port: number, clients: object[]) {
+        await hosts.on("client", "rm -f /run/stop /run/started");
+        const responses = hosts.on(
+            "client",
+            `${process.execPath} -e ${shellQuote(CLIENTS)} ${port} ${shellQuote(JSON.stringify(clients))}`,
+        );
+        await hosts.on("client", "until [ -e /run/started ]; do sleep 0.2; done");
+        await vip.handOver(owner);
+        await hosts.on("client", "touch /run/stop");
+        assert.deepEqual(JSON.parse(await responses), Array(clients.length).fill([owner, ...(await vip.owners())]));
+        await vip.release(owner, { now: false });
+        for (const name of Object.keys(ADDRESSES))
+            assert.equal(
+                await hosts.on(
+                    name,
+                    `nft list tables; ip -o address show dev lo to ${VIP}; find /run -name 'quorate*'`,
+                ),
+                "",
+            );
     }
 
     for (const [port, proxy] of [
@@ -63,21 +87,26 @@ describe("real keepalived without HAProxy", function () {
             assert.deepEqual(await discoverKeepalived(hosts, inventory.hosts, inventory.endpoint), [
                 { hosts: Object.keys(ADDRESSES), advertIntervalMs: 1000, ...(proxy && { proxy }) },
             ]);
-            await hosts.on("client", "rm -f /run/stop /run/started");
-            const responses = hosts.on("client", `${process.execPath} -e ${shellQuote(CLIENTS)} ${port}`);
-            await hosts.on("client", "until [ -e /run/started ]; do sleep 0.2; done");
-            await vip.handOver(owner);
-            await hosts.on("client", "touch /run/stop");
-            assert.deepEqual(JSON.parse(await responses), Array(3).fill([owner, ...(await vip.owners())]));
-            await vip.release(owner, { now: false });
-            for (const name of Object.keys(ADDRESSES))
-                assert.equal(
-                    await hosts.on(
-                        name,
-                        `nft list tables; ip -o address show dev lo to ${VIP}; find /run -name 'quorate*'`,
-                    ),
-                    "",
-                );
+            await assertMoves(vip, owner, port, [RECONNECTING, ...KEEP_ALIVE]);
         });
     }
+
+    it("keeps the connections of a client whose ARP cache points to the backup that lost the election", async () => {
+        let isMisled = false;
+        const { vip, owner } = await open(6443, undefined, {
+            async exec(host, command) {
+                if (command.startsWith("# quorate: reconnect") && !isMisled) {
+                    isMisled = true;
+                    const owners = [owner, ...(await vip.owners())];
+                    const loser = Object.keys(ADDRESSES).find((name) => !owners.includes(name))!;
+                    const [{ address }] = JSON.parse(await hosts.on(loser, "ip -j link show e0"));
+                    await hosts.on("client", `ip neighbor replace ${VIP} dev br0 lladdr ${address} nud reachable`);
+                }
+                return hosts.exec(host, command);
+            },
+            close() {},
+        });
+        await assertMoves(vip, owner, 6443, KEEP_ALIVE);
+        assert.ok(isMisled);
+    });
 });
