@@ -3,6 +3,7 @@ import { putFile } from "../../../lab/kubeadm/hostShell";
 import { profiles } from "../../../lab/profiles";
 import { untilSucceeds } from "../../../lab/wait";
 import { edited, printedGaps } from "../../fakes/printedGaps";
+import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 import type { Operator } from "./operator";
 
@@ -74,6 +75,18 @@ export async function closeGaps(operator: Operator, inherent: readonly string[] 
     for (const host of restarting) await awaitRestart(lab, host);
     await operator.awaitHealthy();
     assert.deepEqual(await open(), []);
+    if (restarting.length > 0) await awaitKubeProxies(operator);
+}
+
+/** After an API outage, kube-proxy resumes its watches with a backoff. Until then it routes to evicted pods, although it is ready. */
+async function awaitKubeProxies({ lab, hosts }: Operator): Promise<void> {
+    const service = ["--name=watched", "--port=8080", "--output=jsonpath={.spec.clusterIP}"];
+    const address = (await kubectlOk(lab, "expose", "deployment/web", ...service)).trim();
+    const nodes = hosts.filter((host) => !host.startsWith("lb"));
+    await untilSucceeds("every node to forward a new Service", 300_000, () =>
+        onEach(lab, nodes, `curl -fsS --max-time 2 http://${address}:8080/healthz`),
+    );
+    await kubectlOk(lab, "delete", "service/watched");
 }
 
 async function awaitRestart(lab: ClusterLab, host: string): Promise<void> {
