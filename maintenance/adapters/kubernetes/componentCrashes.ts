@@ -14,6 +14,8 @@ const PANIC_OR_SIGNAL = 2;
 /** What a component logs when it exits because it was asked to, or because the API was unavailable. */
 const NO_CRASH =
     /leaderelection lost|requested to terminate|finished without leader elect|unable to load configmap based|failed to wait for apiserver/i;
+/** Since Kubernetes 1.36, the controller manager also logs a lost election after this error. */
+const CRASH = /Error building controllers/;
 
 const time = (stamp: Date | string | undefined): number => new Date(stamp ?? 0).getTime();
 const componentOf = (pod: V1Pod): string => pod.metadata?.labels?.["component"] ?? "";
@@ -47,7 +49,8 @@ async function crashOf(api: ApiCaller, pod: V1Pod, apiReady: number): Promise<Co
     if (exit === undefined || !isFailure(exit) || time(exit.finishedAt) < apiReady + DELAY_MS) return [];
     const query = { container: component, previous: String(state?.terminated === undefined), tailLines: "300" };
     const log = await readBody(api, { path: `${PODS}/${name}/log`, query, accept: "*/*" }).then(String, () => "");
-    if (NO_CRASH.test(log) || (exit.exitCode === PANIC_OR_SIGNAL && !/\.go:\d+ \+0x/.test(log))) return [];
+    if (NO_CRASH.test(log) && !CRASH.test(log)) return [];
+    if (exit.exitCode === PANIC_OR_SIGNAL && !/\.go:\d+ \+0x/.test(log)) return [];
     const restartedAt = state?.running && new Date(time(state.running.startedAt));
     // Without a log, it may only have lost its Lease.
     if (log === "" && restartedAt !== undefined) return [];

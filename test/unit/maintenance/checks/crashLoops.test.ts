@@ -39,6 +39,9 @@ async function found({
 describe("a crash loop behind a renewed Lease", () => {
     for (const [title, given] of Object.entries({
         "a controller manager that is backing off": {},
+        "one that stops leading because its controllers cannot start": {
+            log: '"Error building controllers" err="open /missing"\n"leaderelection lost/stopped"',
+        },
         "a scheduler that panics": { component: "kube-scheduler", exit: { exitCode: 2 }, log: "\tmain.go:12 +0x1d" },
         "one that runs out of memory": { exit: { exitCode: 137, reason: "OOMKilled" } },
         "one that runs between two crashes": { state: running(5) },
@@ -59,6 +62,9 @@ describe("a crash loop behind a renewed Lease", () => {
         "an API server that is not ready": { ready: { status: "False" } },
         "a drill's SIGKILL": { exit: { exitCode: 137 } },
         "an unhandled SIGTERM": { exit: { exitCode: 2 } },
+        "a leader that stops because it cannot reach the API": {
+            log: '"Error building controller context" err="failed to wait for apiserver"\n"leaderelection lost/stopped"',
+        },
         "lost Leases": { nodes: ["cp1", "cp2"], log: '"Leaderelection lost"' },
     }))
         it(`is not reported for ${title}`, async () => assert.deepEqual(await found(given), []));
