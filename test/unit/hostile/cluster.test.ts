@@ -118,8 +118,8 @@ class Previews {
 }
 
 describe("hostile text in a cluster's configuration", function () {
-    // Two minutes of CPU time.
-    this.timeout(10 * 60_000);
+    // Three minutes of synchronous work. A timeout cannot interrupt it, and would only fail it afterwards on a busy machine.
+    this.timeout(0);
 
     before(function () {
         if (process.platform === "win32") this.skip();

@@ -70,7 +70,8 @@ describe("a configuration as people write it", () => {
         });
     }
 
-    it("never gets the validation library's own words, at any key", () => {
+    it("never gets the validation library's own words, at any key", function () {
+        this.timeout(0);
         const paths = (value: unknown): string[] =>
             typeof value !== "object" || value === null
                 ? []

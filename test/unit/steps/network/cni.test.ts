@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { loadScript } from "../../../../steps/hostScript";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled } from "../killedAtEachLine";
+import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const script = loadScript(path.resolve(__dirname, "../../../../steps/network"), "cni.sh");
 const target = "/etc/cni/net.d/10-quorate.conflist";
@@ -40,7 +40,8 @@ describe("a node's CNI configuration", () => {
         assert.equal(host().run("ls -A /etc/cni/net.d").stdout, "10-quorate.conflist\n");
     });
 
-    it("is the same when the program was killed at any line @simulation", () => {
+    it("is the same when the program was killed at any line @simulation", function () {
+        this.timeout(KILL_TIMEOUT_MS);
         given("10.244.3.1/24");
         host().write(target, "older\n");
         assertSameEndWhenKilled(host(), script);

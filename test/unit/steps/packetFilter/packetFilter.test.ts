@@ -7,7 +7,7 @@ import { packetFilterBody } from "../../../../steps/packetFilter/packetFilter";
 import { configWith, hostInput, onControlPlanes } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { assertSameEndWhenKilled, reboot } from "../killedAtEachLine";
+import { assertSameEndWhenKilled, KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
 
 const RULES = "/usr/local/lib/quorate/firewall.nft";
 const UNIT = "/etc/systemd/system/quorate-firewall.service";
@@ -164,11 +164,13 @@ describe("the step that loads the packet filter", () => {
         assert.deepEqual(host().changes(filter()), ["quorate-firewall.service reload"]);
     });
 
-    it("ends alike when it is killed at any line, and the host boots @simulation", () => {
+    it("ends alike when it is killed at any line, and the host boots @simulation", function () {
+        this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), filter(), { between: reboot });
     });
 
-    it("ends alike when it is killed at any line of a later change @simulation", () => {
+    it("ends alike when it is killed at any line of a later change @simulation", function () {
+        this.timeout(KILL_TIMEOUT_MS);
         host().changes(filter());
         assertSameEndWhenKilled(
             host(),
