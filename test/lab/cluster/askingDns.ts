@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { dnsQuestion } from "../../../steps/cluster/verifyScript";
 import type { ClusterLab } from "../clusterLab";
 
@@ -24,11 +25,13 @@ done`;
 export async function whileAskingDns(lab: ClusterLab, host: string, work: () => Promise<void>): Promise<void> {
     await lab.on(host, `cat >${SCRIPT} <<'END'\n${ASK}\nEND\nrm -f ${ANSWERS}`);
     const output = `--property=StandardOutput=append:${ANSWERS}`;
-    await lab.on(host, `systemd-run --quiet --collect --unit=${UNIT} ${output} bash ${SCRIPT}`);
+    // On cgroup v1 in a container, a stopped unit stays loaded if one of its processes exits after the main one.
+    const unit = `${UNIT}-${randomUUID()}`;
+    await lab.on(host, `systemd-run --quiet --collect --unit=${unit} ${output} bash ${SCRIPT}`);
     try {
         await work();
     } finally {
-        await lab.on(host, `systemctl stop ${UNIT}`);
+        await lab.on(host, `systemctl stop ${unit}`);
     }
     const answers = (await lab.on(host, `cat ${ANSWERS}; rm ${ANSWERS} ${SCRIPT}`)).split("\n");
     const failed = answers.filter((line) => !/^5152...0 /.test(line));
