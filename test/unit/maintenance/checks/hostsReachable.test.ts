@@ -11,3 +11,21 @@ describe("when no host is reachable", () => {
         for (const { next } of findings) assert.match(next, /this machine's network.*--timeout$/);
     });
 });
+
+describe("the advice for an unreachable host", () => {
+    const adviceFor = (w1) => hostsReachable.findings({ inventory: sampleInventory(), unreachable: { w1 } })[0].next;
+    const FAILED = "w1: cannot connect to SSH at 10.89.0.31:22";
+
+    for (const error of [
+        "no response within 6s",
+        `${FAILED}: no response within 4200ms`,
+        `${FAILED}: Timed out while waiting for handshake`,
+        `${FAILED}: Connection to 10.89.0.31 port 22 timed out`,
+    ]) {
+        it(`includes --timeout after "${error}"`, () => assert.match(adviceFor(error), /raise --timeout/));
+    }
+
+    it("omits --timeout if the host refuses the connection", () => {
+        assert.doesNotMatch(adviceFor(`${FAILED}: connect ECONNREFUSED`), /--timeout/);
+    });
+});
