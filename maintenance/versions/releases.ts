@@ -38,23 +38,31 @@ export async function newestPatch(component: Component, version: string, source:
     const known = Math.max(patchOf(version), patchOf(newestInCatalogue(component, minor) ?? minor));
     if (source === undefined) return named(known);
     let found: number | undefined;
+    let firstMissing: string | undefined;
     for (let patch = patchOf(version); patch <= Math.max(known, found ?? 0) + LOOKAHEAD; patch++) {
         if (patch > MAX_PATCH) throw new Error(`the source claims to have every patch release of ${minor}`);
-        if (await isPublished(artifactsOf(component, named(patch)), source)) found = patch;
+        const missing = await missingArtifact(artifactsOf(component, named(patch)), source);
+        if (missing === undefined) found = patch;
+        firstMissing ??= missing;
     }
     // Otherwise a wrong URL would look like a cluster that is up to date.
-    if (found === undefined)
-        throw new Error(`the source lacks checksum files or images for ${version} and for every later patch release`);
+    if (found === undefined) {
+        throw new Error(
+            `the source lacks checksum files or images for ${version} and for every later patch release (${firstMissing}); ` +
+                "check the version, and that a mirror has the checksum files for amd64 and arm64, or use --from catalogue",
+        );
+    }
     return named(Math.max(known, found));
 }
 
-async function isPublished({ files, images }: ComponentArtifacts, source: Source): Promise<boolean> {
+/** The URL and status of the first checksum file or image that the source lacks, if any. */
+async function missingArtifact({ files, images }: ComponentArtifacts, source: Source): Promise<string | undefined> {
     try {
         for (const file of files) await fetchChecksum(file, source);
         for (const { reference } of images) await fetchDigest(reference, source);
-        return true;
+        return undefined;
     } catch (error) {
-        if (error instanceof NotFoundError) return false;
+        if (error instanceof NotFoundError) return error.message;
         throw error;
     }
 }

@@ -106,6 +106,14 @@ config:
         assert.equal(code, 1);
     });
 
+    it("names the file that a mirror for one architecture lacks", async () => {
+        served.delete(KUBELET);
+        const { code, err } = await versions("kubernetes=1.36.90");
+        assert.ok(err.includes(`${mirror}${KUBELET}: HTTP 404`), err);
+        assert.match(err, /--from catalogue/);
+        assert.equal(code, 1);
+    });
+
     it("does not show a release of a minor version that the catalogue lacks", async () => {
         const { code, out, err } = await versions("kubernetes=1.90", "--from", "catalogue");
         assert.doesNotMatch(out, /v1\.90\.0/);
