@@ -44,6 +44,7 @@ const stateSchema = z.object({ deployment: z.object({ resources: z.array(resourc
 /** A secret in Pulumi's state, by its signature. */
 const secretSchema = z.object({ "4dabf18193072939515e22adb298388d": z.string(), plaintext: z.string().optional() });
 
+const NOT_INSTALLED = "was not found; install Pulumi 3 and put it on the PATH, or pass --outputs FILE";
 const SET_PASSPHRASE = "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it";
 
 /** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
@@ -136,18 +137,15 @@ async function askPulumi(source: StackSource): Promise<{ readonly text: string; 
     try {
         return { text: await pulumiStack(source, ["output", "--json"]) };
     } catch (error) {
-        throw configError(
-            `--stack ${source.stack}`,
-            "--cwd",
-            `pulumi in ${source.cwd} failed: ${whatPulumiSays(error)}`,
-        );
+        const subject = `--stack ${source.stack}`;
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") throw configError(subject, "pulumi", NOT_INSTALLED);
+        throw configError(subject, "--cwd", `pulumi in ${source.cwd} failed: ${whatPulumiSays(error)}`);
     }
 }
 
-/** What to do about what Pulumi says most often, and about Pulumi that is not there (ENOENT). */
+/** What to do about what Pulumi says most often. */
 const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
     [/passphrase/i, SET_PASSPHRASE],
-    [/ENOENT/, "install Pulumi 3 and put it on the PATH, or pass --outputs FILE"],
     [/must be set for login/, "run `pulumi login` with the backend that stores the stack"],
     [
         EMPTY_SIDECAR,

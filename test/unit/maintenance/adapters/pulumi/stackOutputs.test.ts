@@ -129,7 +129,7 @@ describe("asking Pulumi for outputs", () => {
         process.env.PATH = folder;
         await assert.rejects(
             readStackOutputs(source),
-            /install Pulumi 3 and put it on the PATH, or pass --outputs FILE/,
+            /^ +pulumi: was not found; install Pulumi 3 and put it on the PATH, or pass --outputs FILE/m,
         );
     });
 });
