@@ -11,7 +11,7 @@ config:
     name: shop
 
     versions:
-      # Only kubernetes is required. `quorate versions --pin` sets the newest patch releases.
+      # Only kubernetes is required. `quorate versions --stack STACK --pin` sets the newest patch releases.
       kubernetes: v1.36.5
       etcd: v3.6.13
       containerd: v2.3.5

@@ -15,7 +15,10 @@ const APART =
 
 /** What stands above keys of a new cluster, for whoever edits it later. */
 const COMMENTS: readonly (readonly [path: readonly string[], comment: string])[] = [
-    [["versions"], "To upgrade: run `quorate versions --pin` or change these, then `pulumi up` and `quorate upgrade`."],
+    [
+        ["versions"],
+        "To upgrade: run `quorate versions --stack STACK --pin` or change these, then `pulumi up` and `quorate upgrade`.",
+    ],
     [
         ["hosts"],
         "You can add and remove workers here. quorate does not connect to a host whose key differs from its hostKey.",

@@ -47,6 +47,8 @@ export async function runInit(
     const projectFiles = missingProject(cwd, packageDirectory(cwd));
     const project = readProject(cwd);
     if (project.warning !== undefined) io.stderr.write(`quorate: warning: ${project.warning}\n`);
+    if (!yes && ask === undefined)
+        io.stderr.write("quorate: init cannot prompt without a terminal, so it uses only its options\n");
     const { answers, hosts } = await rightAnswers(given, io, ask, sources);
     const fileName = project.stackFile(answers.stack);
     const path = join(cwd, fileName);

@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { parse } from "yaml";
 import { initCommand, type InitOptions } from "../../../../maintenance/cli/commands/initCommand";
 import { runInit } from "../../../../maintenance/cli/commands/runInit";
+import { run } from "../../../../maintenance/cli/main";
 import { InterruptedError } from "../../../../maintenance/base/interruptedError";
 import { RefusedError } from "../../../../maintenance/base/refusedError";
 import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConfig";
@@ -65,6 +66,22 @@ describe("quorate init", () => {
             assert.match(printed().out, /pulumi config set --secret quorate:sshPrivateKey --stack prod/);
             assert.match(printed().out, /pulumi up --stack prod/);
             assert.match(printed().out, /quorate status --stack prod --identity /, "the stack's key is not for it");
+        });
+
+        it("says why it does not prompt, unless --yes is the reason", async () => {
+            for (const yes of [false, true]) {
+                const { io, printed } = fakeIo();
+                await assert.rejects(runInit(options({ yes }), io, keys), ConfigError);
+                assert.equal(printed().err.includes("without a terminal"), !yes);
+            }
+        });
+
+        it("advises a command for upgrades that works as written", async () => {
+            await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
+            const [, advice] = /`quorate (versions.*?)`/.exec(readFileSync(join(folder, "Pulumi.prod.yaml"), "utf8"));
+            const args = [...advice.replace("STACK", "prod").split(" "), "--cwd", folder, "--from", "catalogue"];
+            const { io, printed } = fakeIo();
+            assert.equal(await run(args, io), 0, printed().err);
         });
 
         it("fetches a host's key at its SSH address", async () => {
