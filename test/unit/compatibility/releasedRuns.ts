@@ -28,9 +28,13 @@ export const heldHere = (holder: string) => holder.replace(/@\S+ pid \d+/, `@${m
 
 /** The simulated cluster as it was when an entry was written. */
 export function worldAt({ inventory, worlds }, entry: number): World {
-    const stored = JSON.parse(JSON.stringify(worlds[entry]), (_, value) => {
+    const staged = inventory.release ?? worlds[entry].releases?.staged;
+    const stored = JSON.parse(JSON.stringify(worlds[entry]), (key, value) => {
         // The simulation compares releases by identity.
-        if (inventory.release && isDeepStrictEqual(value, inventory.release)) return inventory.release;
+        if (staged && isDeepStrictEqual(value, staged)) return staged;
+        if (key === "kubeadm")
+            return { ...value, cache: new Map(Object.entries(value.cache)), pulled: new Set(value.pulled) };
+        if (key === "handWritten") return { ...value, stoppedAt: new Map(Object.entries(value.stoppedAt)) };
         return value === "Infinity" ? Infinity : value;
     });
     const world = quietWorld(parseInventory(inventory));
@@ -97,21 +101,27 @@ export function storedRuns() {
     }
 
     /** `quorate resume` or `quorate abort`, to the end. Returns the journal. */
-    async function finish(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
+    async function continueRun(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
         const { runs, runId, file } = store(lines);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const ports = simPorts(world, random(1), () => undefined);
         assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), 0, printed().err);
         assertNothingBroken(world);
-        assertNothingLeft(world);
-        assert.deepEqual(
-            [...world.hosts.values()].flatMap(({ cordonedBy }) => cordonedBy ?? []),
-            [],
-        );
         assert.equal(world.lease?.holder, "");
         assert.ok(hasEnded(runs, runId));
         return readFileSync(file, "utf8").split(/(?<=\n)/);
     }
 
-    return { home: () => home, store, finish };
+    /** The same, for a run that leaves every host in service. */
+    async function finish(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
+        const journal = await continueRun(world, lines, work);
+        assertNothingLeft(world);
+        assert.deepEqual(
+            [...world.hosts.values()].flatMap(({ cordonedBy }) => cordonedBy ?? []),
+            [],
+        );
+        return journal;
+    }
+
+    return { home: () => home, store, continueRun, finish };
 }

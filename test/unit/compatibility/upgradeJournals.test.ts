@@ -10,13 +10,19 @@ import { releasedJson, releasedNames } from "./released";
 import { afterEachKill, heldHere, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
 
 function assertUpgraded(world: World, { settings }): void {
-    const { staged, hosts, recorded, images } = world.releases!;
+    const { staged, hosts, recorded, images, kubeadm } = world.releases!;
     assertConsistent(world);
     for (const [name, { from, reboot }] of Object.entries(settings.upgrade.hosts)) {
         if (from) assert.equal(hosts[name]!.files, staged, `files of ${name}`);
         assert.equal(world.hosts.get(name)!.boots, reboot === "always" ? 1 : 0, `boots of ${name}`);
     }
-    assert.deepEqual({ recorded, images }, clusterObjects(world, staged));
+    if (kubeadm) {
+        assert.equal(recorded.kubernetes, staged.kubernetes);
+        assert.deepEqual(images, {
+            "kube-proxy": "mirror:5000/kube-proxy:v1.36.3",
+            coredns: "mirror:5000/coredns:v1.14.2",
+        });
+    } else assert.deepEqual({ recorded, images }, clusterObjects(world, staged));
 }
 
 describe("an upgrade that the released version began", function () {

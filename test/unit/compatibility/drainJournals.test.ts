@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { carryOut, takeBack } from "../../../maintenance/engine/execution";
+import type { World } from "../maintenance/engine/simulation/world";
+import { releasedJson } from "./released";
+import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+
+function serviceState({ hosts, drains = {}, ingress, apiDrained }: World) {
+    return {
+        drains: Object.entries(drains).map(([host, { by, reason, runId }]) => [host, by, reason, runId]),
+        cordons: [...hosts.values()].map(({ cordonedBy }) => cordonedBy),
+        certificateYears: [...hosts.values()].map(({ certificatesEnd }) => new Date(certificatesEnd).getUTCFullYear()),
+        ingress,
+        apiDrained,
+    };
+}
+
+describe("a run of version 0.3.0 that drains, renews or undrains a host", () => {
+    const { continueRun, finish } = storedRuns();
+
+    for (const name of ["drain-0.3.0", "renew-drained-0.3.0", "undrain-0.3.0"]) {
+        const lines = linesOf(name);
+        const cluster = releasedJson(`journals/${name}/cluster.json.br`);
+
+        it(`is resumed after a kill in any phase, with the same result: ${name} @simulation`, async () => {
+            const expected = serviceState(worldAt(cluster, lines.length - 1));
+            await afterEachKill(name, async (world, prefix) => {
+                await continueRun(world, prefix, carryOut);
+                assert.deepEqual(serviceState(world), expected);
+            });
+        });
+
+        it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
+            const today = vocabulary(await continueRun(worldAt(cluster, 0), lines.slice(0, 1), carryOut));
+            assert.deepEqual(
+                vocabulary(lines).filter((word) => !today.includes(word)),
+                [],
+            );
+        });
+    }
+
+    it("returns the host to service if its drain is aborted before the last phase @simulation", async () => {
+        const abort = async (world, prefix) => {
+            await finish(world, prefix, takeBack);
+            assert.deepEqual(world.drains ?? {}, {});
+        };
+        await afterEachKill(
+            "drain-0.3.0",
+            abort,
+            ({ state, phase, key }) => !["back", "done"].includes(state) && phase !== "hold" && key !== "held",
+        );
+    });
+});
