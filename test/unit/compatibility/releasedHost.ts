@@ -11,7 +11,7 @@ export function loadHostFiles(host: BashHost, name: string): void {
             : host.moved(content);
         const data = base64 === undefined ? text : Buffer.from(base64, "base64");
         // A copy is stored under the path of its original, which is longer on the test machine.
-        const moved = file.replace(/(?<=\/(files|originals))\/.*/, (original) => host.moved(original));
+        const moved = file.replace(/(?<=\/(files|next|originals))\/.*/, (original) => host.moved(original));
         // Scripts also name some copies in the baseline literally.
         for (const target of file.includes("/baseline/") ? [file, moved] : [moved])
             host.write(target, data, parseInt(mode, 8));
