@@ -14,7 +14,14 @@ export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube
 const load = (name: string): string => loadScript(__dirname, name);
 const KUBEADM = load("kubeadm.sh");
 const SERVING = [IS_SERVING, API_FLAG, load("serving.sh")];
-const SWITCHING = [UPGRADE_LOCK, "set -euo pipefail", SHARED.backup, "backup=/var/backups/quorate-upgrade/$run"];
+// With coreutils 9.1, as in Debian 12, `cp -p --parents` copies an absolute path only if the working directory is the root.
+const SWITCHING = [
+    UPGRADE_LOCK,
+    "set -euo pipefail",
+    "cd /",
+    SHARED.backup,
+    "backup=/var/backups/quorate-upgrade/$run",
+];
 
 /** The unpacked kubeadm of a version without its `v`; otherwise the installed one. */
 const kubeadmOf = (version?: string): string => (version === undefined ? "kubeadm" : unpackedKubeadm(`v${version}`));

@@ -45,7 +45,8 @@ export class KubeadmHost implements Omit<Remote, "close"> {
         const ns = `/proc/${this.holder.pid}/ns`;
         const enter = [`--mount=${ns}/mnt`, `--net=${ns}/net`, `--pid=${ns}/pid_for_children`];
         const env = { PATH: `${this.root}/bin:/usr/sbin:/usr/bin:/sbin:/bin`, HOME: this.root };
-        const child = spawn("nsenter", [...enter, "bash", "--norc", "-c", command], { env });
+        // As over SSH, a command starts in the home directory.
+        const child = spawn("nsenter", [...enter, "bash", "--norc", "-c", `cd\n${command}`], { env });
         child.stdin.on("error", () => undefined).end(stdin);
         const [stdout, stderr, [code]] = await Promise.all([
             text(child.stdout),
