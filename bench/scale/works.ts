@@ -67,6 +67,7 @@ function drainedHost(ports: ClusterPorts, inventory: ClusterInventory): HostScop
         ports,
         notes: { read: (key) => EVICTED[key], write: () => Promise.resolve() },
         progress: { report: unexpected, warn: unexpected },
+        hasFinished: () => false,
         passedGate: () => undefined,
         confirmOut: () => Promise.resolve(true),
         action: REBOOT,

@@ -98,6 +98,7 @@ export class HostTurn<C extends Context> {
                 report: (line) => reporter.observed(subject, line),
                 warn: (line) => reporter.warn(host ? `${key}: ${line}` : line),
             },
+            hasFinished: (phase) => this.record()?.finished.includes(phase) ?? false,
             confirmOut: () => this.confirmOut(),
             passedGate: (asked) => void (this.gated = asked),
         };

@@ -118,6 +118,8 @@ export interface TurnScope extends BatchScope {
     readonly outages?: readonly Outage[] | undefined;
     readonly notes: HostNotes;
     readonly progress: HostProgress;
+    /** Whether a phase has already finished for this host, and has not been rolled back. A resumed run repeats such phases. */
+    hasFinished(phase: string): boolean;
     /**
      * Whether this very driver has seen all phases before the change through: what an earlier one saw may be hours old. Where
      * the last gate has looked longer ago than {@link STILL_TRUE}, they are gone through again first.

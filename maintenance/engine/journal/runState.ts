@@ -10,12 +10,14 @@ export interface HostRecord {
     readonly isRollingBack?: true;
     /** Phases that were started and neither undone nor superseded, in order. */
     readonly begun: readonly string[];
+    /** Those of `begun` that have finished at least once. */
+    readonly finished: readonly string[];
     /** The phase entry that came last, for people. */
     readonly last: string;
     readonly notes: Readonly<Record<string, string>>;
 }
 
-const UNTOUCHED: HostRecord = { stage: undefined, begun: [], last: "", notes: {} };
+const UNTOUCHED: HostRecord = { stage: undefined, begun: [], finished: [], last: "", notes: {} };
 
 /** Journals only grow, and are asked after every entry: what was read once is not read again. */
 const readBefore = new WeakMap<readonly JournalEntry[], { count: number; hosts: Record<string, HostRecord> }>();
@@ -50,9 +52,12 @@ function next(record: HostRecord, entry: Extract<JournalEntry, { host: string }>
             return { ...record, stage: entry.state };
         case "phase": {
             const others = record.begun.filter((phase) => phase !== entry.phase);
+            const begun = entry.state === "undone" ? others : [...others, entry.phase];
+            const finished = entry.state === "finished" ? [...record.finished, entry.phase] : record.finished;
             return {
                 ...record,
-                begun: entry.state === "undone" ? others : [...others, entry.phase],
+                begun,
+                finished: begun.filter((phase) => finished.includes(phase)),
                 last: `${entry.phase} ${entry.state}`,
             };
         }

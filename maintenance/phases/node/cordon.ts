@@ -2,7 +2,7 @@ import { BlockedError } from "../../base/blockedError";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { recordWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
+import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { untilTaken } from "../untilTaken";
@@ -32,7 +32,7 @@ export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
     async run(scope) {
         // A resumed run has checked it, and may have stopped kubelet since.
-        if (scope.settings.strict && scope.notes.read(WORKLOADS_NOTE) === undefined)
+        if (scope.settings.strict && !scope.hasFinished(cordon.name))
             await blockAtTimeout(scope, "fix that, or run without --strict", () => requireVerifiableNetwork(scope));
         await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>
             recordWorkloads(scope, scope.settings.baseline),

@@ -103,10 +103,19 @@ describe("where a host stands by its journal", () => {
         assert.equal(runState(entries).w1?.stage, "away");
     });
 
+    it("keeps a phase finished while a resumed run repeats it, until it is undone", () => {
+        const entries = [host("away")];
+        const finished = ["started", "finished", "started", "failed", "undone", "started"].map((state) => {
+            entries.push(phase("a", state));
+            return runState(entries).w1.finished.includes("a");
+        });
+        assert.deepEqual(finished, [false, true, true, true, false, false]);
+    });
+
     it("forgets phases and notes of a turn that was put back", () => {
         const note: JournalEntry = { kind: "note", time: "", host: "w1", key: "boot-id", value: "x" };
         const entries = [host("away"), note, phase("a", "started"), host("put-back")];
-        assert.deepEqual(runState(entries).w1, { stage: "put-back", begun: [], last: "", notes: {} });
+        assert.deepEqual(runState(entries).w1, { stage: "put-back", begun: [], finished: [], last: "", notes: {} });
     });
 
     it("follows a journal that grows", () => {
