@@ -4,6 +4,7 @@ import { findHost } from "../../../lab/topology";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { batchSizes, journal } from "../cluster/runFolders";
+import { groupSystemProcesses } from "../cluster/systemCgroup";
 import { bootIds, lockHolder } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { countedInRun, countedText, ROUTE, underLoad } from "../probing";
@@ -12,15 +13,6 @@ const WORKERS = profiles.large.hosts.filter((name) => findHost(name).role === "w
 const BATCH = 6;
 /** Requests a second to the application. */
 const RATE = 10;
-
-/**
- * On cgroup v1, a lab host's systemd creates no CPU cgroups, so every process of an SSH session competes with all pods together.
- * This puts everything but the pods into one cgroup, as a real host's system.slice does. It lasts until the host restarts.
- */
-const GROUP_SYSTEM_PROCESSES = `cd /sys/fs/cgroup/cpu 2>/dev/null || exit 0
-mkdir -p system
-for pid in $(cat cgroup.procs); do echo "$pid" > system/cgroup.procs; done 2>/dev/null
-grep -qx 1 system/cgroup.procs`;
 
 const secondsSince = (start: number): string => `${Math.round((Date.now() - start) / 1000)} s`;
 
@@ -32,7 +24,7 @@ describe("a cluster with 24 workers", function () {
 
     it("has all workers Ready", async () => {
         if (!lab.isExisting) console.log(`      created in ${secondsSince(started)}`);
-        for (const host of ["cp1", "cp2", "cp3"]) await lab.on(host, GROUP_SYSTEM_PROCESSES);
+        await groupSystemProcesses(lab, ["cp1", "cp2", "cp3"]);
         await healthy(lab);
         const nodes = await kubectlOk(lab, "get", "nodes");
         assert.equal(nodes.match(/^w\d+ +Ready /gm)?.length, WORKERS.length, nodes);

@@ -5,6 +5,7 @@ import { untilDown } from "../cluster/balancers";
 import { assertClean, memberNames } from "../cluster/changed";
 import { healthy } from "../cluster/healthy";
 import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
+import { groupSystemProcesses } from "../cluster/systemCgroup";
 import { applied, preparedCluster } from "../preparedCluster";
 import { API, whileProbing } from "../probing";
 
@@ -13,15 +14,6 @@ const OTHERS = ["w2", "cp2", "cp3", "cp4", "cp5", "lb3"];
 
 /** With five control planes, the rate of {@link API} alone saturates two slow cores, and health checks time out. */
 const WITH_FIVE = ["--api-rate", "10"];
-
-/**
- * On cgroup v1, a lab host's systemd creates no CPU cgroups, so every process of an SSH session competes with all pods together.
- * This puts everything but the pods into one cgroup, as a real host's system.slice does. It lasts until the host restarts.
- */
-const GROUP_SYSTEM_PROCESSES = `cd /sys/fs/cgroup/cpu 2>/dev/null || exit 0
-mkdir -p system
-for pid in $(cat cgroup.procs); do echo "$pid" > system/cgroup.procs; done 2>/dev/null
-grep -qx 1 system/cgroup.procs`;
 
 /** One cluster for all of it, in this order. Every change is one `pulumi up`. */
 describe("a cluster whose hosts change", function () {
@@ -40,7 +32,7 @@ describe("a cluster whose hosts change", function () {
 function membershipCases(lab: ClusterLab): void {
     /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
     async function changes(name: string, controlPlanes: readonly string[], load = API): Promise<void> {
-        for (const host of controlPlanes) await lab.on(host, GROUP_SYSTEM_PROCESSES);
+        await groupSystemProcesses(lab, controlPlanes);
         // On two cores, the SSH commands of `quorate status` starve five etcd members.
         const isCrowded = controlPlanes.length > 3;
         await whileProbing(
