@@ -48,8 +48,7 @@ export async function newestPatch(component: Component, version: string, source:
     // Otherwise a wrong URL would look like a cluster that is up to date.
     if (found === undefined) {
         throw new Error(
-            `the source lacks checksum files or images for ${version} and for every later patch release (${firstMissing}); ` +
-                "check the version, and that a mirror has the checksum files for amd64 and arm64, or use --from catalogue",
+            `the source lacks checksum files or images for ${version} and for every later patch release (${firstMissing})`,
         );
     }
     return named(Math.max(known, found));

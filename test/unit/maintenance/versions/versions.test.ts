@@ -110,7 +110,6 @@ config:
         served.delete(KUBELET);
         const { code, err } = await versions("kubernetes=1.36.90");
         assert.ok(err.includes(`${mirror}${KUBELET}: HTTP 404`), err);
-        assert.match(err, /--from catalogue/);
         assert.equal(code, 1);
     });
 
