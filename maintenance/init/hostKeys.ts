@@ -23,8 +23,9 @@ export interface KeyedHost extends NamedHost {
 
 const IF_SILENT =
     "correct wrong addresses, start hosts that are off, and use --ssh-port if SSH listens on another port";
-const IF_CHANGED =
-    "if a host was reinstalled, run `ssh-keygen -R ADDRESS`; otherwise find out which machine has its address";
+const ifChanged = (port: number): string =>
+    `if a host was reinstalled, run \`ssh-keygen -R ${port === 22 ? "ADDRESS" : `'[ADDRESS]:${port}'`}\`; ` +
+    "otherwise find out which machine has its address";
 const IF_SHARED = "on each clone run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A` and restart sshd";
 const IF_REVOKED = "replace the revoked key on the host, and find out why it is still in use";
 
@@ -73,7 +74,7 @@ export async function withKeys(
             try {
                 const hostKey = await inTurn(() => scan(address, port));
                 const judged = acquaintance(knownHosts, address, port, hostKey);
-                if (judged === "changed") found("an SSH key that differs from the one in known_hosts", IF_CHANGED);
+                if (judged === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
                 if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
                 return { ...host, hostKey, known: judged === "known" };
             } catch (error) {

@@ -204,6 +204,12 @@ describe("quorate init", () => {
             assert.equal(printed().out, "");
         });
 
+        it("advises removing a changed key by the name that it has with another SSH port", async () => {
+            const knownHosts = `[10.0.0.21]:2222 ${OTHER_HOST_KEY}\n`;
+            const given = options({ ...FIVE, sshPort: "2222", yes: true });
+            await assert.rejects(runInit(given, fakeIo().io, { ...keys, knownHosts }), /-R '\[ADDRESS\]:2222'/);
+        });
+
         it("refuses a revoked key, also with --yes", async () => {
             const knownHosts = `@revoked * ${hostKeyOf("10.0.0.21")}\n`;
             const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, knownHosts });
