@@ -5,8 +5,6 @@ import { problem, type Check } from "./check";
 
 /** The login had worked, and then a command timed out. */
 const SLOW = /timed out after \S+ running/;
-/** Any other timeout, as quorate, ssh2 and OpenSSH report it. The host may be down, or only slow. */
-const TIMED_OUT = /no response within|timed out/i;
 
 /** Every host of the inventory answers SSH with its pinned key. One that is down already is one out. */
 export const hostsReachable: Check<SharedFacts> = {
@@ -29,8 +27,12 @@ export const hostsReachable: Check<SharedFacts> = {
 function advice({ inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">, host: string): string {
     const error = unreachable[host] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
-    const ifSlow = TIMED_OUT.test(error) ? "; if it is only slow, raise --timeout" : "";
     return inventory.hosts.every(({ name }) => name in unreachable)
         ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
-        : `check its power, console and network; if it is permanently lost, remove it from the configuration${ifSlow}`;
+        : `check its power, console and network; if it is permanently lost, remove it from the configuration${timeoutAdvice(error)}`;
+}
+
+/** A clause to append to the advice for a host, if its error is a timeout of quorate, ssh2 or OpenSSH. Otherwise empty. */
+export function timeoutAdvice(error: string): string {
+    return /no response within|timed out/i.test(error) ? "; if it is only slow, raise --timeout" : "";
 }

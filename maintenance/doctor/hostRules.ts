@@ -10,6 +10,7 @@ import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { lacksFlannel } from "../adapters/kubernetes/node";
 import { isReady } from "../adapters/kubernetes/podView";
 import { dialAddress } from "../adapters/ssh/remote";
+import { timeoutAdvice } from "../checks/hostsReachable";
 import { drainedText, drainOf } from "../cluster/drains";
 import { remediesFor } from "../distributions/distribution";
 import type { Cause } from "./diagnosis";
@@ -302,7 +303,7 @@ export function hostCause(host: InventoryHost, cluster: Examination): Cause | un
         return node && isReady(node) ? undefined : outOfService(cluster, host.name);
     const state = cluster.hosts[host.name] ?? "it was not examined";
     if (typeof state === "string") {
-        const next = `check its power, its console and the network to ${dialAddress(host)}`;
+        const next = `check its power, its console and the network to ${dialAddress(host)}${timeoutAdvice(state)}`;
         return { rule: "host-unreachable", cause: "the host is unreachable over SSH", evidence: [state], next };
     }
     const patient = { host, node, state, cluster, lines: (key: string) => state.lines[key] ?? [] };

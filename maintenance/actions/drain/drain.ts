@@ -5,6 +5,7 @@ import { operatorName } from "../../base/operator";
 import { RefusedError } from "../../base/refusedError";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { GATE } from "../../checks/checks";
+import { timeoutAdvice } from "../../checks/hostsReachable";
 import { reasons } from "../../checks/judge";
 import { bootObjections } from "../../checks/packages";
 import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
@@ -121,7 +122,11 @@ async function planDrain({ inventory, ports, settings }: RollingContext, name: s
             "if it is a worker that stays down, set its `outOfService: true`",
         );
         const next = earlier ? `it stays ${drainedText(earlier)}` : declare;
-        throw new RefusedError("drain", [failure], `only a running host can be drained; ${next}`);
+        throw new RefusedError(
+            "drain",
+            [failure],
+            `only a running host can be drained${timeoutAdvice(failure)}; ${next}`,
+        );
     }
     const { objections, warnings } = earlier
         ? {

@@ -223,6 +223,13 @@ describe("quorate doctor, with a worker that has lost power", () => {
         return { ...examined, inventory: { ...examined.inventory, outOfService } };
     }
 
+    it("advises --timeout if the host may only be slow", async () => {
+        const examined = powerLoss([]);
+        examined.hosts.w1 = "cannot connect to SSH at 10.89.0.31:22: no response within 4200ms";
+        const [host] = await diagnose(examined, [], probes);
+        assert.match(host.next, /check its power.*raise --timeout/);
+    });
+
     it("advises the out-of-service taint for a StatefulSet's pod, only if the host is off", async () => {
         const [host, stuck] = await diagnose(powerLoss([DATABASE, WEB]), [], probes);
         assert.deepEqual([host.rule, host.affects], ["host-unreachable", ["pod shop/web-a"]]);

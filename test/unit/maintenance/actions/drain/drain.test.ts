@@ -289,6 +289,11 @@ describe("quorate drain and undrain", function () {
         await assert.rejects(quorate("drain cp1 --accept-downtime"), /only control plane[^]*by hand/);
     });
 
+    it("advises --timeout for a host that may only be slow", async () => {
+        tamper = ({ hosts }) => (hosts.bootId = () => Promise.reject(new Error("no response within 4200ms")));
+        await assert.rejects(quorate("drain w1"), /only a running host.*raise --timeout/);
+    });
+
     it("keeps the host out of rotation when a run reboots the load balancers", async () => {
         await succeeds("drain w1");
         tamper = ({ hosts }) => {
