@@ -47,7 +47,7 @@ export function problemsOf(answers: Answers): readonly AnswerProblem[] {
             // A name that is the stack's follows it.
             const followsStack = problem.path === "name" && !isStack && answers.name === answers.stack;
             found.push({
-                path: optionOf(problem.path, hosts),
+                path: optionOf(problem, hosts),
                 message: messageFor(problem, answers, hosts),
                 keys: followsStack ? [] : keysOf(problem, answers, hosts),
             });
@@ -59,7 +59,7 @@ export function problemsOf(answers: Answers): readonly AnswerProblem[] {
 /** Of two answers that contradict each other, either may be the typo. */
 function keysOf({ path, message }: ConfigProblem, answers: Answers, hosts: readonly NamedHost[]): readonly Key[] {
     const lists = Object.values(HOST_LISTS);
-    if (path === "hosts") return [/load.balancer/.test(message) ? "loadBalancers" : "controlPlanes"];
+    if (path === "hosts") return [listIn(message)];
     // No network could be derived from the hosts' addresses.
     if (path === "network.hosts" && answers.network === "") return [...lists, "network"];
     const named = [path, message].flatMap((text) => hostIn(text, hosts) ?? []).map(({ role }) => HOST_LISTS[role]);
@@ -68,9 +68,18 @@ function keysOf({ path, message }: ConfigProblem, answers: Answers, hosts: reado
     return known.length > 0 ? known : [...lists, "network"];
 }
 
+/** The list of hosts that a problem with the number of hosts is about. */
+function listIn(message: string): Key {
+    return /load.balancer/.test(message) ? "loadBalancers" : "controlPlanes";
+}
+
 /** Nobody has seen the list yet in which the configuration counts hosts, and a port was written as text. */
 function messageFor({ path, message }: ConfigProblem, answers: Answers, hosts: readonly NamedHost[]): string {
     if (path === "ssh.port") return `"${answers.sshPort}" is not a valid port; use a number up to 65535, usually 22`;
+    if (path === "endpoint.address" && answers.endpoint === "")
+        return "is required; specify an unused address for the virtual IP, or the address of your external load balancer";
+    if (path === "network.hosts" && answers.network === "")
+        return "cannot be derived from the hosts' addresses; correct them, or specify the network that contains all hosts";
     const named = message.replace(/\bhosts\[\d+\]/g, (place) => hostIn(place, hosts)?.name ?? place);
     const inBothRoles =
         path.endsWith(".address") &&
@@ -87,10 +96,10 @@ function hostIn(text: string, hosts: readonly NamedHost[]): NamedHost | undefine
     return index === undefined ? undefined : hosts[Number(index)];
 }
 
-function optionOf(path: string, hosts: readonly NamedHost[]): string {
+function optionOf({ path, message }: ConfigProblem, hosts: readonly NamedHost[]): string {
     const option = (key: Key) => `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     const host = hostIn(path, hosts);
     if (host !== undefined) return `${option(HOST_LISTS[host.role])} ${host.name}`;
-    const key = ANSWERS[path];
+    const key = path === "hosts" ? listIn(message) : ANSWERS[path];
     return key === undefined ? path : option(key);
 }

@@ -14,10 +14,10 @@ const APART =
     "changed later.";
 
 /** What stands above keys of a new cluster, for whoever edits it later. */
-const COMMENTS: readonly (readonly [path: readonly string[], comment: string])[] = [
+const commentsFor = (stack: string): readonly (readonly [path: readonly string[], comment: string])[] => [
     [
         ["versions"],
-        "To upgrade: run `quorate versions --stack STACK --pin` or change these, then `pulumi up` and `quorate upgrade`.",
+        `To upgrade: run \`quorate versions --stack ${stack} --pin\` or change these, then \`pulumi up\` and \`quorate upgrade\`.`,
     ],
     [
         ["hosts"],
@@ -75,10 +75,10 @@ export class StackFile {
      * @param schema path of the JSON schema by which editors explain the keys
      * @throws ConfigError when that would change another value
      */
-    withCluster(cluster: ClusterConfigInput, schema: string): string {
+    withCluster(cluster: ClusterConfigInput, schema: string, stack: string): string {
         const isJson = this.name.endsWith(".json");
         const before = isJson && this.text.trim() === "" ? "{}\n" : this.text;
-        const after = withYamlValue(before, "config", KEY, commented(cluster));
+        const after = withYamlValue(before, "config", KEY, commented(cluster, stack));
         if (!holdsOnlyThisChange(before, after, cluster)) {
             const message = `${KEY} cannot be written without changing other values; write config as a plain map, without YAML anchors in ${KEY}`;
             throw new ConfigError(this.name, [{ path: "config", message }]);
@@ -112,9 +112,9 @@ export function edited(data: unknown, edit: YamlEdit): unknown {
 }
 
 /** Pulumi reads some plain words as YAML 1.1 does, so those are quoted. */
-function commented(cluster: ClusterConfigInput): Document {
+function commented(cluster: ClusterConfigInput, stack: string): Document {
     const document = new Document(cluster, { compat: "yaml-1.1", aliasDuplicateObjects: false });
-    for (const [path, comment] of COMMENTS) {
+    for (const [path, comment] of commentsFor(stack)) {
         const parent = document.getIn(path.slice(0, -1));
         const pair = isMap(parent)
             ? parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))

@@ -71,7 +71,7 @@ export async function runInit(
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
     const { endpoint } = parseClusterConfig(cluster, fileName);
     const schema = relative(dirname(path), join(packageDirectory(cwd), "docs/reference/stack.schema.json"));
-    const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema)) };
+    const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema, answers.stack)) };
     mkdirSync(dirname(path), { recursive: true });
     for (const [name, text] of Object.entries(files)) replaceFile(join(cwd, name), text);
     if (endpoint.kind === "external") io.stdout.write(`${ownBalancerNotice(answers.endpoint, endpoint.port)}\n\n`);

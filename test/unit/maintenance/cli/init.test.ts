@@ -76,10 +76,19 @@ describe("quorate init", () => {
             }
         });
 
+        it("names the options that are missing", async () => {
+            await assert.rejects(runInit(options({ yes: true }), fakeIo().io, keys), ({ message }) => {
+                assert.match(message, /--control-planes: no hosts/);
+                assert.match(message, /--endpoint: is required/);
+                assert.match(message, /--network: cannot be derived from the hosts' addresses/);
+                return true;
+            });
+        });
+
         it("advises a command for upgrades that works as written", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             const [, advice] = /`quorate (versions.*?)`/.exec(readFileSync(join(folder, "Pulumi.prod.yaml"), "utf8"));
-            const args = [...advice.replace("STACK", "prod").split(" "), "--cwd", folder, "--from", "catalogue"];
+            const args = [...advice.split(" "), "--cwd", folder, "--from", "catalogue"];
             const { io, printed } = fakeIo();
             assert.equal(await run(args, io), 0, printed().err);
         });
@@ -149,7 +158,7 @@ describe("quorate init", () => {
             await assert.rejects(run, (error: Error) => {
                 assert.ok(error instanceof ConfigError);
                 const paths = error.problems.map(({ path }) => path);
-                assert.deepEqual(paths.sort(), ["--control-planes cp2", "--endpoint", "--name", "hosts"]);
+                assert.deepEqual(paths.sort(), ["--control-planes", "--control-planes cp2", "--endpoint", "--name"]);
                 return true;
             });
         });

@@ -5,7 +5,7 @@ import { ConfigError } from "../../../../model/configError";
 import { sampleInput } from "../../model/sampleConfig";
 
 const written = (text: string) =>
-    new StackFile("Pulumi.prod.yaml", text).withCluster(sampleInput(), "docs/schema.json");
+    new StackFile("Pulumi.prod.yaml", text).withCluster(sampleInput(), "docs/schema.json", "prod");
 
 describe("a stack file that gets a cluster", () => {
     for (const [name, text] of [
@@ -87,7 +87,7 @@ describe("a stack file that gets a cluster", () => {
 
     it("quotes names that Pulumi would read as another type", () => {
         for (const name of ["no", "0b1", "2026-01-01", "0644"]) {
-            const text = new StackFile("f", "").withCluster({ ...sampleInput(), name }, "s");
+            const text = new StackFile("f", "").withCluster({ ...sampleInput(), name }, "s", "prod");
             assert.equal(parse(text, { version: "1.1" }).config["quorate:cluster"].name, name);
         }
     });
