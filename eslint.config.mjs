@@ -36,7 +36,7 @@ const arrows = Object.entries(ARROWS).map(([folder, allowed]) => {
 });
 
 /** The layers that reach a cluster. */
-const PORTS = ["base", "cluster", "distributions", "adapters", "endpoints"];
+const PORTS = ["base", "cluster", "distributions", "adapters", "endpoints", "ports"];
 
 /**
  * The same between the folders of `maintenance`, each with those that it may import: what stands lower may not know what stands
@@ -48,10 +48,13 @@ const INNER_ARROWS = {
     distributions: ["base", "cluster"],
     adapters: ["base", "cluster", "distributions"],
     endpoints: ["base", "cluster", "distributions", "adapters"],
+    ports: ["base", "cluster", "distributions", "adapters", "endpoints"],
     facts: [...PORTS],
     checks: [...PORTS, "facts"],
     phases: [...PORTS, "facts", "checks", "doctor"],
     engine: [...PORTS, "facts", "checks", "phases", "probe", "report"],
+    preflight: [...PORTS, "facts", "checks", "phases", "engine"],
+    rolling: [...PORTS, "facts", "checks", "phases", "engine", "preflight", "probe", "report"],
     probe: [...PORTS],
     init: ["base"],
     bundle: ["base", "init"],
@@ -60,7 +63,7 @@ const INNER_ARROWS = {
     discover: [...PORTS],
     report: [...PORTS, "facts", "checks", "probe", "objects"],
     doctor: [...PORTS, "facts", "checks", "report"],
-    actions: [...PORTS, "facts", "checks", "phases", "engine", "report", "probe"],
+    actions: [...PORTS, "facts", "checks", "phases", "engine", "preflight", "rolling", "report", "probe"],
 };
 
 /** It is slow to load. */
@@ -138,11 +141,6 @@ export default defineConfig(
     },
     { files: ["maintenance/cli/**/*.ts"], rules: restricted(noPulumi) },
     innerArrows,
-    // These files assemble the ports, including those of the endpoint.
-    {
-        files: ["maintenance/adapters/open*.ts"],
-        rules: restricted(arrowOf("adapters", [...INNER_ARROWS.adapters, "endpoints"]), noPulumi),
-    },
     {
         files: ["maintenance/**/*.ts", "steps/**/*.ts"],
         plugins: { quorate: { rules: { seams } } },

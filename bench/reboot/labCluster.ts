@@ -5,7 +5,7 @@ import { privateKeyPath } from "../../lab/hosts";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import { type ApiCaller, openApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";
-import { openClusterPorts } from "../../maintenance/adapters/openClusterPorts";
+import { openClusterPorts } from "../../maintenance/ports/openClusterPorts";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { openSsh } from "../../maintenance/adapters/ssh/ssh";
 import { readStackOutputs } from "../../maintenance/adapters/pulumi/stackOutputs";

@@ -8,7 +8,7 @@ import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
 import { labNetwork } from "../../lab/topology";
-import type { Prober } from "../../maintenance/engine/session";
+import type { Prober } from "../../maintenance/engine/prober";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";
 import { parseEvents } from "../../maintenance/probe/maintenanceEvents";

@@ -1,5 +1,5 @@
 import { gate } from "../../maintenance/phases/gate/gate";
-import { gatherTakeOutFacts } from "../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { gatherDisruptionFacts } from "../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
@@ -10,7 +10,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";
 import { DRAINED, RUN_ID, WORKERS } from "./size";
-import { impactOf } from "../../maintenance/checks/takeOut/impact";
+import { impactOf } from "../../maintenance/checks/disruption/impact";
 
 /** A piece of work that is measured. */
 export interface Work {
@@ -82,7 +82,7 @@ function unexpected(line: string): void {
 export async function planAll(ports: ClusterPorts, inventory: ClusterInventory): Promise<void> {
     const drained = inventory.hosts.map(({ name }) => name);
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: unexpected } };
-    const facts = await gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+    const facts = await gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const selection = { hosts: [], roles: [], onlyRequired: false };
     const planned = planReboot(facts, {
         selection,

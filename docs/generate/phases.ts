@@ -4,7 +4,7 @@ import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { type Action, allSteps, type Sequence, type Sequences } from "../../maintenance/engine/action";
 import type { RunPlan } from "../../maintenance/engine/plan";
-import { planHeading, planText } from "../../maintenance/engine/planText";
+import { planHeading, planText } from "../../maintenance/rolling/planText";
 import type { Context, HostScope } from "../../maintenance/phases/hostScope";
 import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";

@@ -3,7 +3,7 @@ import { StoredFormatError } from "../../model/storedFormat";
 import { lockedCommand, type RestoreClaim } from "../cluster/restore";
 import type { Action } from "../engine/action";
 import { isUnfinished } from "../engine/lock/hostLock";
-import type { RollingAction } from "../engine/rolling";
+import type { RollingAction } from "../rolling/rolling";
 import { hostJob, type Job } from "../engine/run";
 import type { SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";

@@ -1,6 +1,6 @@
 import type { Observation } from "../facts/clusterFacts";
 import type { MemberFacts, SharedFacts } from "../facts/sharedFacts";
-import type { PodFacts, TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import type { PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { apiEndpoint } from "./apiEndpoint";
 import { apiServers } from "./apiServers";
 import { backups } from "./backups";
@@ -32,23 +32,23 @@ import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
-import { availabilityGaps } from "./takeOut/availabilityGaps";
-import { budgetsTogether, capacity } from "./takeOut/capacity";
-import { drainedPeers } from "./takeOut/drainedPeers";
+import { availabilityGaps } from "./disruption/availabilityGaps";
+import { budgetsTogether, capacity } from "./disruption/capacity";
+import { drainedPeers } from "./disruption/drainedPeers";
 import {
     evictionsAfterCordon,
     evictionsPermitted,
     oneStatefulHost,
     podCaveats,
     podsCanMove,
-} from "./takeOut/evictions";
-import { degradedData, knownFaults, waitsCanEnd } from "./takeOut/faults";
-import { replacementsAdmitted } from "./takeOut/impact";
-import { ingressProof, oneIngress } from "./takeOut/ingress";
-import { oneMember } from "./takeOut/oneMember";
-import { otherRebooters, toleratedRebooters } from "./takeOut/rebooters";
-import { rebootNeeds } from "./takeOut/rebootNeeds";
-import { unawaitedPods } from "./takeOut/unawaitedPods";
+} from "./disruption/evictions";
+import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
+import { replacementsAdmitted } from "./disruption/impact";
+import { ingressProof, oneIngress } from "./disruption/ingress";
+import { oneMember } from "./disruption/oneMember";
+import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
+import { rebootNeeds } from "./disruption/rebootNeeds";
+import { unawaitedPods } from "./disruption/unawaitedPods";
 import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";
 import { versions } from "./versions";
@@ -117,7 +117,7 @@ export const GATE: readonly Check<SharedFacts>[] = [drainedPeers, ...HEALTH, cor
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
 
 /** What their pods need. The policy decides: `skip` leaves out a host for it, and `force` only warns. */
-export const PODS: readonly Check<TakeOutFacts>[] = [
+export const PODS: readonly Check<DisruptionFacts>[] = [
     podsCanMove,
     replacementsAdmitted,
     waitsCanEnd,
@@ -126,7 +126,7 @@ export const PODS: readonly Check<TakeOutFacts>[] = [
 ];
 
 /** What must hold before a run begins. Budgets move while a drain goes on, so nobody asks for them again. */
-export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [
+export const DISRUPTION: readonly Check<DisruptionFacts>[] = [
     ...GATE,
     rebootNeeds,
     goingNodes,
@@ -138,7 +138,7 @@ export const TAKE_OUT: readonly Check<TakeOutFacts>[] = [
 ];
 
 /** What may speak against going together, and not against going one after the other. */
-export const TOGETHER: readonly Check<TakeOutFacts>[] = [
+export const TOGETHER: readonly Check<DisruptionFacts>[] = [
     oneMember,
     oneIngress,
     oneStatefulHost,
@@ -147,7 +147,7 @@ export const TOGETHER: readonly Check<TakeOutFacts>[] = [
 ];
 
 /** What the run does all the same, and somebody should know before. */
-export const WARNINGS: readonly Check<TakeOutFacts>[] = [
+export const WARNINGS: readonly Check<DisruptionFacts>[] = [
     toleratedRebooters,
     knownFaults,
     evictionsAfterCordon,

@@ -7,7 +7,7 @@ import type { MemberFacts } from "../facts/sharedFacts";
 import { hostInWords } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
-import { oneMember } from "./takeOut/oneMember";
+import { oneMember } from "./disruption/oneMember";
 
 /**
  * Every member answers a linearizable read, under one leader, and those that stay are a quorum. Minded for hosts of every role,

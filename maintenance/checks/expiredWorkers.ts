@@ -1,14 +1,14 @@
 import { inventoryHosts } from "../../model/inventory";
 import { endsBy, type HostCertificates } from "../cluster/certificates";
 import type { SharedFacts } from "../facts/sharedFacts";
-import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { balancerServers } from "./balancerServers";
 import type { Check } from "./check";
 import { GATE } from "./checks";
 import { misdirectedNodes, nodes } from "./nodesReady";
 
 /** Workers whose Node is missing or not Ready. */
-export function unreadyWorkers(facts: Pick<TakeOutFacts, "inventory" | "nodes">): string[] {
+export function unreadyWorkers(facts: Pick<DisruptionFacts, "inventory" | "nodes">): string[] {
     const ready = new Set(facts.nodes.filter((node) => node.ready).map(({ name }) => name));
     return inventoryHosts(facts.inventory, "worker").flatMap(({ name }) => (ready.has(name) ? [] : [name]));
 }
@@ -18,7 +18,7 @@ export function unreadyWorkers(facts: Pick<TakeOutFacts, "inventory" | "nodes">)
  * nodes and load balancer backends block no host.
  * @param certificates of at least the {@link unreadyWorkers}; others are not excused
  */
-export function renewalGate(facts: TakeOutFacts, certificates: HostCertificates, now: Date): Check<SharedFacts>[] {
+export function renewalGate(facts: DisruptionFacts, certificates: HostCertificates, now: Date): Check<SharedFacts>[] {
     const expired = unreadyWorkers(facts).filter((name) => {
         const found = certificates[name] ?? [];
         return typeof found !== "string" && endsBy(found, now);

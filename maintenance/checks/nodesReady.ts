@@ -1,7 +1,7 @@
 import { inventoryNodes } from "../../model/inventory";
 import { remediesFor } from "../distributions/distribution";
 import type { NodeFacts, SharedFacts } from "../facts/sharedFacts";
-import type { TakeOutFacts } from "../facts/takeOut/takeOutFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
 import { groupedOnce } from "./groupedOnce";
 import { lastResult } from "./lastResult";
@@ -21,7 +21,7 @@ export const nodes: Check<SharedFacts> = {
 };
 
 /** Nobody of those that go is on the way yet. Asked before anything is touched, beside {@link nodes}, which names missing ones. */
-export const goingNodes: Check<TakeOutFacts> = {
+export const goingNodes: Check<DisruptionFacts> = {
     name: "going-nodes",
     title: "the nodes that go are Ready, cordoned or not",
 
@@ -48,7 +48,7 @@ export const misdirectedNodes: Check<SharedFacts> = {
 };
 
 /** The same facts as if these nodes were ready: for a change that may be what they need to be so. */
-export function withReady<Facts extends TakeOutFacts>(facts: Facts, hosts: readonly string[]): Facts {
+export function withReady<Facts extends DisruptionFacts>(facts: Facts, hosts: readonly string[]): Facts {
     const nodes = facts.nodes.map((node) => (hosts.includes(node.name) ? { ...node, ready: true } : node));
     return { ...facts, nodes };
 }

@@ -4,7 +4,7 @@ import { possibleOwners } from "../endpoints/owners";
 import { expiredHosts } from "../facts/certificateExpiry";
 import { hostLocksOf, isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
-import type { NamedFinding } from "./judge";
+import type { NamedFinding } from "./evaluate";
 
 /** A finding of `quorate status`. */
 export interface DiagnosedFinding extends NamedFinding {

@@ -1,9 +1,9 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, inService, inventoryHosts } from "../../model/inventory";
 import { markDrained } from "../cluster/drains";
-import { knownDrains } from "../engine/drained";
-import type { Tolerance } from "../engine/outOfService";
-import { refuseUnknownHosts } from "../engine/rolling";
+import { knownDrains } from "../rolling/drained";
+import type { Tolerance } from "../rolling/outOfService";
+import { refuseUnknownHosts } from "../rolling/rolling";
 import type { MaintenanceCluster } from "../engine/session";
 
 /** The options that select hosts. */

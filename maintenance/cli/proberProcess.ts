@@ -7,7 +7,7 @@ import type { Writable } from "node:stream";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import { streamedBytes } from "../base/textFile";
-import type { Measured, Prober } from "../engine/session";
+import type { Measured, Prober } from "../engine/prober";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
 import { availabilityDetails } from "../report/availabilityTable";

@@ -8,9 +8,9 @@ import { sharedReads } from "../adapters/kubernetes/sharedReads";
 import { systemClock } from "../base/clock";
 import { errorLine } from "../base/errorLine";
 import { printable } from "../base/textWidth";
-import { impactOf } from "../checks/takeOut/impact";
+import { impactOf } from "../checks/disruption/impact";
 import type { Impact } from "../cluster/impact";
-import { gatherImpactFacts } from "../facts/takeOut/gatherImpactFacts";
+import { gatherImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import { impactText } from "../report/impactText";
 
 /** Fields of `quorate doctor -o json`: the impact, or why it is unknown. */

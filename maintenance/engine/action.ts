@@ -1,10 +1,15 @@
-import type { Duration } from "../../model/duration";
 import type { Phase } from "../base/phase";
+import type { RunReporter } from "../base/runReporter";
+import type { StopRequest } from "../base/stopRequest";
+import type { Window } from "../base/window";
 import type { HostPart, Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
-import type { Gate } from "./gates";
+import type { Journal } from "./journal/journal";
+import type { MirroredJournal } from "./journal/mirroredJournal";
 import type { Plan, Step } from "./plan";
-import type { PlanRun, RunOutcome } from "./runPlan";
+
+/** The command that continues most interrupted runs. */
+export const RESUME = "quorate resume";
 
 /** A kind of change to a cluster, as data. The engine runs all of them. */
 export interface Action<C extends Context = RollingContext> {
@@ -35,14 +40,8 @@ export interface Action<C extends Context = RollingContext> {
     markPending?(run: PlanRun<C>, hosts: readonly string[], isPending: boolean): Promise<void>;
     /** Removes all those marks at the end of a run. */
     cleanUp?(run: PlanRun<C>): Promise<void>;
-    /** How long the run waits after each host but the last. */
-    hostDelay?(context: C): Duration | undefined;
-    /** Waits until the cluster is ready for the next of these hosts, or a signal comes. Returns why it is not; empty when it is. */
-    awaitNext?(run: PlanRun<C>, next: readonly string[]): Promise<string>;
-    /** The operator's gates that must pass before each host. */
-    gates?(run: C & { readonly plan: Plan }): readonly Gate[];
-    /** Whether the steps depend on their order, so that only workers may overtake a worker that a gate defers. */
-    isOrdered?(run: PlanRun<C>): boolean;
+    /** Without it, each step starts as soon as the previous one has finished. */
+    readonly scheduler?: Scheduler<C>;
     /** Whether a resumed run rolls back the hosts that it still can, so that it waits for the cluster before them again. */
     startsOver?(run: PlanRun<C>): Promise<boolean>;
     /** Which of a step's remaining hosts are changed next, concurrently. By default all of them. */
@@ -54,6 +53,59 @@ export interface Action<C extends Context = RollingContext> {
     /** The last line of a run. Without it, the cause of a rollback is thrown. */
     summary?(outcome: RunOutcome): string;
 }
+
+/** Decides when the next hosts may start. No host is in progress while it waits. */
+export interface Scheduler<C extends Context = RollingContext> {
+    /** Returns the hosts that are not deferred. */
+    withoutDeferred(run: PlanRun<C>, hosts: readonly string[]): Promise<string[]>;
+    /** Whether a step may run before earlier steps that are deferred. */
+    mayOvertake(run: PlanRun<C>, step: Step, deferred: readonly Step[]): boolean;
+    /** Waits until any of these deferred hosts may start. Returns why none may; empty if one may. */
+    awaitDeferred(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
+    /** Pauses after a host. Returns early with a reason to stop the run. */
+    delay(run: PlanRun<C>): Promise<Stopped | undefined>;
+    /** Waits until the cluster is ready for these hosts, or a signal arrives. Returns why it is not ready; empty if it is. */
+    awaitCluster(run: PlanRun<C>, next: readonly string[]): Promise<string>;
+}
+
+/** What all hosts of a run share. */
+export type TurnContext<C extends Context = RollingContext> = C & {
+    readonly runId: string;
+    readonly journal: Journal;
+    readonly reporter: RunReporter;
+    readonly stop: StopRequest;
+    readonly action: Action<C>;
+    /** The action's sequences, including the operator's hooks. */
+    readonly sequences: Sequences<C>;
+    /** Fences each phase; missing when the ports are fenced. */
+    readonly guard?: Guard;
+};
+
+/** A run of a plan. If the run is resumed, the journal has its progress. */
+export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
+    readonly plan: Plan;
+    readonly journal: Journal & Partial<Pick<MirroredJournal, "settle">>;
+    /** No host starts outside this window. */
+    readonly window?: Window | undefined;
+    /** Called when the cluster is ready for the next hosts, and no host is in progress. */
+    readonly beforeHosts?: () => Promise<void>;
+    /** Why an unattended run may start no other host. */
+    readonly objection?: () => Promise<Stopped | undefined>;
+};
+
+/** Why a run has stopped early: a host was rolled back, or the next one was not started. */
+export interface Stopped {
+    readonly kind: "refused" | "failed" | "interrupted" | "window-closed";
+    readonly why: string;
+    readonly cause?: Error;
+}
+
+/** The result of a run that has no host in progress. */
+export type RunOutcome =
+    /** `unwell` says why the cluster is unhealthy afterwards; empty if it is healthy. */
+    | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unwell: string }
+    /** `left` are the hosts that were not changed. */
+    | (Stopped & { readonly left: readonly string[] });
 
 /** How an action handles a cluster that lacks redundancy. */
 export interface Downtime<C extends Context = RollingContext> {

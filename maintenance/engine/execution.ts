@@ -7,7 +7,7 @@ import type { Window } from "../base/window";
 import type { NodeEvents } from "../cluster/nodes";
 import { remediesFor } from "../distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
-import type { Action, Guard } from "./action";
+import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
 import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
@@ -15,10 +15,10 @@ import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
-import { RESUME } from "./rolling";
 import { type Display, openDisplay } from "./runDisplay";
-import { abortRun, leaveNothing, type PlanRun, type RunOutcome, runPlan } from "./runPlan";
-import type { Measured, Prober, Session } from "./session";
+import { abortRun, leaveNothing, runPlan } from "./runPlan";
+import type { Session } from "./session";
+import type { Measured, Prober } from "./prober";
 import { failedChange } from "./unattended/failedChange";
 
 /** A run that holds the cluster lock. */

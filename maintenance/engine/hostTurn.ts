@@ -6,34 +6,12 @@ import { LockLostError } from "../base/lockErrors";
 import type { Phase } from "../base/phase";
 import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
-import type { RunReporter } from "../base/runReporter";
-import { interruptibleClock, StopRequest } from "../base/stopRequest";
+import { interruptibleClock } from "../base/stopRequest";
 import { stopsApi } from "../cluster/outages";
-import {
-    type Context,
-    type HostScope,
-    newBatchScope,
-    type RollingContext,
-    STILL_TRUE,
-    type TurnScope,
-} from "../phases/hostScope";
-import { type Action, allPhases, type Guard, type Sequence, sequenceFor, type Sequences } from "./action";
-import type { Journal } from "./journal/journal";
+import { type Context, type HostScope, newBatchScope, STILL_TRUE, type TurnScope } from "../phases/hostScope";
+import { allPhases, type Sequence, sequenceFor, type TurnContext } from "./action";
 import { runState } from "./journal/runState";
 import { type Step, subjectOf } from "./plan";
-
-/** What all turns of a run share. */
-export type TurnContext<C extends Context = RollingContext> = C & {
-    readonly runId: string;
-    readonly journal: Journal;
-    readonly reporter: RunReporter;
-    readonly stop: StopRequest;
-    readonly action: Action<C>;
-    /** The action's, with the operator's hooks among them. */
-    readonly sequences: Sequences<C>;
-    /** Fences each phase; missing when the ports are fenced. */
-    readonly guard?: Guard;
-};
 
 export type TurnResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
 

@@ -2,43 +2,14 @@ import { InterruptedError } from "../base/interruptedError";
 import { LockLostError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
 import type { RunReporter } from "../base/runReporter";
-import { isOpen, type Window } from "../base/window";
-import { type Context, newBatchScope, type RollingContext } from "../phases/hostScope";
-import { sequenceFor } from "./action";
-import { awaitCluster, awaitDeferred, mayOvertake, withoutDeferred } from "./awaitGates";
+import { isOpen } from "../base/window";
+import { type Context, newBatchScope } from "../phases/hostScope";
+import { type PlanRun, type RunOutcome, sequenceFor, type Stopped } from "./action";
 import { isInApiOutage } from "./downtime";
-import { delayNextHost } from "./hostDelay";
-import { HostTurn, type TurnContext, TurnFailed, type TurnResult } from "./hostTurn";
+import { HostTurn, TurnFailed, type TurnResult } from "./hostTurn";
 import type { Journal } from "./journal/journal";
-import type { MirroredJournal } from "./journal/mirroredJournal";
 import { hostsIn } from "./journal/runState";
-import { lockstepKey, type Plan, plannedHosts, type Step, subjectOf } from "./plan";
-
-/** A run of a plan. The journal may already hold its beginning. */
-export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
-    readonly plan: Plan;
-    readonly journal: Journal & Partial<Pick<MirroredJournal, "settle">>;
-    /** Outside it, no host is started. */
-    readonly window?: Window | undefined;
-    /** Called when the cluster is ready for the next hosts, and none is in progress. */
-    readonly beforeHosts?: () => Promise<void>;
-    /** Why an unattended run may start no other host. */
-    readonly objection?: () => Promise<Stopped | undefined>;
-};
-
-/** Why a run has stopped early: a host was rolled back, or the next one was not started. */
-export interface Stopped {
-    readonly kind: "refused" | "failed" | "interrupted" | "window-closed";
-    readonly why: string;
-    readonly cause?: Error;
-}
-
-/** How a run ended that has left nothing half done. */
-export type RunOutcome =
-    /** `unwell` says what is wrong with the cluster afterwards; empty when nothing is. */
-    | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unwell: string }
-    /** `left` are the hosts that were not changed. */
-    | (Stopped & { readonly left: readonly string[] });
+import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 
 /**
  * Runs what is left of a plan, step by step.
@@ -109,21 +80,22 @@ export async function abortRun<C extends Context>(
 
 /** In the plan's order, except that a step with a deferred host is tried again after the others. */
 async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | undefined> {
+    const { scheduler } = run.action;
     // An interrupted step may have overtaken earlier ones.
     const begun = run.plan.steps.filter((step) => step.mode === undefined && isBegun(run, keysOf(run, step)));
     let open = [...new Set([...begun, ...run.plan.steps])];
     for (;;) {
         const deferred: Step[] = [];
         for (const step of [...open]) {
-            if (!mayOvertake(run, step, deferred)) break;
+            if (scheduler?.mayOvertake(run, step, deferred) === false) break;
             const result = await (step.mode === "undo" ? undoStep(run, step) : runStep(run, step));
             if (result === "deferred") deferred.push(step);
             else if (result !== undefined) return result;
             else open = open.filter((other) => other !== step);
         }
         if (deferred.length === 0) return undefined;
-        const why = await awaitDeferred(run, leftOf(run, deferred));
-        if (why !== "") return run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
+        const why = await scheduler?.awaitDeferred(run, leftOf(run, deferred));
+        if (why) return run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
     }
 }
 
@@ -144,7 +116,7 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
         const batch = await nextBatch(run, next);
         const stopped =
             (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonNotToBegin(run))) ??
-            (await judge(run, await runBatch(run, step, batch)));
+            (await reportResults(run, await runBatch(run, step, batch)));
         if (stopped !== undefined) return stopped;
         await run.action.markPending?.(run, batch, false);
     }
@@ -157,6 +129,10 @@ async function startable<C extends Context>(run: PlanRun<C>, left: readonly stri
     return next.length === 0 ? next : ((await awaitNext(run, next)) ?? withoutDeferred(run, next));
 }
 
+async function withoutDeferred<C extends Context>(run: PlanRun<C>, hosts: readonly string[]): Promise<string[]> {
+    return run.action.scheduler?.withoutDeferred(run, hosts) ?? [...hosts];
+}
+
 async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promise<void> {
     const hosts = hostsIn(run.journal.entries, ["away"]).filter((key) => step.hosts.includes(key));
     if (hosts.length === 0) return;
@@ -165,10 +141,10 @@ async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promis
 }
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
-    const stopped =
-        reasonNotToBegin(run) ?? (await delayNextHost(run, run.action.hostDelay?.(run), () => reasonNotToBegin(run)));
+    const { scheduler } = run.action;
+    const stopped = reasonNotToBegin(run) ?? (await scheduler?.delay(run));
     if (stopped !== undefined) return stopped;
-    const why = await awaitCluster(run, next);
+    const why = await scheduler?.awaitCluster(run, next);
     if (!why) await run.beforeHosts?.();
     return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
 }
@@ -184,7 +160,8 @@ function isBegun({ journal }: { readonly journal: Journal }, batch: readonly str
     return hostsIn(journal.entries, ["away", "back"]).some((key) => batch.includes(key));
 }
 
-function reasonNotToBegin<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
+/** Why no other host may start: a signal, or a closed window. */
+export function reasonNotToBegin<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
     if (stop.reason !== undefined)
         return { kind: "interrupted", why: stop.reason, cause: new InterruptedError(stop.reason) };
     if (window === undefined || isOpen(window, ports.clock.now())) return undefined;
@@ -225,7 +202,10 @@ function lossAmong(failures: readonly unknown[]): LockLostError | undefined {
     return causes.find((cause) => cause instanceof LockLostError);
 }
 
-async function judge<C extends Context>(run: PlanRun<C>, results: readonly Result[]): Promise<Stopped | undefined> {
+async function reportResults<C extends Context>(
+    run: PlanRun<C>,
+    results: readonly Result[],
+): Promise<Stopped | undefined> {
     let stopped: Stopped | undefined;
     for (const result of results) {
         const subject = subjectOf(result.key);

@@ -10,6 +10,7 @@ import type { NodeEvents } from "../cluster/nodes";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { DataFormat } from "../report/dataText";
 import type { Notifier } from "./notifier";
+import type { Prober } from "./prober";
 import type { Supervisor } from "./unattended/supervisor";
 
 /** How the operator has asked for a run. Made in `cli/`. */
@@ -33,25 +34,6 @@ export interface Session {
     /** Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder of the run */
     readonly startProber?:
         ((folder: string, write: (text: string) => unknown) => Promise<Prober | undefined>) | undefined;
-}
-
-/** `quorate probe`, running concurrently with a run. */
-export interface Prober {
-    /** Stops it and waits for its report. */
-    stop(): Promise<Measured>;
-    /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
-    exceededSoFar?(): Promise<string>;
-}
-
-/** The prober's result. */
-export interface Measured {
-    /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
-    readonly code: number;
-    readonly summary: string;
-    /** How the error budget is exceeded, also in an inconclusive measurement. */
-    readonly exceeded?: string;
-    /** Path of the report page. */
-    readonly report: string;
 }
 
 /** A cluster that is reached over SSH alone. */

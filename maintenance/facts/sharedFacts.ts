@@ -14,15 +14,15 @@ import {
     type ClusterFacts,
     type Observation,
 } from "./clusterFacts";
-import type { TakeOutFacts } from "./takeOut/takeOutFacts";
+import type { DisruptionFacts } from "./disruption/disruptionFacts";
 
 /** What of a node is judged whoever asks. */
 export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &
     Partial<Pick<NodeView, "cordonedByRun" | "bootId">>;
 
-/** What is known of a cluster whoever asks: `quorate status`, a plan or a gate. `TakeOutFacts` are such facts, too. */
+/** What is known of a cluster whoever asks: `quorate status`, a plan or a gate. `DisruptionFacts` are such facts, too. */
 export interface SharedFacts extends Pick<
-    TakeOutFacts,
+    DisruptionFacts,
     | "inventory"
     | "unreachable"
     | "bootIds"

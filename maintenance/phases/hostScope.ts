@@ -8,7 +8,7 @@ import type { Outage } from "../cluster/outages";
 import { OwnerTurns } from "../cluster/ownerTurns";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
-import type { GateFacts } from "../facts/takeOut/takeOutFacts";
+import type { GateFacts } from "../facts/disruption/disruptionFacts";
 
 /** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
 export const STILL_TRUE = Duration.seconds(30);
@@ -17,7 +17,7 @@ export const STILL_TRUE = Duration.seconds(30);
 export type DrainPolicy = "block" | "skip" | "force";
 
 /** Longest waits. */
-export interface TakeOutDeadlines {
+export interface DisruptionDeadlines {
     /** Live sessions of a server in maint; what is left then is cut. */
     readonly sessions: Duration;
     readonly drain: Duration;
@@ -30,7 +30,7 @@ export interface TakeOutDeadlines {
     readonly health?: Duration | undefined;
 }
 
-export interface TakeOutSettings {
+export interface DisruptionSettings {
     readonly policy: DrainPolicy;
     /** Whether a load balancer that had the virtual address gets it back. */
     readonly takeAddressBack: boolean;
@@ -42,7 +42,7 @@ export interface TakeOutSettings {
     readonly acceptDowntime?: boolean | undefined;
     /** Whether a host is refused if one of its checks would be inconclusive. */
     readonly strict?: boolean | undefined;
-    readonly deadlines: TakeOutDeadlines;
+    readonly deadlines: DisruptionDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */
     readonly reachable?: Readonly<Record<string, Reachable>> | undefined;
@@ -84,7 +84,7 @@ export interface Context {
 /** Of actions that take hosts out of service. */
 export interface RollingContext {
     readonly inventory: ClusterInventory;
-    readonly settings: TakeOutSettings;
+    readonly settings: DisruptionSettings;
     readonly ports: ClusterPorts;
 }
 

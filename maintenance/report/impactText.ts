@@ -1,5 +1,5 @@
 import { cutTo, printable } from "../base/textWidth";
-import { IMPACT_RULES } from "../checks/takeOut/impactRules";
+import { IMPACT_RULES } from "../checks/disruption/impactRules";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import type { Impact } from "../cluster/impact";
 

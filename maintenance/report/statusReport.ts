@@ -1,5 +1,5 @@
 import { STATUS } from "../checks/checks";
-import { judge, sentence } from "../checks/judge";
+import { evaluate, sentence } from "../checks/evaluate";
 import { holderHost, leaseAge } from "../checks/leases";
 import { observedInService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
@@ -81,5 +81,5 @@ function vipRow({ inventory, facts }: Observation): StatusReport["virtualAddress
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
     const judged = observedInService(observation);
     const view = { ...sharedFacts(judged), ...judged, unfiltered: sharedFacts(observation), going: [], runId: "" };
-    return diagnose(judge(STATUS, view), view);
+    return diagnose(evaluate(STATUS, view), view);
 }

@@ -8,6 +8,19 @@ const PRODUCT = ["model", "steps", "components", "stacks", "maintenance", "polic
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 
+function filesIn(folder: string): string[] {
+    return readdirSync(path.join(ROOT, folder), { encoding: "utf8", recursive: true })
+        .filter((file) => file.endsWith(".ts"))
+        .map((file) => path.join(folder, file));
+}
+
+/** The project's modules that a file imports, without their extension. */
+function importsOf(file: string): string[] {
+    return preProcessFile(readFileSync(path.join(ROOT, file), "utf8"))
+        .importedFiles.filter(({ fileName }) => fileName.startsWith("."))
+        .map(({ fileName }) => path.join(path.dirname(file), fileName));
+}
+
 /** Every folder with those that its files import, where neither stands in the other. */
 function arrowsOf(files: readonly string[]): Arrows {
     const arrows = new Map<string, Set<string>>();
@@ -15,10 +28,8 @@ function arrowsOf(files: readonly string[]): Arrows {
         const from = path.dirname(file);
         const found = arrows.get(from) ?? new Set();
         arrows.set(from, found);
-        for (const { fileName } of preProcessFile(readFileSync(path.join(ROOT, file), "utf8")).importedFiles) {
-            const to = path.dirname(path.join(from, fileName));
-            if (fileName.startsWith(".") && !isWithin(from, to) && !isWithin(to, from)) found.add(to);
-        }
+        for (const to of importsOf(file).map(path.dirname))
+            if (!isWithin(from, to) && !isWithin(to, from)) found.add(to);
     }
     return arrows;
 }
@@ -42,15 +53,20 @@ function circle(arrows: Arrows, start: string): readonly string[] | undefined {
 
 describe("folders", () => {
     it("beside each other import each other in one direction, so each can be read after those below it", () => {
-        const files = PRODUCT.flatMap((folder) =>
-            readdirSync(path.join(ROOT, folder), { encoding: "utf8", recursive: true }).map((file) =>
-                path.join(folder, file),
-            ),
-        );
-        const arrows = arrowsOf(files.filter((file) => file.endsWith(".ts")));
+        const arrows = arrowsOf(PRODUCT.flatMap(filesIn));
         assert.ok(arrows.size > 50, `${arrows.size} folders`);
         const circles = [...arrows.keys()].flatMap((folder) => circle(arrows, folder)?.join(" -> ") ?? []);
         assert.deepEqual(circles, []);
+    });
+
+    it("of the engine, the preflight and rolling runs have no import cycle among their files", () => {
+        const files = ["engine", "rolling"].flatMap((layer) => filesIn(`maintenance/${layer}`));
+        const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
+        assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
+        assert.deepEqual(
+            files.flatMap((file) => circle(arrows, file)?.join(" -> ") ?? []),
+            [],
+        );
     });
 
     it("in a circle are found", () => {

@@ -6,18 +6,18 @@ import { endsBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
-import { rollingDowntime } from "../../engine/downtime";
-import { declaredGates } from "../../engine/gates";
-import type { DownWorker, Tolerance } from "../../engine/outOfService";
-import { MOVE } from "../../engine/planText";
-import { rollingJob } from "../../engine/jobs";
-import { rollingAction, type RollingAction } from "../../engine/rolling";
+import { rollingDowntime } from "../../rolling/downtime";
+import { declaredGates } from "../../rolling/gates";
+import type { DownWorker, Tolerance } from "../../rolling/outOfService";
+import { MOVE } from "../../rolling/planText";
+import { rollingJob } from "../../rolling/jobs";
+import { rollingAction, type RollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import type { RunSettings } from "../../engine/settings";
-import { settleBefore } from "../../engine/settle";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
-import { readCertificates } from "../../facts/takeOut/readCertificates";
+import type { RunSettings } from "../../phases/runSettings";
+import { settleBefore } from "../../rolling/settle";
+import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { readCertificates } from "../../facts/disruption/readCertificates";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";
@@ -193,7 +193,7 @@ async function gatherCertsFacts(
         .map(({ name }) => name)
         .filter((name) => hosts.length === 0 || hosts.includes(name));
     const [facts, certificates] = await Promise.all([
-        gatherTakeOutFacts(inventory, surveyed, {
+        gatherDisruptionFacts(inventory, surveyed, {
             drained: [],
             sentinelOf: [],
             underWay: [],

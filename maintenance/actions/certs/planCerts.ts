@@ -1,19 +1,19 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { renewalGate } from "../../checks/expiredWorkers";
-import { reasons } from "../../checks/judge";
+import { reasons } from "../../checks/evaluate";
 import { withReady } from "../../checks/nodesReady";
-import { knownFaults, waitsCanEnd } from "../../checks/takeOut/faults";
+import { knownFaults, waitsCanEnd } from "../../checks/disruption/faults";
 import { endsBy, type HostCertificates } from "../../cluster/certificates";
 import { remediesFor } from "../../distributions/distribution";
 import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
-import { oneByOne } from "../../engine/rolling";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { oneByOne } from "../../rolling/rolling";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
 import { certifiedHosts } from "../../facts/topology";
 
 /** What is known before certificates are renewed. */
-export interface CertsFacts extends TakeOutFacts {
+export interface CertsFacts extends DisruptionFacts {
     readonly certificates: HostCertificates;
 }
 
@@ -111,7 +111,7 @@ function endsWithin(facts: CertsFacts, host: string, now: Date, within: Duration
     return endsBy(found, new Date(now.getTime() + within.milliseconds));
 }
 
-function ordered(hosts: readonly InventoryHost[], facts: TakeOutFacts): PlanStep[] {
+function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts): PlanStep[] {
     return (["etcd", "control-plane", "worker", "load-balancer"] as const).flatMap((role) =>
         oneByOne(hosts, role, facts),
     );

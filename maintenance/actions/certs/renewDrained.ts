@@ -1,7 +1,7 @@
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import type { HostSequence, Steps } from "../../engine/action";
-import type { RollingAction } from "../../engine/rolling";
+import type { RollingAction } from "../../rolling/rolling";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
 import { proveCertificates } from "../../phases/certificates/proveCertificates";
 import type { HostScope } from "../../phases/hostScope";

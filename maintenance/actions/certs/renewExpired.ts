@@ -13,12 +13,11 @@ import { type HostCertificates, NEEDED_TO_SERVE, SHOWN_BY_API } from "../../clus
 import { serverHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { remediesFor } from "../../distributions/distribution";
-import type { Action } from "../../engine/action";
+import { type Action, RESUME } from "../../engine/action";
 import type { RunPlan } from "../../engine/plan";
-import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../engine/session";
-import { readCertificates } from "../../facts/takeOut/readCertificates";
+import { readCertificates } from "../../facts/disruption/readCertificates";
 import { expiredHosts, noQuorumAdvice } from "../../phases/etcd/preflight";
 import { reportFor } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { DrainRecord } from "../../cluster/drains";
-import { readSettings, type RunSettings } from "../../engine/settings";
+import { readSettings, type RunSettings } from "../../phases/runSettings";
 import type { HostScope } from "../../phases/hostScope";
 import { OWN_WORK_NOTE } from "../../phases/node/ownWorkNote";
 import { REACHABLE_NOTE } from "../../phases/node/proveNetwork";

@@ -5,13 +5,13 @@ import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
-import { refuseWhileDrained } from "../../engine/drained";
-import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../engine/outOfService";
-import { transientJob } from "../../engine/jobs";
+import { refuseWhileDrained } from "../../rolling/drained";
+import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../rolling/outOfService";
+import { transientJob } from "../../rolling/jobs";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { settleBefore } from "../../engine/settle";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { settleBefore } from "../../rolling/settle";
+import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { sharedHosts } from "../../facts/upAtWork";
 import { type Drill, DRILLS } from "./drills";
 import { chooseHosts, type DrillContext, gatherDrillFacts, lifetimeOf, trialSequence } from "./phases";
@@ -89,7 +89,7 @@ export function drillJob(
         skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
         const wanted = { drained: [], sentinelOf: [], underWay: [] };
-        await settleBefore(() => gatherTakeOutFacts(inventory, ports, wanted), ports, report);
+        await settleBefore(() => gatherDisruptionFacts(inventory, ports, wanted), ports, report);
         const skipped = await obstacles(drills, context, names.length > 0);
         // After the health checks, which explain an unreachable host better.
         if (unknown.length > 0) throw new RefusedError("drill", unknown, `${UNCHANGED}; run again`);

@@ -13,7 +13,7 @@ import { requireUpdates } from "../../cluster/health";
 import { ownerKey } from "../../cluster/ownerTurns";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { LockstepSequence } from "../../engine/action";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
 import type { Drill } from "./drills";
@@ -51,7 +51,7 @@ const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
     const [facts, health, leases, application] = await Promise.all([
-        gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }),
+        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }),
         ports.health.results(),
         ports.leaders.leases(),
         route && ports.faults.application(route.host, route.path),

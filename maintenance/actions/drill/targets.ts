@@ -3,7 +3,7 @@ import { ETCD_UNIT } from "../../../steps/etcd/etcdUnit";
 import type { Fault } from "../../../steps/drill/faultScripts";
 import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
-import { reasons } from "../../checks/judge";
+import { reasons } from "../../checks/evaluate";
 import { holderHost } from "../../checks/leases";
 import type { Application } from "../../cluster/faults";
 import type { LeaseFacts } from "../../cluster/leaders";

@@ -5,9 +5,8 @@ import { RefusedError } from "../../base/refusedError";
 import { type EtcdMemberView, type EtcdView, isCorrupt, isHealthyVoter, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
-import { type Action, type Sequence, singlePhase } from "../../engine/action";
+import { type Action, RESUME, type Sequence, singlePhase } from "../../engine/action";
 import type { Step } from "../../engine/plan";
-import { RESUME } from "../../engine/rolling";
 import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import {

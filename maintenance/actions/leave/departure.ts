@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
 import type { Action, Sequence, Steps } from "../../engine/action";
-import { equipRolling } from "../../engine/rolling";
+import { equipRolling } from "../../rolling/rolling";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { forgetBalancer } from "../../phases/departure/forgetBalancer";

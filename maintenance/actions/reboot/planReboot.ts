@@ -1,14 +1,14 @@
 import type { InventoryHost } from "../../../model/inventory";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { PODS } from "../../checks/checks";
-import { judge } from "../../checks/judge";
-import { batches } from "../../checks/takeOut/batches";
-import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { evaluate } from "../../checks/evaluate";
+import { batches } from "../../checks/disruption/batches";
+import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import { primariesLast } from "../../cluster/primaries";
-import { judgeDrains, selectedHosts } from "../../engine/draining";
+import { judgeDrains, selectedHosts } from "../../rolling/draining";
 import type { Planned, PlanStep } from "../../engine/plan";
-import { oneByOne } from "../../engine/rolling";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { oneByOne } from "../../rolling/rolling";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 
 /** Who is meant. Empty lists mean all. */
@@ -33,7 +33,7 @@ export interface PlanOptions {
  * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3).
  * Refuses when any step would not be safe as the cluster stands. Pure.
  */
-export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
+export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned {
     const { surge } = options;
     const facts = surge ? withoutSurging(asked) : asked;
     const { wanted, skipped } = selected(facts, options);
@@ -53,14 +53,14 @@ export function planReboot(asked: TakeOutFacts, options: PlanOptions): Planned {
     };
 }
 
-function selected(facts: TakeOutFacts, { selection, policy, runId }: PlanOptions) {
+function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOptions) {
     const { hosts, roles, onlyRequired } = selection;
     const meant = selectedHosts(facts.inventory, hosts, roles);
     const reasonToSkip = ({ name }: InventoryHost): string | undefined => {
         if (onlyRequired && !mayNeedReboot(facts, name)) return "needs no reboot";
         if (isOwnMachine(facts.bootIds[name])) return ownMachineAdvice(name);
         if (policy !== "skip") return undefined;
-        const findings = judge(PODS, { ...facts, runId, going: [name] });
+        const findings = evaluate(PODS, { ...facts, runId, going: [name] });
         return findings.length === 0 ? undefined : findings.map(({ found }) => found).join("; ");
     };
     const sorted = meant.map((host) => ({ host, why: reasonToSkip(host) }));
@@ -71,11 +71,11 @@ function selected(facts: TakeOutFacts, { selection, policy, runId }: PlanOptions
 }
 
 /** Of one that could not be asked, or cannot tell, nobody knows, so it is a reason to refuse. */
-function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: TakeOutFacts, host: string): boolean {
+function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: DisruptionFacts, host: string): boolean {
     return rebootRequired.includes(host) || rebootUnknown.includes(host) || host in unreachable;
 }
 
-function ordered(wanted: readonly InventoryHost[], facts: TakeOutFacts, options: PlanOptions): PlanStep[] {
+function ordered(wanted: readonly InventoryHost[], facts: DisruptionFacts, options: PlanOptions): PlanStep[] {
     const workers = wanted.filter(({ role }) => role === "worker").map(({ name }) => name);
     const compare = primariesLast(facts);
     return [

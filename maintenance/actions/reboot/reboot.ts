@@ -4,19 +4,19 @@ import type { Io } from "../../base/io";
 import { bootObjections } from "../../checks/packages";
 import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
-import { rollingDowntime } from "../../engine/downtime";
-import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../engine/draining";
-import { declaredGates } from "../../engine/gates";
+import { rollingDowntime } from "../../rolling/downtime";
+import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../rolling/draining";
+import { declaredGates } from "../../rolling/gates";
 import { plannedHosts } from "../../engine/plan";
-import { MOVE } from "../../engine/planText";
-import { rollingJob } from "../../engine/jobs";
-import { rollingAction } from "../../engine/rolling";
+import { MOVE } from "../../rolling/planText";
+import { rollingJob } from "../../rolling/jobs";
+import { rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { settleBefore } from "../../engine/settle";
-import { BEFORE_SHUTDOWN } from "../../engine/takeOut";
-import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
-import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
+import { settleBefore } from "../../rolling/settle";
+import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
+import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { rebootHost } from "../../phases/host/rebootHost";
@@ -108,7 +108,7 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
                 underWay: [],
                 beforePlan: { report, strict: request.strict },
             };
-            const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+            const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
             const facts = await settleBefore(gather, ports, report);
             const selection = { hosts, roles, onlyRequired };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });

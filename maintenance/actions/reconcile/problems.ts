@@ -2,12 +2,12 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
-import { judge, sentence } from "../../checks/judge";
+import { evaluate, sentence } from "../../checks/evaluate";
 import { virtualAddress } from "../../checks/virtualAddress";
 import type { ServerView } from "../../cluster/balancers";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Drift } from "../../cluster/drift";
-import { gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
+import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 
 /** A problem of the cluster, and the hosts whose drift could be its cause. */
 export interface Problem {
@@ -28,13 +28,13 @@ export async function problemsOf(
     pending: readonly Drift[] = [],
 ): Promise<Problem[]> {
     try {
-        const facts = await gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+        const facts = await gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
         const balancers = inventory.loadBalancers.map(({ host }) => host);
         const views = facts.balancers.map((view) => ({
             ...view,
             servers: view.servers.map((server) => excuseUnlabelled(server, pending)),
         }));
-        return judge(HEALTH, { ...facts, balancers: views, runId: "", going: [] }).map((finding) => {
+        return evaluate(HEALTH, { ...facts, balancers: views, runId: "", going: [] }).map((finding) => {
             const { check, subject, host = subject } = finding;
             const named = check === virtualAddress.name ? balancers : [host, subject];
             return { check, text: sentence(finding), suspects: named.filter((name) => !(name in facts.unreachable)) };

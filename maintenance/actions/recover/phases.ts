@@ -3,8 +3,7 @@ import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import type { Action } from "../../engine/action";
-import { RESUME } from "../../engine/rolling";
+import { type Action, RESUME } from "../../engine/action";
 import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import {
     reportFor,

@@ -6,7 +6,7 @@ import { readMemberLog } from "../../checks/memberWords";
 import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
-import { RESUME } from "../../engine/rolling";
+import { RESUME } from "../../engine/action";
 import { hostJob, type Job, type Proposal } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, requireMember } from "../../phases/etcd/preflight";

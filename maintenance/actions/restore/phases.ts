@@ -9,8 +9,7 @@ import { shortList } from "../../base/shortList";
 import { servingHosts } from "../../cluster/recoveryPorts";
 import type { RestoreSource } from "../../cluster/restore";
 import { revisionBefore } from "../../cluster/restoreRevision";
-import type { Action } from "../../engine/action";
-import { RESUME } from "../../engine/rolling";
+import { type Action, RESUME } from "../../engine/action";
 import {
     reportFor,
     startApiServers,

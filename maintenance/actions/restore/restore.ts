@@ -11,7 +11,7 @@ import { lockedCommand, type RestoreClaim, type RestoreTraces } from "../../clus
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
 import { distributionOf, remediesFor } from "../../distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
-import { RESUME } from "../../engine/rolling";
+import { RESUME } from "../../engine/action";
 import { hostJob, type HostProposal, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { refuseExpired } from "../../phases/etcd/preflight";

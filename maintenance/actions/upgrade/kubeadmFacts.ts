@@ -6,7 +6,7 @@ import { errorLine } from "../../base/errorLine";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
 import type { Report } from "../../cluster/report";
-import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
+import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { addonTarget, etcdTarget, etcdTargetObjections, type NodeVersions, targetObjections } from "./kubeadmRules";
 import { onEveryHost, refuseIfAny, withHost } from "./onEveryHost";
 import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeWishes } from "./upgradeFacts";

@@ -1,7 +1,7 @@
-import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
-import { judgeDrains } from "../../engine/draining";
+import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
+import { judgeDrains } from "../../rolling/draining";
 import { plannedHosts } from "../../engine/plan";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
 import { drainedBy, ordered, type PlannedUpgrade, type Turn, type UpgradeOptions } from "./planUpgrade";
 import type { HostWork } from "./settings";
@@ -25,7 +25,7 @@ export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeWishes): Tu
 }
 
 /** Plans an upgrade that has no release, in the order of any other. Pure. */
-export function planPackages(health: TakeOutFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
+export function planPackages(health: DisruptionFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
     const judged = options.surge ? withoutSurging(health) : health;
     const turns = packageTurns(facts, options);
     const steps = ordered(turns, false, judged, options);

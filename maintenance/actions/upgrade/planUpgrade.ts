@@ -3,17 +3,17 @@ import { type ClusterInventory, type InventoryHost, inventoryMembers } from "../
 import { changedKeys, minorDistance, type Release, type ReleaseKey } from "../../../model/release";
 import { type Addon, addonImage, isOwnAddon, type Service, SERVICES } from "../../../steps/release/releaseScripts";
 import { GATE } from "../../checks/checks";
-import { reasons } from "../../checks/judge";
-import { batches } from "../../checks/takeOut/batches";
-import { knownFaults } from "../../checks/takeOut/faults";
-import { surgingPods, withoutSurging } from "../../checks/takeOut/singlePods";
+import { reasons } from "../../checks/evaluate";
+import { batches } from "../../checks/disruption/batches";
+import { knownFaults } from "../../checks/disruption/faults";
+import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import type { ManualEdit } from "../../cluster/kubeadm";
 import { primariesLast } from "../../cluster/primaries";
 import { remediesFor } from "../../distributions/distribution";
-import { judgeDrains } from "../../engine/draining";
+import { judgeDrains } from "../../rolling/draining";
 import { plannedHosts, type Step } from "../../engine/plan";
-import { oneByOne } from "../../engine/rolling";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { oneByOne } from "../../rolling/rolling";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
@@ -142,7 +142,7 @@ export function drainedBy(turns: readonly Turn[]): string[] {
  * Decides the order: a snapshot, external etcd, control planes, the cluster's own objects, workers, load balancers. Going back to an older
  * minor version, workers come before control planes. Pure.
  */
-export function planUpgrade(health: TakeOutFacts, facts: UpgradeFacts, options: UpgradeOptions): PlannedUpgrade {
+export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, options: UpgradeOptions): PlannedUpgrade {
     const { inventory } = health;
     const { to } = facts;
     const judged = options.surge ? withoutSurging(health) : health;
@@ -221,7 +221,7 @@ function editsOf({ hosts, kubeadm }: UpgradeFacts): NonNullable<UpgradePlan["edi
 export function ordered(
     turns: readonly Turn[],
     hasClusterStep: boolean,
-    facts: TakeOutFacts,
+    facts: DisruptionFacts,
     options: UpgradeOptions & { readonly to?: Release },
 ): Step[] {
     const compare = primariesLast(facts);

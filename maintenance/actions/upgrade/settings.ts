@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type Release, releaseSchema } from "../../../model/release";
 import { PACKAGE_SCOPES } from "../../../steps/packages/packageScript";
 import { SERVICES } from "../../../steps/release/releaseScripts";
-import { readSettings, type RunSettings } from "../../engine/settings";
+import { readSettings, type RunSettings } from "../../phases/runSettings";
 import type { RollingContext } from "../../phases/hostScope";
 
 /** When a host is rebooted: if its packages or kernel require it, always, or never. */

@@ -7,8 +7,8 @@ import { RefusedError } from "../../base/refusedError";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { distributionOf } from "../../distributions/distribution";
-import type { Sequences } from "../../engine/action";
-import { rollingDowntime } from "../../engine/downtime";
+import type { PlanRun, Sequences } from "../../engine/action";
+import { rollingDowntime } from "../../rolling/downtime";
 import {
     DRAIN,
     DRAINING,
@@ -16,20 +16,19 @@ import {
     drainSettings,
     isSelectedWorker,
     selectedHosts,
-} from "../../engine/draining";
-import { declaredGates } from "../../engine/gates";
-import type { PlanRun } from "../../engine/runPlan";
+} from "../../rolling/draining";
+import { declaredGates } from "../../rolling/gates";
 import { plannedHosts } from "../../engine/plan";
-import { leaseJob } from "../../engine/jobs";
-import { type RollingAction, rollingAction } from "../../engine/rolling";
+import { leaseJob } from "../../rolling/jobs";
+import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { writeSettings } from "../../engine/settings";
-import { settleBefore } from "../../engine/settle";
-import { longestWaitingFirst, type UnattendedRequest } from "../../engine/unattended/order";
-import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
-import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import { writeSettings } from "../../phases/runSettings";
+import { settleBefore } from "../../rolling/settle";
+import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unattendedOrder";
+import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";
@@ -220,7 +219,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
         const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
-        const gather = () => gatherTakeOutFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+        const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const found = await settleBefore(gather, ports, report);
         const planned = plan(found);
         if (planned.kind === "refused") {
@@ -260,7 +259,7 @@ async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io
 /** The hosts that have work, and the plan for a cluster of the given health. */
 interface Prepared {
     readonly turns: readonly Turn[];
-    readonly plan: (health: TakeOutFacts) => PlannedUpgrade;
+    readonly plan: (health: DisruptionFacts) => PlannedUpgrade;
 }
 
 async function prepareWithRelease(

@@ -12,7 +12,7 @@ import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
 import type { PackageOffer } from "../../cluster/kubernetesPackages";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
-import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
+import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { KubeadmWork, RebootMode } from "./settings";
 
 /** Hosts that are asked at once. */

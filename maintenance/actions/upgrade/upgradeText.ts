@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
 import { stepLines, hostLines } from "../../engine/planLines";
-import { type ActionWords, MOVE, possibleSteps } from "../../engine/planText";
+import { type ActionWords, MOVE, possibleSteps } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
 /** What an upgrade's plan and summary say. */

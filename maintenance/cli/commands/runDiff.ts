@@ -3,9 +3,9 @@ import { needsRepairWithoutApi, reconcileWithoutApiJob } from "../../actions/rec
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { markDrained } from "../../cluster/drains";
-import { knownDrains, readDrains } from "../../engine/drained";
-import { withoutDeclared } from "../../engine/outOfService";
-import { refuseUnknownHosts } from "../../engine/rolling";
+import { knownDrains, readDrains } from "../../rolling/drained";
+import { withoutDeclared } from "../../rolling/outOfService";
+import { refuseUnknownHosts } from "../../rolling/rolling";
 import { run } from "../../engine/run";
 import { gatherDrift } from "../../facts/gatherDrift";
 import { plural } from "../../report/availability/words";

@@ -10,7 +10,7 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
-import { knownDrains, withoutDrained } from "../../engine/drained";
+import { knownDrains, withoutDrained } from "../../rolling/drained";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
 import { parseProbeReport } from "../../probe/reportShape";

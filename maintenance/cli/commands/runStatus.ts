@@ -1,4 +1,4 @@
-import { openClusterPorts } from "../../adapters/openClusterPorts";
+import { openClusterPorts } from "../../ports/openClusterPorts";
 import { gatherInService } from "../../facts/gatherInService";
 import { accessTo } from "../clusterAccess";
 import { openRemote } from "../openRemote";

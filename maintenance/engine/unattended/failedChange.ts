@@ -1,8 +1,7 @@
 import { InterruptedError } from "../../base/interruptedError";
 import type { Context } from "../../phases/hostScope";
-import { allPhases } from "../action";
+import { allPhases, type PlanRun } from "../action";
 import { hostsIn } from "../journal/runState";
-import type { PlanRun } from "../runPlan";
 
 const INTERRUPTED = new InterruptedError("").message;
 

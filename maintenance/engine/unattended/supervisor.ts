@@ -12,12 +12,12 @@ import {
     type Schedule,
     type UnattendedState,
 } from "../../cluster/unattended";
-import { askEach } from "../../facts/takeOut/gatherTakeOutFacts";
+import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { Journal } from "../journal/journal";
 import { hostsIn } from "../journal/runState";
 import { type Plan, plannedHosts } from "../plan";
-import type { Stopped } from "../runPlan";
-import type { Prober } from "../session";
+import type { Stopped } from "../action";
+import type { Prober } from "../prober";
 import type { OwnRuns } from "./ownRuns";
 
 /** For an API server that restarts. */

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { MEMBERSHIP } from "../../checks/checks";
-import { reasons } from "../../checks/judge";
+import { reasons } from "../../checks/evaluate";
 import { readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";

@@ -1,11 +1,11 @@
 import { Duration } from "../../../model/duration";
 import { MOVES } from "../../checks/checks";
-import { judge } from "../../checks/judge";
-import { degradedData } from "../../checks/takeOut/faults";
-import { withoutSurging } from "../../checks/takeOut/singlePods";
+import { evaluate } from "../../checks/evaluate";
+import { degradedData } from "../../checks/disruption/faults";
+import { withoutSurging } from "../../checks/disruption/singlePods";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { EvictablePod, PodFault } from "../../cluster/pods";
-import { gatherPodFacts } from "../../facts/takeOut/gatherPodFacts";
+import { gatherPodFacts } from "../../facts/disruption/gatherPodFacts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
@@ -14,7 +14,7 @@ import { SETTLE } from "../gate/gate";
 import type { HostScope } from "../hostScope";
 import { healthFailures } from "../../cluster/health";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
-import { settledFaults } from "../../facts/takeOut/gatherTakeOutFacts";
+import { settledFaults } from "../../facts/disruption/gatherDisruptionFacts";
 import { recordWorkloads } from "../workloadRecord";
 import { untilTaken } from "../untilTaken";
 
@@ -91,7 +91,7 @@ async function look({ inventory, host, ports, settings, runId }: HostScope, base
         going: [host.name],
         forGood: true,
     };
-    const found = (judged: typeof view) => [...new Set(judge(MOVES, judged).map((finding) => finding.found))];
+    const found = (judged: typeof view) => [...new Set(evaluate(MOVES, judged).map((finding) => finding.found))];
     // An operator who has drained the node has accepted what that does to its storage.
     const isDrained = asked.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
     const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());

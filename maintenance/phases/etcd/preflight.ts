@@ -9,7 +9,7 @@ import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { serverHosts } from "../../cluster/recoveryPorts";
 import { remediesFor } from "../../distributions/distribution";
-import { readCertificates } from "../../facts/takeOut/readCertificates";
+import { readCertificates } from "../../facts/disruption/readCertificates";
 import type { RecoveryContext } from "../hostScope";
 
 /** What commands that change etcd check before they plan. Each refusal names the command that works instead. */

@@ -7,12 +7,12 @@ import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
-import { readCertificates } from "../../facts/takeOut/readCertificates";
+import { readCertificates } from "../../facts/disruption/readCertificates";
 import { GATE } from "../../checks/checks";
 import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
-import { reasons } from "../../checks/judge";
+import { reasons } from "../../checks/evaluate";
 import { otherBoot, withReady } from "../../checks/nodesReady";
-import type { TakeOutFacts } from "../../facts/takeOut/takeOutFacts";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { OwnWork } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
 import { STILL_TRUE, type HostScope } from "../hostScope";
@@ -131,7 +131,7 @@ async function found(scope: HostScope, options: GateOptions) {
 }
 
 /** The checks excuse a cordoned node, but a resumed run must not stop the API server of another machine. */
-function mistaken({ nodes, bootIds }: TakeOutFacts, host: string): string[] {
+function mistaken({ nodes, bootIds }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && cordoned)
         .flatMap((node) => otherBoot(node, nodes, bootIds[host]))
@@ -139,7 +139,7 @@ function mistaken({ nodes, bootIds }: TakeOutFacts, host: string): string[] {
 }
 
 /** Whoever has cordoned it, this run or a person before (F55). */
-function opened({ nodes }: TakeOutFacts, host: string): string[] {
+function opened({ nodes }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && !cordoned)
         .map(

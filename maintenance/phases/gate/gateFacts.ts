@@ -1,8 +1,8 @@
 import { coalesced } from "../../base/coalesced";
 import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
-import { askEach, gatherTakeOutFacts } from "../../facts/takeOut/gatherTakeOutFacts";
-import type { GateFacts } from "../../facts/takeOut/takeOutFacts";
+import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import type { GateFacts } from "../../facts/disruption/disruptionFacts";
 import { sharedHosts, upAtWork } from "../../facts/upAtWork";
 import type { HostScope } from "../hostScope";
 
@@ -27,7 +27,7 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
 
 async function clusterFacts({ inventory, ports, together }: HostScope): Promise<GateFacts> {
     const [facts, { step }, [lock]] = await Promise.all([
-        gatherTakeOutFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: together }),
+        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: together }),
         upAtWork(ports.hosts, sharedHosts(inventory)),
         // A recovery does not wait for a Lease that it cannot read.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),

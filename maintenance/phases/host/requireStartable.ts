@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
-import { rebootObstacles } from "../../facts/takeOut/rebootObstacles";
+import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
 import type { HostScope } from "../hostScope";
 
 /** Outlasts a dropped connection, or a file that is being written. */

@@ -1,4 +1,4 @@
-import { openRecoveryPorts } from "../../../maintenance/adapters/openRecoveryPorts";
+import { openRecoveryPorts } from "../../../maintenance/ports/openRecoveryPorts";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { Io } from "../../../maintenance/base/io";
 import type { Phase } from "../../../maintenance/base/phase";

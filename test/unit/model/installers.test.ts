@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { commands } from "../../../docs/generate/commandLine";
 import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
 import { healthChecks } from "../../../maintenance/checks/healthChecks";
-import { judge } from "../../../maintenance/checks/judge";
+import { evaluate } from "../../../maintenance/checks/evaluate";
 import { outOfService } from "../../../maintenance/checks/outOfService";
 import { LIMITS, SUPPORTED_COMMANDS } from "../../../model/installers";
 import { sampleInventory } from "../../fakes/sampleCluster";
@@ -48,7 +48,9 @@ describe("advice on another installer's cluster", () => {
             const inventory = { ...sampleInventory(), installer, outOfService: ["w1"], balancerHook };
             const health = [{ check: { name: "ceph" }, object: "CephCluster a", failure: "is degraded" }];
             return {
-                findings: judge([outOfService, healthChecks], { inventory, health, going: [] }).map(({ next }) => next),
+                findings: evaluate([outOfService, healthChecks], { inventory, health, going: [] }).map(
+                    ({ next }) => next,
+                ),
                 refuse: () => refuseMissingHook("reboot", inventory),
             };
         };

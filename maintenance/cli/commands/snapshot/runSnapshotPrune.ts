@@ -1,4 +1,4 @@
-import { openRecoveryPorts } from "../../../adapters/openRecoveryPorts";
+import { openRecoveryPorts } from "../../../ports/openRecoveryPorts";
 import type { RecoveryPorts } from "../../../cluster/recoveryPorts";
 import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
 import { dataFormat } from "../../options/commonOptions";

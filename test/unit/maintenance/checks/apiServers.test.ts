@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
-import { GATE, HEALTH, TAKE_OUT } from "../../../../maintenance/checks/checks";
-import { reasons } from "../../../../maintenance/checks/judge";
-import type { TakeOutFacts } from "../../../../maintenance/facts/takeOut/takeOutFacts";
-import { sampleTakeOutFacts } from "./takeOut/sampleTakeOutFacts";
+import { GATE, HEALTH, DISRUPTION } from "../../../../maintenance/checks/checks";
+import { reasons } from "../../../../maintenance/checks/evaluate";
+import type { DisruptionFacts } from "../../../../maintenance/facts/disruption/disruptionFacts";
+import { sampleDisruptionFacts } from "./disruption/sampleDisruptionFacts";
 
 /** Behind a balancer of the user's own: no balancer of ours tells which API servers are up. */
-function external(apiServers: Readonly<Record<string, string>>, change: Partial<TakeOutFacts> = {}): TakeOutFacts {
-    const facts = sampleTakeOutFacts(change);
+function external(
+    apiServers: Readonly<Record<string, string>>,
+    change: Partial<DisruptionFacts> = {},
+): DisruptionFacts {
+    const facts = sampleDisruptionFacts(change);
     return {
         ...facts,
         inventory: {
@@ -27,27 +30,27 @@ const words = (name: string, why: string) =>
 describe("API servers, asked themselves", () => {
     it("let a control plane go when all others are ready, whatever its own one says", () => {
         const facts = external({ cp1: "connection refused" });
-        assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] }), []);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), []);
     });
 
     it("are each named when they do not answer, and no control plane goes without another one that does", () => {
         const facts = external({ cp2: "connection refused", cp3: "/readyz says 500: etcd failed" });
         const found = [words("cp2", "connection refused"), words("cp3", "/readyz says 500: etcd failed")];
         const none = "without cp1, no API server would be available: make sure that another control plane is ready";
-        assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
         assert.deepEqual(reasons(GATE, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
-        assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["w1"] }), found);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["w1"] }), found);
         assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", going: [] }), found);
     });
 
     it("are told beside balancers of ours, too", () => {
-        const facts = sampleTakeOutFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
-        assert.deepEqual(reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] }), [words("cp3", "no answer")]);
+        const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), [words("cp3", "no answer")]);
     });
 
     it("are told by SSH alone where a host is down", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
-        const found = reasons(TAKE_OUT, { ...facts, runId: "r", going: ["cp1"] });
+        const found = reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] });
         assert.deepEqual(found, [
             "cp3: no SSH: check its power, console and network; if it is permanently lost, remove it from the configuration",
         ]);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { STATUS } from "../../../../maintenance/checks/checks";
-import { sentence } from "../../../../maintenance/checks/judge";
+import { sentence } from "../../../../maintenance/checks/evaluate";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/judge";
+import { sentence } from "../../../../maintenance/checks/evaluate";
 import type { Readiness } from "../../../../maintenance/cluster/components";
 import { answered, type Answer, unanswered } from "../../../../maintenance/facts/answer";
 import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/judge";
+import { sentence } from "../../../../maintenance/checks/evaluate";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithExternalEtcd } from "../../../fakes/sampleCluster";

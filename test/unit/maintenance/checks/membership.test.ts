@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MEMBERSHIP } from "../../../../maintenance/checks/checks";
-import { reasons } from "../../../../maintenance/checks/judge";
+import { reasons } from "../../../../maintenance/checks/evaluate";
 import type { EtcdMemberView, EtcdView } from "../../../../maintenance/cluster/etcd";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 

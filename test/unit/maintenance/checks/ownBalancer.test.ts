@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/judge";
+import { sentence } from "../../../../maintenance/checks/evaluate";
 import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/cluster/balancers";
 import { answered, unanswered, type Answer } from "../../../../maintenance/facts/answer";
 import type { Observation } from "../../../../maintenance/facts/clusterFacts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { UPGRADE } from "../../../../maintenance/actions/upgrade/upgrade";
 import { carryOut, type Execution } from "../../../../maintenance/engine/execution";
 import { plannedHosts, type RunPlan } from "../../../../maintenance/engine/plan";
-import { readSettings, writeSettings } from "../../../../maintenance/engine/settings";
+import { readSettings, writeSettings } from "../../../../maintenance/phases/runSettings";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { OLD_RELEASE } from "../../../fakes/sampleReleases";

@@ -6,7 +6,7 @@ import type { Execution } from "../../../../maintenance/engine/execution";
 import { openJournalFile } from "../../../../maintenance/engine/journal/journalFile";
 import { RunLock } from "../../../../maintenance/engine/lock/runLock";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
-import { openRolling } from "../../../../maintenance/engine/rolling";
+import { openRolling } from "../../../../maintenance/rolling/rolling";
 import type { MaintenanceCluster } from "../../../../maintenance/engine/session";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { alikePods } from "../../../../maintenance/cluster/alikePods";
-import { samplePod } from "../checks/takeOut/sampleTakeOutFacts";
+import { samplePod } from "../checks/disruption/sampleDisruptionFacts";
 
 const budget = (disruptionsAllowed: number, ...pods: string[]) => ({
     namespace: "shop",

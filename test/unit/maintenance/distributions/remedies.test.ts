@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { etcdAlarms } from "../../../../maintenance/checks/etcdAlarms";
 import { etcdDatabase } from "../../../../maintenance/checks/etcdDatabase";
 import { healthChecks } from "../../../../maintenance/checks/healthChecks";
-import { judge } from "../../../../maintenance/checks/judge";
+import { evaluate } from "../../../../maintenance/checks/evaluate";
 import { run } from "../../../../maintenance/cli/main";
 import { remediesFor } from "../../../../maintenance/distributions/distribution";
 import { answered } from "../../../../maintenance/facts/answer";
@@ -34,7 +34,7 @@ describe("users' text on an existing cluster", () => {
 
     it("is unchanged in a finding", () => {
         const health = [{ check: { name: "stacks" }, object: "Stack dns", failure: `reports: ${TEXT}` }];
-        const [{ found }] = judge([healthChecks], { inventory, health, going: [] });
+        const [{ found }] = evaluate([healthChecks], { inventory, health, going: [] });
         assert.equal(found, `Stack dns reports: ${TEXT}`);
     });
 });
@@ -79,13 +79,13 @@ describe("remedies on an existing cluster", () => {
         const facts = healthyFacts(inventory);
         const cp1 = answered({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
         const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
-        const [{ next }] = judge([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
+        const [{ next }] = evaluate([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
         assert.match(next, /`quorate etcd defrag`/);
     });
 
     it("name the command that clears the alarm NOSPACE", () => {
         const etcd = { members: [{ host: "cp1", id: "a" }], alarms: [{ host: "cp1", alarm: "NOSPACE" }] };
-        const [{ next }] = judge([etcdAlarms], { inventory, etcd, going: [] });
+        const [{ next }] = evaluate([etcdAlarms], { inventory, etcd, going: [] });
         assert.match(next, /`quorate etcd repair`/);
     });
 });

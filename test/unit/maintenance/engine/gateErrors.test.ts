@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { readServer } from "../../../../maintenance/adapters/gates/alertServer";
 import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { checkGates } from "../../../../maintenance/engine/gates";
+import { checkGates } from "../../../../maintenance/rolling/gates";
 import { Duration } from "../../../../model/duration";
 
 const TIMEOUT = Duration.seconds(20);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
-import type { TurnContext } from "../../../../maintenance/engine/hostTurn";
-import { settleAfter } from "../../../../maintenance/engine/settle";
+import type { TurnContext } from "../../../../maintenance/engine/action";
+import { settleAfter } from "../../../../maintenance/rolling/settle";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { random } from "./simulation/random";
 import { simPorts } from "./simulation/simPorts";

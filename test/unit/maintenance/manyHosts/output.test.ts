@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { upgradeText } from "../../../../maintenance/actions/upgrade/upgradeText";
-import { planText } from "../../../../maintenance/engine/planText";
+import { planText } from "../../../../maintenance/rolling/planText";
 import { answered, unanswered } from "../../../../maintenance/facts/answer";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";

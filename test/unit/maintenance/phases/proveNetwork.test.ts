@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podNetworkProof, reachable } from "../../../../maintenance/adapters/proofs/podNetworkProof";
 import { systemClock } from "../../../../maintenance/base/clock";
-import { gatherReachable } from "../../../../maintenance/facts/takeOut/gatherReachable";
+import { gatherReachable } from "../../../../maintenance/facts/disruption/gatherReachable";
 import { networkProof } from "../../../../maintenance/phases/node/proveNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";

@@ -5,7 +5,7 @@ import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
 import { Duration } from "../../../../../model/duration";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, inventoryWithPound } from "../../../../fakes/sampleCluster";
-import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 import { certifiedHosts } from "../../../../../maintenance/facts/topology";
 
 const NOW = new Date("2026-11-21T12:00:00Z");
@@ -18,7 +18,7 @@ function plan(
     hosts: readonly string[] = [],
     change: Partial<CertsFacts> = {},
 ) {
-    const facts = { ...sampleTakeOutFacts(), ...change };
+    const facts = { ...sampleDisruptionFacts(), ...change };
     const names = certifiedHosts(facts.inventory).map(({ name }) => name);
     const certificates: CertsFacts["certificates"] = Object.fromEntries(
         names.map((name) => {
@@ -35,7 +35,7 @@ const steps = (planned: ReturnType<typeof plan>) =>
 
 describe("the plan of a certificate renewal", () => {
     it("has every control plane, etcd's leader last, then every worker, one after the other", () => {
-        const leader = (sampleTakeOutFacts().etcd as EtcdView).leader!;
+        const leader = (sampleDisruptionFacts().etcd as EtcdView).leader!;
         const names = steps(plan());
         assert.deepEqual(names.slice(0, 3).sort(), ["cp1", "cp2", "cp3"]);
         assert.equal(names[2], leader);
@@ -43,7 +43,7 @@ describe("the plan of a certificate renewal", () => {
     });
 
     it("begins with the hosts of etcd, its leader last, where it has some", () => {
-        const facts = sampleTakeOutFacts({}, inventoryWithExternalEtcd());
+        const facts = sampleDisruptionFacts({}, inventoryWithExternalEtcd());
         assert.deepEqual(steps(plan({}, undefined, [], facts)), ["e1", "e3", "e2", "cp1", "cp2", "w1", "w2", "w3"]);
     });
 
@@ -59,7 +59,7 @@ describe("the plan of a certificate renewal", () => {
     });
 
     it("is refused if SSH reaches another node, even for a cordoned worker whose certificate has expired", () => {
-        const nodes = sampleTakeOutFacts().nodes.map((node) => ({
+        const nodes = sampleDisruptionFacts().nodes.map((node) => ({
             ...node,
             bootId: node.name,
             ...(node.name === "w1" && { ready: false, cordoned: true }),
@@ -71,7 +71,7 @@ describe("the plan of a certificate renewal", () => {
 
     it("does not count authorities, which it cannot renew", () => {
         const facts = {
-            ...sampleTakeOutFacts(),
+            ...sampleDisruptionFacts(),
             certificates: {} as Record<string, CertsFacts["certificates"][string]>,
         };
         for (const { name } of facts.inventory.hosts)
@@ -88,13 +88,15 @@ describe("the plan of a certificate renewal", () => {
     });
 
     it("has a host whose node is not ready, for its certificate may be why, and nobody else's then", () => {
-        const nodes = sampleTakeOutFacts().nodes.map((node) => (node.name === "w1" ? { ...node, ready: false } : node));
+        const nodes = sampleDisruptionFacts().nodes.map((node) =>
+            node.name === "w1" ? { ...node, ready: false } : node,
+        );
         assert.deepEqual(steps(plan({}, undefined, ["w1"], { nodes })), ["w1"]);
         assert.match(steps(plan({}, undefined, ["w2"], { nodes })).join(), /w1: the node is not Ready/);
     });
 
     it("names hosts whose certificates have ended, which may be what speaks against the others", () => {
-        const apiServers = { ...sampleTakeOutFacts().apiServers, cp1: "etcd failed" };
+        const apiServers = { ...sampleDisruptionFacts().apiServers, cp1: "etcd failed" };
         assert.match(
             steps(plan({ cp1: -1 }, undefined, [], { apiServers })).at(-1) ?? "",
             /^certificates of cp1 have expired, .* run `quorate certs renew --host cp1` first$/,
@@ -121,7 +123,7 @@ describe("the plan of a certificate renewal on another installer's hosts", () =>
     const API = "/etc/kubernetes/ssl/apiserver.crt";
 
     function planWith(changed: CertsFacts["certificates"]) {
-        const facts = sampleTakeOutFacts({}, { ...kubeadmInventory(), installer: "kubespray" });
+        const facts = sampleDisruptionFacts({}, { ...kubeadmInventory(), installer: "kubespray" });
         const all = Object.fromEntries(certifiedHosts(facts.inventory).map(({ name }) => [name, [certificate(API)]]));
         const options = { selection: { hosts: [], within: month }, now: NOW, runId: "run-1" };
         return planCerts({ ...facts, certificates: { ...all, ...changed } }, options);

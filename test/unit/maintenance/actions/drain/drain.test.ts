@@ -10,7 +10,7 @@ import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { program } from "../../../../../maintenance/cli/main";
 import { renewCerts, sessionOf } from "../../../../../maintenance/cli/session";
 import { markDrained } from "../../../../../maintenance/cluster/drains";
-import { refuseWhileDrained } from "../../../../../maintenance/engine/drained";
+import { refuseWhileDrained } from "../../../../../maintenance/rolling/drained";
 import { run } from "../../../../../maintenance/engine/run";
 import { keepalivedInventory, openHookControl } from "../../../../fakes/endpoint";
 import { fakeIo } from "../../../../fakes/fakeIo";

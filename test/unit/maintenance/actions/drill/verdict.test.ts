@@ -4,7 +4,7 @@ import { judgeTrial } from "../../../../../maintenance/actions/drill/verdict";
 import { impactOf } from "../../../../../maintenance/probe/impact";
 import { drillHeader, drillJunit, drillTable } from "../../../../../maintenance/report/drillReport";
 import { noColours } from "../../../../../maintenance/report/paint";
-import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 /** Ten requests a second for a minute; those sent from `from` until `to` seconds get `change`. */
 function requests(kind, [from, to] = [0, 0], change = (_start): object => ({ ok: false, error: "refused" })) {
@@ -39,7 +39,13 @@ describe("the impact of a fault on clients", () => {
 });
 
 function judged(name, samples, change = {}, facts = {}) {
-    const before = { ...sampleTakeOutFacts(), observedAt: new Date(0), leases: [], application: undefined, ...facts };
+    const before = {
+        ...sampleDisruptionFacts(),
+        observedAt: new Date(0),
+        leases: [],
+        application: undefined,
+        ...facts,
+    };
     const drill = DRILLS.find((each) => each.name === name)!;
     const times = { injectedAt: 10_000, detectedAt: 12_000, clearedAt: 45_000, healthyAt: 50_000 };
     return judgeTrial({ drill, round: 1, hosts: ["w1"], before, ...times, ...change }, samples);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
-import { sampleNode, samplePod, sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { sampleNode, samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 describe("the plan for the only worker", () => {
-    const whole = sampleTakeOutFacts();
+    const whole = sampleDisruptionFacts();
     const facts = {
         ...whole,
         inventory: { ...whole.inventory, hosts: whole.inventory.hosts.filter(({ name }) => !/^w[23]$/.test(name)) },

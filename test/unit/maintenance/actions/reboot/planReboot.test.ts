@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { oneIngress } from "../../../../../maintenance/checks/takeOut/ingress";
+import { oneIngress } from "../../../../../maintenance/checks/disruption/ingress";
 import { planReboot, type PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
-import type { TakeOutFacts } from "../../../../../maintenance/facts/takeOut/takeOutFacts";
+import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
-import { sampleNode, samplePod, sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { sampleNode, samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 const options = (
     change: Partial<PlanOptions> = {},
@@ -19,28 +19,29 @@ const options = (
     ...change,
 });
 
-function plan(facts: TakeOutFacts, given = options()): RunPlan {
+function plan(facts: DisruptionFacts, given = options()): RunPlan {
     const planned = planReboot(facts, given);
     assert.ok(planned.kind === "plan", planned.kind === "refused" ? planned.objections.join("\n") : "");
     return planned.plan;
 }
 
-const steps = (facts: TakeOutFacts, given = options()) => plan(facts, given).steps.map(({ hosts }) => hosts.join("+"));
+const steps = (facts: DisruptionFacts, given = options()) =>
+    plan(facts, given).steps.map(({ hosts }) => hosts.join("+"));
 
 describe("the plan of a rolling reboot", () => {
     it("takes workers, then control planes with etcd's leader last, then balancers with the address's owner last", () => {
-        assert.deepEqual(steps(sampleTakeOutFacts()), ["w1", "w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
+        assert.deepEqual(steps(sampleDisruptionFacts()), ["w1", "w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
     });
 
     it("takes hosts of etcd after the control planes, one by one and its leader last", () => {
-        const facts = sampleTakeOutFacts({}, inventoryWithExternalEtcd());
+        const facts = sampleDisruptionFacts({}, inventoryWithExternalEtcd());
         const order = ["w1", "w2", "w3", "cp1", "cp2", "e1", "e3", "e2", "lb2", "lb1"];
         assert.deepEqual(steps(facts, options({ maxParallelWorkers: 1 })), order);
         assert.deepEqual(steps(facts, options({}, { roles: ["etcd"] })), ["e1", "e3", "e2"]);
     });
 
     it("takes those only that are asked for, by name, by role, or because they need it", () => {
-        const facts = sampleTakeOutFacts({ rebootRequired: ["cp1", "w2"] });
+        const facts = sampleDisruptionFacts({ rebootRequired: ["cp1", "w2"] });
         assert.deepEqual(steps(facts, options({}, { hosts: ["cp2", "w3"] })), ["w3", "cp2"]);
         assert.deepEqual(steps(facts, options({}, { roles: ["load-balancer"] })), ["lb2", "lb1"]);
         const required = plan(facts, options({}, { onlyRequired: true }));
@@ -49,7 +50,7 @@ describe("the plan of a rolling reboot", () => {
     });
 
     it("is refused for a host that cannot say whether it needs a reboot, if that one is meant", () => {
-        const facts = sampleTakeOutFacts({ unreachable: { w2: "no SSH" } });
+        const facts = sampleDisruptionFacts({ unreachable: { w2: "no SSH" } });
         const planned = planReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
         assert.match(planned.objections.join("; "), /^w2: no SSH: check its power/);
@@ -58,7 +59,7 @@ describe("the plan of a rolling reboot", () => {
     });
 
     it("is refused for a host without a way to tell that it needs a reboot, with the way out", () => {
-        const facts = sampleTakeOutFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
+        const facts = sampleDisruptionFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
         const planned = planReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
         assert.match(
@@ -71,14 +72,14 @@ describe("the plan of a rolling reboot", () => {
 
     it("takes workers together where it may, never control planes or balancers", () => {
         const given = options({ maxParallelWorkers: 2 });
-        assert.deepEqual(steps(sampleTakeOutFacts(), given), ["w1+w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
+        assert.deepEqual(steps(sampleDisruptionFacts(), given), ["w1+w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
     });
 
     it("keeps workers apart whose pods a budget does not let go together", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b"), samplePod("w3", "c", { owner: "Deployment/other" })];
         const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["a", "b"] }];
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleTakeOutFacts({ pods, budgets }), given), ["w1", "w2+w3"]);
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), given), ["w1", "w2+w3"]);
     });
 
     it("keeps workers apart when the others have no room for the pods of both", () => {
@@ -87,20 +88,20 @@ describe("the plan of a rolling reboot", () => {
             requests: { cpu: 1000, memory: 0 },
         }));
         const given = options({ maxParallelWorkers: 3 }, { hosts: ["w1", "w2"] });
-        assert.deepEqual(steps(sampleTakeOutFacts({ pods }), given), ["w1", "w2"]);
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1", "w2"]);
     });
 
     it("never takes all workers together while there are pods: control planes are no place for them", () => {
         const pods = ["w1", "w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleTakeOutFacts({ pods }), given), ["w1+w2", "w3"]);
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1+w2", "w3"]);
     });
 
     it("counts on control planes as on workers where they take pods", () => {
         const isFull = ({ name }: { readonly name: string }) => /^w[23]$/.test(name);
         const facts = (reserved: boolean) =>
-            sampleTakeOutFacts({
-                nodes: sampleTakeOutFacts().nodes.map((node) =>
+            sampleDisruptionFacts({
+                nodes: sampleDisruptionFacts().nodes.map((node) =>
                     isFull(node) ? { ...node, requested: node.allocatable } : { ...node, reserved },
                 ),
                 pods: [samplePod("w1", "a"), samplePod("cp1", "b")],
@@ -112,7 +113,7 @@ describe("the plan of a rolling reboot", () => {
 
     it("leaves out hosts whose pods are blocked when it is told to, and says so", () => {
         const pod = samplePod("w2", "a");
-        const facts = sampleTakeOutFacts({ blocked: [{ pod, budget: "shop/shop", reason: "0 allowed" }] });
+        const facts = sampleDisruptionFacts({ blocked: [{ pod, budget: "shop/shop", reason: "0 allowed" }] });
         const { skipped } = plan(facts, options({ policy: "skip" }));
         assert.deepEqual(skipped, [
             { host: "w2", why: "PodDisruptionBudget shop/shop blocks pod shop/a on w2 (0 allowed)" },
@@ -122,7 +123,7 @@ describe("the plan of a rolling reboot", () => {
 
     it("is refused for what a host's reboot would wait for in vain, by the policy for pods that block", () => {
         const faults = [{ node: "w1", text: "kube-system/flannel-1 is not ready" }];
-        const facts = sampleTakeOutFacts({ faults });
+        const facts = sampleDisruptionFacts({ faults });
         const planned = planReboot(facts, options());
         assert.deepEqual(planned, {
             kind: "refused",
@@ -160,8 +161,8 @@ describe("the plan of a rolling reboot", () => {
     });
 });
 
-function manyWorkers(count: number): TakeOutFacts {
-    const facts = sampleTakeOutFacts();
+function manyWorkers(count: number): DisruptionFacts {
+    const facts = sampleDisruptionFacts();
     const [worker] = facts.inventory.hosts.filter(({ role }) => role === "worker");
     const names = Array.from({ length: count }, (_, index) => `n${index}`);
     const hosts = [

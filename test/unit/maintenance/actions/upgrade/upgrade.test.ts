@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readUpgradeSettings } from "../../../../../maintenance/actions/upgrade/settings";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
-import { writeSettings } from "../../../../../maintenance/engine/settings";
+import { writeSettings } from "../../../../../maintenance/phases/runSettings";
 import type { Release } from "../../../../../model/release";
 import { addonImage } from "../../../../../steps/release/releaseScripts";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

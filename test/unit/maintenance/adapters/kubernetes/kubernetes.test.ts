@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { systemClock } from "../../../../../maintenance/base/clock";
-import { openClusterPorts } from "../../../../../maintenance/adapters/openClusterPorts";
+import { openClusterPorts } from "../../../../../maintenance/ports/openClusterPorts";
 import { kubernetesFacts } from "../../../../../maintenance/facts/gatherFacts";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { V1Ingress } from "@kubernetes/client-node";
 import { ingressDoubt, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
-import { drainSettings } from "../../../../../maintenance/engine/draining";
+import { drainSettings } from "../../../../../maintenance/rolling/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { testAuthority } from "../../../../fakes/testCertificates";

@@ -13,7 +13,7 @@ import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScr
 import { edited, printedGaps } from "../../../../fakes/printedGaps";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
-import { sampleTakeOutFacts } from "../../checks/takeOut/sampleTakeOutFacts";
+import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 const SAMPLE = sampleInventory();
 const { address: VIP, port } = SAMPLE.endpoint;
@@ -283,7 +283,7 @@ describe("availability gaps", () => {
 
     it("are warnings in the plans that they affect, and a missing socket refuses none", async () => {
         const { discover, gaps } = cluster();
-        const facts = sampleTakeOutFacts({
+        const facts = sampleDisruptionFacts({
             inventory: inventoryWith(await discover()),
             balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: "", servers: [] })),
             gaps: await gaps(),

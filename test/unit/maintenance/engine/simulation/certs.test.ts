@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
 import { planCerts } from "../../../../../maintenance/actions/certs/planCerts";
-import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
@@ -19,7 +19,7 @@ const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
 async function planAll(world: World, dice: Random): Promise<RunPlan> {
     const ports = simPorts(world, dice, () => undefined);
-    const facts = await gatherTakeOutFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+    const facts = await gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
     const certificates = Object.fromEntries(
         await Promise.all(
             certifiedHosts(world.inventory).map(

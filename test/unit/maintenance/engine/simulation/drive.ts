@@ -3,7 +3,7 @@ import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { Action } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
-import type { TakeOutSettings } from "../../../../../maintenance/phases/hostScope";
+import type { DisruptionSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Random } from "./random";
 import { Killed, openSession, type Fate } from "./simSession";
 import type { World } from "./world";
@@ -28,7 +28,7 @@ interface Drive {
     readonly fates: (attempt: number) => Fate;
     /** A reboot when left out. */
     readonly action?: Action;
-    readonly settings?: TakeOutSettings;
+    readonly settings?: DisruptionSettings;
     /** What happens between two drivers. */
     readonly meanwhile?: () => void;
 }

@@ -5,7 +5,7 @@ import { UPGRADE } from "../../../../../maintenance/actions/upgrade/upgrade";
 import { sessionOf } from "../../../../../maintenance/cli/session";
 import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import { run } from "../../../../../maintenance/engine/run";
-import { readSettings, writeSettings } from "../../../../../maintenance/engine/settings";
+import { readSettings, writeSettings } from "../../../../../maintenance/phases/runSettings";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { driveToTheEnd, eachSeed } from "./drive";

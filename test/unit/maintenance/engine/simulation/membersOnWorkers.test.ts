@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { SnapshotCaller } from "../../../../../maintenance/adapters/host/snapshotCaller";
 import { distributionOf } from "../../../../../maintenance/distributions/distribution";
-import { downWorkers, withoutDeclared } from "../../../../../maintenance/engine/outOfService";
+import { downWorkers, withoutDeclared } from "../../../../../maintenance/rolling/outOfService";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
 import { driveToTheEnd, eachSeed } from "./drive";

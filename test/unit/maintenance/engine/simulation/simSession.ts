@@ -1,12 +1,12 @@
-import { fencedPorts } from "../../../../../maintenance/engine/fencedPorts";
-import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { fencedPorts } from "../../../../../maintenance/rolling/fencedPorts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { Action } from "../../../../../maintenance/engine/action";
+import type { Action, PlanRun, RunOutcome } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
-import { abortRun, runPlan, type RunOutcome, type PlanRun } from "../../../../../maintenance/engine/runPlan";
-import type { TakeOutSettings } from "../../../../../maintenance/phases/hostScope";
+import { abortRun, runPlan } from "../../../../../maintenance/engine/runPlan";
+import type { DisruptionSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Journal, JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { mirroredJournal } from "../../../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
@@ -22,7 +22,7 @@ export class Killed extends Error {}
 
 export const RUN_ID = "run-1";
 
-export const SETTINGS: TakeOutSettings = {
+export const SETTINGS: DisruptionSettings = {
     policy: "block",
     takeAddressBack: false,
     surge: false,
@@ -67,7 +67,7 @@ export async function openSession(
         readonly plan?: RunPlan;
         readonly fate?: Fate;
         readonly action?: Action;
-        readonly settings?: TakeOutSettings;
+        readonly settings?: DisruptionSettings;
     },
 ): Promise<Session> {
     const { action = REBOOT, settings = SETTINGS, plan = { steps: [] } } = options;
@@ -130,7 +130,7 @@ export async function openSession(
 export async function planAll(world: World, random: Random, maxParallelWorkers: number): Promise<RunPlan> {
     const ports = simPorts(world, random, () => undefined);
     const nodes = world.inventory.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);
-    const facts = await gatherTakeOutFacts(world.inventory, ports, {
+    const facts = await gatherDisruptionFacts(world.inventory, ports, {
         drained: nodes,
         sentinelOf: [],
         underWay: [],

@@ -10,7 +10,7 @@ import { UPGRADE } from "../../../../../maintenance/actions/upgrade/upgrade";
 import { gatherUpgradeFacts, type UpgradeFacts } from "../../../../../maintenance/actions/upgrade/upgradeFacts";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { readPlan } from "../../../../../maintenance/engine/plan";
-import { gatherTakeOutFacts } from "../../../../../maintenance/facts/takeOut/gatherTakeOutFacts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { Duration } from "../../../../../model/duration";
 import type { Release } from "../../../../../model/release";
 import type { Service } from "../../../../../steps/release/releaseScripts";
@@ -39,7 +39,7 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
     );
     const drained = drainedBy(turnsOf(inventory, facts, options));
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
-    return planUpgrade(await gatherTakeOutFacts(inventory, ports, wanted), facts, options);
+    return planUpgrade(await gatherDisruptionFacts(inventory, ports, wanted), facts, options);
 }
 
 /** A planned upgrade, with the plan and the settings as they are read from a journal. Each call of `run` or `abort` is a new process. */

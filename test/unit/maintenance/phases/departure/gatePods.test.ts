@@ -4,7 +4,7 @@ import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { gatePods } from "../../../../../maintenance/phases/departure/gatePods";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { samplePod } from "../../checks/takeOut/sampleTakeOutFacts";
+import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { SETTINGS } from "../../engine/simulation/simSession";

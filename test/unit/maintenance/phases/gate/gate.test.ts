@@ -4,7 +4,7 @@ import { gate } from "../../../../../maintenance/phases/gate/gate";
 import { OwnerTurns } from "../../../../../maintenance/cluster/ownerTurns";
 import type { DrainPolicy, HostScope } from "../../../../../maintenance/phases/hostScope";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { samplePod } from "../../checks/takeOut/sampleTakeOutFacts";
+import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";

@@ -1,0 +1,20 @@
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { type Check, stays, warning } from "../check";
+
+/** A warning: the operator may accept failed requests. */
+export const availabilityGaps: Check<DisruptionFacts> = {
+    name: "availability-gaps",
+    title: "another installer's setup lets these hosts go without a failed request",
+
+    findings: (view) =>
+        (view.gaps ?? [])
+            .filter(({ affects }) => affects.some((host) => !stays(view, host)))
+            .map(({ hosts, problem, edits, install, next }) =>
+                warning({
+                    subject: hosts.join(", "),
+                    found: problem,
+                    expected: "",
+                    next: edits.length > 0 || install !== undefined ? "`quorate doctor` prints what to add" : next,
+                }),
+            ),
+};

@@ -1,0 +1,218 @@
+import { groupBy } from "../../../model/groupBy";
+import { shortList } from "../../base/shortList";
+import { kindToAwait } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../cluster/pods";
+import type { BlockedPod, PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { against, listed, stays, type Check, type Finding, type Going } from "../check";
+
+/** The run may evict pods at all. */
+export const evictionsPermitted: Check<DisruptionFacts> = {
+    name: "evictions-permitted",
+    title: "the kubeconfig may evict pods",
+
+    findings: ({ forbidden }) =>
+        forbidden === ""
+            ? []
+            : [
+                  against(
+                      `this kubeconfig may not evict pods (${forbidden})`,
+                      "use one with the RBAC permission to create pods/eviction",
+                  ),
+              ],
+};
+
+/** Nothing stands against a drain that neither the cordon nor the node's return can lift (TRAPS 31). */
+export const podsCanMove: Check<PodFacts> = {
+    name: "pods-can-move",
+    title: "every pod of the hosts that go can be evicted, and run elsewhere",
+
+    findings: (view) => [
+        ...blockedFindings(
+            view.blocked.filter((each) => !stays(view, each.pod.node) && isRefused(each, view)),
+            (each) => blockedRemedy(each, view),
+        ),
+        ...oncePerReason(
+            view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),
+            ({ pod }) => pod,
+            (each, pod) => hindered({ ...each, pod }),
+        ),
+        ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
+    ],
+};
+
+/**
+ * Operators react to the cordon, so a dry run before it says nothing about their pods. A Deployment's pods are
+ * interchangeable: no operator frees one of them, unless it manages the PDB.
+ */
+function isRefused({ pod, budget }: BlockedPod, view: PodFacts): boolean {
+    if (view.baseline === undefined) return true;
+    return budget !== "" && !mayBeOperated(pod, view) && unfinishedEviction(budget, view) === undefined;
+}
+
+/** The cause, if the PDB blocks only until Kubernetes releases a disruption. A killed drain can leave one. */
+function unfinishedEviction(budget: string, { budgets }: PodFacts): string | undefined {
+    const disrupted = budgets.find(({ namespace, name }) => `${namespace}/${name}` === budget)?.disrupted;
+    if (disrupted === undefined || disrupted.allowedAfterExpiry === 0) return undefined;
+    return `the PDB counts an unfinished eviction of ${shortList(disrupted.pods)}, which expires within 2 minutes`;
+}
+
+function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
+    return !isStateless(pod) || budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid));
+}
+
+function isStateless({ owner }: EvictablePod): boolean {
+    return ![undefined, "StatefulSet"].includes(kindToAwait(owner));
+}
+
+/** Each of these evictions passes its dry run, but none is replaced before the uncordon. */
+function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Finding[] {
+    const bound = obstacles.filter((each) => each.isBound && each.node === node);
+    if (bound.length < 2) return [];
+    const pairs = pods
+        .filter((pod) => pod.node === node && pod.serves && !pod.toleratesCordon && isStateless(pod))
+        .flatMap((pod) =>
+            bound.filter((each) => each.pod === `${pod.namespace}/${pod.name}`).map((each) => ({ ...pod, each })),
+        );
+    return [...groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
+        const budget = first && budgets.find((each) => !each.isManaged && each.pods.includes(first.uid));
+        if (budget === undefined || others.length === 0) return [];
+        const allowed = settledDisruptions(budget);
+        if (others.length < allowed) return [];
+        const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${allowed} of ${others.length + 1} such pods to wait for ${node}`;
+        return first ? [hindered({ ...first.each, why: `${first.each.why}, and ${limit}` })] : [];
+    });
+}
+
+function isDecisive({ isLasting, isBound, hasLocalData }: PodObstacle, view: PodFacts & Going): boolean {
+    if (view.forGood) return isLasting || hasLocalData === true;
+    return isLasting && !(isBound && view.baseline !== undefined);
+}
+
+/** Evictions that are refused now, and that the run tries after the cordon. */
+export const evictionsAfterCordon: Check<PodFacts> = {
+    name: "evictions-after-cordon",
+    title: "no eviction depends on an operator's reaction to the cordon",
+
+    findings: (view) =>
+        blockedFindings(
+            view.blocked.filter((each) => !stays(view, each.pod.node) && !isRefused(each, view)),
+            ({ budget }) =>
+                `${unfinishedEviction(budget, view) ?? "an operator may lift this after the cordon"}; otherwise --policy applies at --drain-timeout`,
+        ),
+};
+
+/** Nodes with such pods may hold copies of the same data, whatever their PDBs say. */
+export const oneStatefulHost: Check<PodFacts> = {
+    name: "one-stateful-host",
+    title: "hosts with bound pods or operator-guarded pods go one at a time",
+
+    findings({ going, obstacles, blocked }) {
+        const hosts = going.filter(
+            (host) =>
+                obstacles.some(({ node, isBound }) => isBound && node === host) ||
+                blocked.some(({ pod }) => pod.node === host && !isStateless(pod)),
+        );
+        return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
+    },
+};
+
+/** For `--policy force`. */
+export const overriddenBudgets: Check<PodFacts> = {
+    name: "overridden-budgets",
+    title: "no pod can be deleted against its PDB",
+
+    findings(view) {
+        const leaving = new Set(view.pods.filter(({ node }) => !stays(view, node)).map(({ uid }) => uid));
+        const names = view.budgets
+            .filter(({ pods }) => pods.some((uid) => leaving.has(uid)))
+            .map(({ namespace, name }) => `${namespace}/${name}`);
+        if (names.length === 0) return [];
+        const next = "a pod that is still blocked at --drain-timeout is deleted, which can lose data";
+        return [against(`--policy force may override PodDisruptionBudget ${listed(names)}`, next)];
+    },
+};
+
+/** Finalizers and attached volumes. What users will notice is in impactRules.ts. */
+export const podCaveats: Check<DisruptionFacts> = {
+    name: "pod-caveats",
+    title: "every pod leaves its node cleanly",
+
+    findings(view) {
+        const told = view.obstacles.filter(
+            ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !stays(view, node),
+        );
+        return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
+    },
+};
+
+/** Merges findings that differ only in the pod's name. */
+function oncePerReason<T>(
+    pods: readonly T[],
+    nameOf: (pod: T) => string,
+    findingOf: (pod: T, name: string) => Finding,
+): Finding[] {
+    return [...groupBy(pods, (pod) => JSON.stringify(findingOf(pod, ""))).values()].flatMap(([first, ...others]) => {
+        if (first === undefined) return [];
+        const finding = findingOf(first, nameOf(first));
+        const also = others.length === 0 ? "" : ` (also ${shortList(others.map(nameOf))})`;
+        return { ...finding, found: finding.found + also };
+    });
+}
+
+function blockedFindings(blocked: readonly BlockedPod[], next: (each: BlockedPod) => string): Finding[] {
+    return oncePerReason(
+        blocked,
+        ({ pod }) => `${pod.namespace}/${pod.name}`,
+        (each, name) => against(blockedText(each, name), next(each)),
+    );
+}
+
+function blockedText({ pod, budget, reason }: BlockedPod, name: string): string {
+    const which = `pod ${name} on ${pod.node}`;
+    if (budget === "") return `${which} cannot be evicted (${reason})`;
+    return `PodDisruptionBudget ${budget} blocks ${which} (${reason})`;
+}
+
+function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): string {
+    if (budget === "") return remedy(reason);
+    const unfinished = unfinishedEviction(budget, view);
+    if (unfinished !== undefined) return `${unfinished}: wait for that`;
+    return mayBeOperated(pod, view)
+        ? "an operator may lift this after the cordon; to try that, run without --strict"
+        : budgetRemedy(pod, view);
+}
+
+function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
+    if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
+    const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
+    if (unready.length === 0) return "run more replicas, or let the PDB allow one disruption";
+    const cause = `the PDB is used up by pods that are not ready (${listed(unready.map(({ name, node }) => `${name} on ${node}`))})`;
+    const stranded = unready.filter(({ node }) => !nodes.some(({ name, ready }) => ready && name === node));
+    if (stranded.length === 0) return `${cause}: fix them, or run more replicas`;
+    // Kubernetes does the same once a pod's toleration of an unreachable node has expired.
+    const names = stranded.map(({ name }) => name).join(" ");
+    return `${cause}: have those on a node that is down replaced, with \`kubectl delete pod --wait=false -n ${namespace} ${names}\``;
+}
+
+function hindered({ pod, node, why, next }: PodObstacle): Finding {
+    return against(`pod ${pod} on ${node} ${why}`, next);
+}
+
+function oneForAll([first, ...others]: readonly PodObstacle[]): Finding[] {
+    if (first === undefined) return [];
+    return [hindered(others.length === 0 ? first : { ...first, why: `${first.why} (${others.length} more alike)` })];
+}
+
+/** What to do about words of the API server that no budget has caused. */
+const REMEDIES: readonly (readonly [words: RegExp, next: string])[] = [
+    [
+        /being terminated/,
+        "wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
+    ],
+    [/webhook|AdmissionPolicy/i, "fix the webhook or policy, or contact its owner"],
+];
+
+function remedy(reason: string): string {
+    return REMEDIES.find(([words]) => words.test(reason))?.[1] ?? "fix what blocks it";
+}

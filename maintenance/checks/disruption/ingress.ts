@@ -1,0 +1,31 @@
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { against, stays, type Check, type Going } from "../check";
+
+/** Ingress servers go one at a time. */
+export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
+    name: "one-ingress",
+    title: "hosts with ingress go one at a time",
+
+    findings(view) {
+        const names = goingIngress(view);
+        if (names.length < 2) return [];
+        return [
+            against(`${names.join(" and ")} would be down at the same time`, "take ingress hosts down one at a time"),
+        ];
+    },
+};
+
+/** A host that has booted gets users only when its proxy has its routes (TRAPS 63). A warning: some clusters have none. */
+export const ingressProof: Check<DisruptionFacts> = {
+    name: "ingress-proof",
+    title: "there is a route that proves ingress through a host",
+
+    findings: (view) =>
+        goingIngress(view).length > 0 && view.ingressDoubt !== ""
+            ? [against("the ingress verification will check no route", view.ingressDoubt)]
+            : [],
+};
+
+function goingIngress(view: Pick<DisruptionFacts, "inventory"> & Going): string[] {
+    return view.inventory.hosts.filter(({ name, ingress }) => ingress && !stays(view, name)).map(({ name }) => name);
+}

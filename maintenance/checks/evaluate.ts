@@ -1,0 +1,26 @@
+import type { Check, Finding, Going } from "./check";
+import { hostsReachable } from "./hostsReachable";
+
+/** A finding with the name of the check that made it. */
+export interface NamedFinding extends Finding {
+    readonly check: string;
+}
+
+/** Everything that these checks find. Of a host without SSH nothing else is told: it all has that one cause. */
+export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): NamedFinding[] {
+    const all = checks.flatMap(({ name, findings }) => findings(view).map((finding) => ({ check: name, ...finding })));
+    const isCause = ({ check }: NamedFinding) => check === hostsReachable.name;
+    const silent = all.filter(isCause).map(({ subject }) => subject);
+    return all.filter((finding) => isCause(finding) || !silent.includes(finding.subject));
+}
+
+/** The same as reasons not to go on, each once: on whom, what is wrong, what to do. */
+export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): string[] {
+    const found = evaluate(checks, view).map(({ subject, found, next }) => [subject, found, next]);
+    return [...new Set(found.map((parts) => parts.filter((part) => part !== "").join(": ")))];
+}
+
+/** The finding as a line of its own. */
+export function sentence({ subject, found, expected, next }: Finding): string {
+    return `${subject}: ${found}; expected ${expected}; ${next}`;
+}

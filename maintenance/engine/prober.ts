@@ -1,0 +1,18 @@
+/** `quorate probe`, running concurrently with a run. */
+export interface Prober {
+    /** Stops it and waits for its report. */
+    stop(): Promise<Measured>;
+    /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
+    exceededSoFar?(): Promise<string>;
+}
+
+/** The prober's result. */
+export interface Measured {
+    /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
+    readonly code: number;
+    readonly summary: string;
+    /** How the error budget is exceeded, also in an inconclusive measurement. */
+    readonly exceeded?: string;
+    /** Path of the report page. */
+    readonly report: string;
+}

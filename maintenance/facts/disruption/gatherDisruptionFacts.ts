@@ -1,0 +1,212 @@
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { inventoryHosts, type ClusterInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { untilOrLast } from "../../base/until";
+import { distributionOf } from "../../distributions/distribution";
+import type { DisruptionFacts } from "./disruptionFacts";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { ownerKey } from "../../cluster/ownerTurns";
+import { boundTest, type EvictablePod, type PodFault } from "../../cluster/pods";
+import { baselineOf } from "../../cluster/runBaseline";
+import type { NodeView } from "../../cluster/nodes";
+import { isSingleNode } from "../../cluster/outages";
+import type { Report } from "../../cluster/report";
+import { readDownServers } from "./readDownServers";
+import { tryEvictions } from "./tryEvictions";
+import { gatherRisks } from "./gatherImpactFacts";
+
+/** Questions under way at once, per kind: hundreds of hosts must not cost the API server or this machine its breath. */
+const PARALLEL = 20;
+/** A pod that is just being replaced is ready after this time. */
+const SETTLING = Duration.seconds(30);
+
+export interface FactsWanted {
+    /** Nodes whose pods would be evicted. */
+    readonly drained: readonly string[];
+    /** Hosts that are asked whether they need a reboot. */
+    readonly sentinelOf: readonly string[];
+    /** Hosts that are known to be down because of us. */
+    readonly underWay: readonly string[];
+    /**
+     * Given before a plan: it is asked, too, which pods cannot be moved and what the drained nodes would wait for in
+     * vain, and told while that may pass.
+     */
+    readonly beforePlan?: {
+        readonly report: Report;
+        /** The facts get no baseline. */
+        readonly strict?: boolean | undefined;
+        /** More nodes whose DaemonSet and static pods the run waits for. */
+        readonly restarted?: readonly string[];
+    };
+}
+
+/**
+ * Asks everything that plan and gates judge; changes nothing. What does not answer becomes a fact.
+ * @throws when the Kubernetes API or the balancers' state cannot be read at all
+ */
+export async function gatherDisruptionFacts(
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+    { drained, sentinelOf, underWay, beforePlan }: FactsWanted,
+): Promise<DisruptionFacts> {
+    const asked = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
+    const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
+    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
+        askEach(asked, (name) => ports.hosts.bootId(name)),
+        askEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
+        askEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
+        // Capacity is judged for pods that have to move.
+        ports.nodes.list({ withRequests: drained.length > 0 }),
+        ports.etcd.view().catch(errorLine),
+        ports.balancers.observe(),
+        ports.virtualAddress.owners(),
+        readRebooters(inventory, ports, beforePlan !== undefined),
+    ]);
+    const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
+    const nodes = listed.filter(({ name }) => isInService(name));
+    const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
+    const evicted = isSingleNode(inventory) ? [] : drained;
+    const pods = evicted.length === 0 ? [] : await ports.pods.evictable(evicted);
+    const podFacts = await askPods(pods, evicted, ports, beforePlan !== undefined);
+    const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
+    const risks = beforePlan && (await gatherRisks(pods, ports));
+    const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
+    const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
+    const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
+    const isIngressDown = balancers
+        .flatMap(({ servers }) => servers)
+        .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
+    const baseline =
+        beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined;
+    if (baseline && distributionOf(inventory).hasAvailabilityGaps)
+        baseline.downServers = await readDownServers(balancers, ports);
+    const unreachable = { ...sentinels.failed, ...boots.failed };
+    const whoSays = (answer: boolean | undefined) =>
+        sentinelOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
+    return {
+        inventory,
+        unreachable,
+        rebootRequired: whoSays(true),
+        rebootUnknown: whoSays(undefined),
+        bootIds: boots.answers,
+        nodes,
+        etcd,
+        apiServers: { ...apiServers.answers, ...apiServers.failed },
+        balancers: balancers.map((view) => ({
+            ...view,
+            servers: view.servers.filter(({ host }) => isInService(host)),
+        })),
+        ...(isIngressDown && { movableIngress: await ports.services.movableIngress() }),
+        addressOwners,
+        vipObstacles: beforePlan && (await ports.virtualAddress.obstacles?.()),
+        rebooters,
+        ...podFacts,
+        ...risks,
+        singles,
+        faults,
+        health,
+        baseline,
+        ingressDoubt,
+        ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
+    };
+}
+
+/** On quorate's own clusters they are only a warning in the plan, so a failed query must not stop a run. */
+async function readRebooters(inventory: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
+    if (!distributionOf(inventory).toleratesRebooters) return nodes.rebooters();
+    return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
+}
+
+/** A cordon of an unfinished run does not count. */
+function cordonedWorkers(inventory: ClusterInventory, nodes: readonly NodeView[]): string[] {
+    const workers = new Set(inventoryHosts(inventory, "worker").map(({ name }) => name));
+    return nodes
+        .filter(({ name, cordoned, cordonedByRun }) => cordoned && cordonedByRun === undefined && workers.has(name))
+        .map(({ name }) => name);
+}
+
+/** The pods whose replacement can be expected to become ready on another node. */
+function movablePods({
+    pods,
+    obstacles,
+    faults,
+}: Pick<DisruptionFacts, "pods" | "obstacles" | "faults">): EvictablePod[] {
+    const isBound = boundTest(obstacles);
+    const broken = new Set(faults.filter(({ ready }) => ready === 0).map(({ key }) => key));
+    return pods.filter((pod) => !isBound(pod) && !broken.has(ownerKey(pod)));
+}
+
+/** A node that is not Ready has no ready pod, and is reported itself. */
+async function faultsBeforePlan(
+    nodes: readonly NodeView[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    { report, restarted = [] }: NonNullable<FactsWanted["beforePlan"]>,
+): Promise<readonly PodFault[]> {
+    const wanted = new Set([...drained, ...restarted]);
+    const ready = nodes.filter((node) => node.ready && wanted.has(node.name)).map(({ name }) => name);
+    if (ready.length === 0) return [];
+    const observe = async (): Promise<PodFault[]> =>
+        (await ports.pods.faults(ready)).filter((fault) => fault.ready === undefined || drained.includes(fault.node));
+    return nodes.every((node) => node.ready) ? settledFaults(observe, ports, report) : observe();
+}
+
+/**
+ * Asked after the wait for pods that are not ready: a budget blocks as long as it is short of one.
+ * @param pods those that would be evicted from the drained nodes
+ */
+export async function askPods(
+    pods: readonly EvictablePod[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    isBeforePlan: boolean,
+) {
+    const unasked = { blocked: [], forbidden: "", obstacles: [] };
+    if (drained.length === 0) return { pods, budgets: [], ...unasked };
+    const budgets = await ports.pods.budgets();
+    if (!isBeforePlan) return { pods, budgets, ...unasked };
+    const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
+    return { pods, budgets, ...tried, obstacles };
+}
+
+interface Answers<T> {
+    readonly answers: Readonly<Record<string, T>>;
+    /** Hosts that could not be asked, with the reason. */
+    readonly failed: Readonly<Record<string, string>>;
+}
+
+/** Queries these hosts concurrently. */
+export async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
+    const limit = pLimit(PARALLEL);
+    const answers: Record<string, T> = {};
+    const failed: Record<string, string> = {};
+    const asking = hosts.map((name) =>
+        limit(async () => {
+            try {
+                answers[name] = await ask(name);
+            } catch (error) {
+                failed[name] = errorLine(error);
+            }
+        }),
+    );
+    await Promise.all(asking);
+    return { answers, failed };
+}
+
+/** The faults that remain after pods that are starting have had half a minute. */
+export function settledFaults(
+    observe: () => Promise<readonly PodFault[]>,
+    { clock }: Pick<ClusterPorts, "clock">,
+    report: Report,
+): Promise<readonly PodFault[]> {
+    const recent = (faults: readonly PodFault[]): PodFault[] => faults.filter(({ isRecent }) => isRecent);
+    return untilOrLast({
+        deadline: SETTLING,
+        clock,
+        observe,
+        satisfied: (faults) => recent(faults).length === 0,
+        describe: (faults) => [...new Set(recent(faults).map(({ text }) => text))].join("; "),
+        report,
+    });
+}

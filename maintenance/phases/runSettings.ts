@@ -1,0 +1,76 @@
+import { z } from "zod";
+import type { IngressRoute } from "../cluster/hosts";
+import type { Duration } from "../../model/duration";
+import { storedDuration } from "../../model/storedValues";
+import { runBaselineSchema } from "../cluster/runBaseline";
+import type { DisruptionSettings } from "./hostScope";
+
+const written = z.object({
+    policy: z.enum(["block", "skip", "force"]),
+    takeAddressBack: z.boolean(),
+    // Missing in the journals of versions before it.
+    surge: z.boolean().default(false),
+    sigtermDelay: storedDuration.optional(),
+    strict: z.boolean().optional(),
+    acceptDowntime: z.boolean().optional(),
+    deadlines: z.object({
+        sessions: storedDuration,
+        drain: storedDuration,
+        volumes: storedDuration,
+        boot: storedDuration,
+        ready: storedDuration,
+        health: storedDuration.optional(),
+    }),
+    baseline: runBaselineSchema.optional(),
+    reachable: z
+        .record(
+            z.string(),
+            z.object({ pods: z.array(z.string()), silentNodes: z.array(z.string()).optional(), dns: z.boolean() }),
+        )
+        .optional(),
+    outOfService: z.array(z.string()).optional(),
+    healthWarnings: z.array(z.string()).optional(),
+    ignoredGates: z.array(z.string()).optional(),
+    settledRuns: z.array(z.string()).optional(),
+    hostDelay: storedDuration.optional(),
+    window: z.string().optional(),
+    hookBefore: z.string().optional(),
+    hookAfter: z.string().optional(),
+    route: z
+        .object({ hostHeader: z.string().optional(), path: z.string(), isOptional: z.boolean().optional() })
+        .optional(),
+});
+
+/** What a run keeps to from its first start on, however often it is resumed. */
+export interface RunSettings extends DisruptionSettings {
+    /** Workers that the run skips. */
+    readonly outOfService?: readonly string[] | undefined;
+    /** Those of the health checks when the run was planned. If this is missing, no warning stops the run. */
+    readonly healthWarnings?: string[] | undefined;
+    /** Earlier runs whose faults were gone or accepted when this one was planned. */
+    readonly settledRuns?: readonly string[] | undefined;
+    readonly hostDelay?: Duration | undefined;
+    /** Names of the gates that the run does not evaluate. */
+    readonly ignoredGates?: readonly string[] | undefined;
+    /** In the notation of windows. */
+    readonly window?: string | undefined;
+    readonly hookBefore?: string | undefined;
+    readonly hookAfter?: string | undefined;
+    readonly route?: IngressRoute | undefined;
+}
+
+/** For the journal. */
+export function writeSettings(settings: RunSettings): unknown {
+    const deadlines = Object.entries(settings.deadlines) as [string, Duration][];
+    return {
+        ...settings,
+        ...(settings.sigtermDelay && { sigtermDelay: settings.sigtermDelay.toString() }),
+        ...(settings.hostDelay && { hostDelay: settings.hostDelay.toString() }),
+        deadlines: Object.fromEntries(deadlines.map(([name, value]) => [name, value.toString()])),
+    };
+}
+
+/** From the journal. @throws ZodError for the settings of another version */
+export function readSettings(value: unknown): RunSettings {
+    return written.parse(value);
+}

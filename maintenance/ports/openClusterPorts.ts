@@ -1,0 +1,86 @@
+import type { Duration } from "../../model/duration";
+import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
+import { openEtcd } from "../adapters/etcd/etcdctl";
+import { openDrainedServices } from "../adapters/host/drainedServices";
+import { openApiCaller, openServerCaller } from "../adapters/kubernetes/apiCaller";
+import { openCertificateControl } from "../adapters/host/certificateControl";
+import { openEtcdControl } from "../adapters/etcd/etcdControl";
+import { gateBlockers } from "../adapters/gates/gateBlockers";
+import { openHostControl } from "../adapters/host/hostControl";
+import { openKubeletControl } from "../adapters/host/kubeletControl";
+import { openPackageControl } from "../adapters/host/packageControl";
+import { openUpgradePorts } from "./openUpgradePorts";
+import { readReadiness } from "../adapters/kubernetes/apiServer";
+import { freshReads } from "../adapters/kubernetes/clusterReads";
+import { openComponents } from "../adapters/kubernetes/components";
+import { healthResults } from "../adapters/kubernetes/healthResults";
+import { apiServers } from "../adapters/kubernetes/apiUrls";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { openLeaders } from "../adapters/kubernetes/leaderLeases";
+import { openNodeControl } from "../adapters/kubernetes/nodeControl";
+import { openPodControl } from "../adapters/kubernetes/podControl";
+import type { Remote } from "../adapters/ssh/remote";
+import { openReplacementPods } from "../adapters/kubernetes/replacementPods";
+import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
+import { openDrainStore, openFaultStore, openRunLease, openRunMirror } from "../adapters/kubernetes/runRecords";
+import { openUnattendedStore } from "../adapters/kubernetes/unattendedStore";
+import { openServiceReadings } from "../adapters/kubernetes/serviceReadings";
+import { sharedReads } from "../adapters/kubernetes/sharedReads";
+import { endpointPorts } from "../endpoints/endpoint";
+
+/** What the real ports need beside their connections. */
+export interface OpenClusterPortsOptions extends ClusterPortsOptions {
+    /** Bound of each request to the Kubernetes API. */
+    readonly timeout: Duration;
+    /** Told what makes a step less than seamless without being an error. */
+    readonly warn?: (line: string) => void;
+}
+
+/** The real thing: SSH to the hosts, and the Kubernetes API at whichever server answers. */
+export function openClusterPorts(
+    remote: Remote,
+    access: ClusterAccess,
+    options: OpenClusterPortsOptions,
+    api = openApiCaller(access, apiServers(access, options.inventory), options.timeout),
+): ClusterPorts {
+    const { inventory, route, clock, timeout, warn = () => undefined } = options;
+    const hosts = openHostControl(remote, { inventory, route, api, timeout });
+    return {
+        ...endpointPorts({ remote, inventory, clock, api, warn }),
+        nodes: openNodeControl(api),
+        pods: openPodControl(api),
+        replacementPods: openReplacementPods(api),
+        rollouts: openRolloutControl(api),
+        services: openServiceReadings(api, inventory),
+        health: {
+            results: () => healthResults(api, inventory.healthChecks),
+            blockers: gateBlockers(api, clock, timeout),
+        },
+        components: {
+            ...openComponents(api, inventory.outOfService),
+            readiness: (path) => readReadiness(access, timeout, path),
+        },
+        leaders: openLeaders(api),
+        etcd: openEtcdControl(openEtcd(remote), inventory, clock),
+        hosts,
+        kubelets: openKubeletControl(remote, inventory, api),
+        certificates: openCertificateControl(remote, { inventory, api, clock }),
+        packages: openPackageControl(remote, inventory),
+        ...openUpgradePorts(remote, { inventory, clock, timeout }, api),
+        lease: openRunLease(api),
+        mirror: openRunMirror(api),
+        drains: { ...openDrainStore(api), ...openDrainedServices(remote, inventory) },
+        faultRecord: openFaultStore(api),
+        unattended: openUnattendedStore(api),
+        clock,
+        at: (server) => openClusterPorts(remote, access, options, openServerCaller(access, server, timeout)),
+        survey() {
+            const reads = sharedReads(freshReads(api), clock);
+            return {
+                nodes: openNodeControl(api, reads),
+                pods: openPodControl(api, reads),
+                rollouts: openRolloutControl(api, reads),
+            };
+        },
+    };
+}

@@ -1,0 +1,96 @@
+import { Duration } from "../../model/duration";
+import type { ClusterInventory } from "../../model/inventory";
+import { StoredFormatError } from "../../model/storedFormat";
+import { systemClock } from "../base/clock";
+import { lockableHosts, type RecoveryPorts, servingHosts } from "../cluster/recoveryPorts";
+import type { RestoreTraces } from "../cluster/restore";
+import { openEtcdControl } from "../adapters/etcd/etcdControl";
+import { hasCorruptAlarm } from "../adapters/etcd/etcdOutput";
+import { openEtcd } from "../adapters/etcd/etcdctl";
+import { openMembership } from "../adapters/etcd/membershipControl";
+import { openEtcdUpkeep } from "../adapters/etcd/upkeepControl";
+import { unreadyApiServer } from "../adapters/host/apiServerOnHost";
+import { openCertificateControl } from "../adapters/host/certificateControl";
+import { openDriftControl } from "../adapters/host/driftControl";
+import { openRecovery } from "../adapters/host/recoveryControl";
+import { openReplacement } from "../adapters/host/replacementControl";
+import { openRestoreControl } from "../adapters/host/restoreControl";
+import { openSnapshots } from "../adapters/host/snapshotProgram";
+import { openAccessOverSsh } from "../adapters/kubernetes/accessOverSsh";
+import { openApiCaller } from "../adapters/kubernetes/apiCaller";
+import { openDrainStore, openRunLease } from "../adapters/kubernetes/runRecords";
+import { inventoryHost } from "../adapters/ssh/inventoryHost";
+import { type Remote, type Tunnels, UnreachableError } from "../adapters/ssh/remote";
+import { endpointPorts } from "../endpoints/endpoint";
+
+const API_TIMEOUT = Duration.seconds(10);
+
+/** The real thing. @param timeout for one short command */
+export function openRecoveryPorts(
+    ssh: Remote & Tunnels,
+    inventory: ClusterInventory,
+    timeout: Duration,
+): RecoveryPorts {
+    const unreachable = new Map<string, UnreachableError>();
+    const remote: Remote & Tunnels = {
+        exec(host, command, options) {
+            const error = unreachable.get(host.name);
+            return error === undefined ? ssh.exec(host, command, options) : Promise.reject(error);
+        },
+        connect: (host, port) => ssh.connect(host, port),
+        close: () => ssh.close(),
+    };
+    const clock = systemClock;
+    const etcd = openEtcd(remote);
+    const ports: RecoveryPorts = {
+        clock,
+        etcd: openEtcdControl(etcd, inventory, clock),
+        membership: openMembership(etcd, inventory, clock),
+        upkeep: openEtcdUpkeep(remote, inventory),
+        restore: openRestoreControl(remote, { inventory, clock, timeout }),
+        replacement: openReplacement(remote, inventory),
+        recovery: openRecovery(remote, inventory),
+        snapshots: openSnapshots(remote, { inventory, clock, timeout }),
+        balancers: endpointPorts({ remote, inventory, clock }).balancers,
+        drift: openDriftControl(remote, inventory),
+        certificates: openCertificateControl(remote, { inventory, clock }),
+        async memberStatus(host) {
+            const status = await etcd.status(inventoryHost(inventory, host));
+            return { ...status, isCorrupt: hasCorruptAlarm(status) };
+        },
+        unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
+        async survey() {
+            unreachable.clear();
+            const hosts = lockableHosts(inventory);
+            const answers = await Promise.allSettled(hosts.map((host) => ports.restore.traces(host)));
+            const survey = { traces: new Map<string, RestoreTraces>(), failures: new Map<string, unknown>() };
+            answers.forEach((answer, index) => {
+                const host = hosts[index] ?? "";
+                if (answer.status === "fulfilled") return void survey.traces.set(host, answer.value);
+                if (answer.reason instanceof StoredFormatError) throw answer.reason;
+                if (answer.reason instanceof UnreachableError) unreachable.set(host, answer.reason);
+                survey.failures.set(host, answer.reason);
+            });
+            return survey;
+        },
+        async lease() {
+            const opened = await openApi();
+            return opened && { store: openRunLease(opened.api), close: opened.close };
+        },
+        async drains() {
+            const opened = await openApi().catch(() => undefined);
+            if (opened === undefined) return {};
+            return openDrainStore(opened.api)
+                .read()
+                .catch(() => ({}))
+                .finally(opened.close);
+        },
+    };
+    async function openApi() {
+        const [first, ...others] = (await servingHosts(inventory, ports)).map((host) => inventoryHost(inventory, host));
+        if (first === undefined) return undefined;
+        const access = await openAccessOverSsh(remote, [first, ...others]);
+        return { api: openApiCaller(access, access.forwards, API_TIMEOUT), close: () => access.close() };
+    }
+    return ports;
+}

@@ -1,0 +1,153 @@
+import { isDeepStrictEqual } from "node:util";
+import { Duration } from "../../model/duration";
+import { isNode } from "../../model/hosts";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import { RefusedError } from "../base/refusedError";
+import { shortList } from "../base/shortList";
+import { untilOrLast } from "../base/until";
+import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
+import type { Disrupted } from "../cluster/faultRecord";
+import { ownerKey } from "../cluster/ownerTurns";
+import type { Report } from "../cluster/report";
+import { distributionOf } from "../distributions/distribution";
+import { remainingFaults } from "../facts/disruption/remainingFaults";
+import type { RollingContext } from "../phases/hostScope";
+import { cordon } from "../phases/node/cordon";
+import { recordedWorkloads } from "./awaitWorkloads";
+import { hostsIn } from "../engine/journal/runState";
+import { drainedHosts, type Plan, plannedHosts } from "../engine/plan";
+import type { PlanRun } from "../engine/action";
+import type { RunSettings } from "../phases/runSettings";
+
+/** For pods that are starting, and for an API server that restarts. */
+const SETTLING = Duration.seconds(30);
+
+interface PlannedRun {
+    readonly noun: string;
+    readonly plan: Plan;
+    readonly accepted: readonly string[];
+    readonly unattended?: boolean | undefined;
+}
+
+/**
+ * Keeps the faults of earlier runs out of the baseline of a new run that changes a node or, unattended, any host.
+ * @returns the runs whose faults are gone or accepted; the new run deletes their records
+ * @throws RefusedError while any other run's fault remains
+ */
+export async function refuseCausedFaults(
+    { inventory, ports }: RollingContext,
+    { noun, plan, accepted, unattended }: PlannedRun,
+    report: Report,
+): Promise<string[]> {
+    if ((unattended ? plannedHosts(plan) : plannedNodes(plan)).length === 0) return [];
+    const record = await ports.faultRecord.read();
+    const observe = async (): Promise<Map<string, string>> => {
+        const found = new Map<string, string>();
+        for (const [runId, disrupted] of Object.entries(record)) {
+            if (accepted.includes(runId)) continue;
+            const { texts } = await remainingFaults(disrupted, inventory, ports);
+            if (texts.length > 0) found.set(runId, `not recovered since run ${runId}: ${shortList(texts)}`);
+        }
+        return found;
+    };
+    const open = await untilOrLast({
+        deadline: SETTLING,
+        interval: Duration.seconds(5),
+        clock: ports.clock,
+        observe,
+        satisfied: ({ size }) => size === 0,
+        describe: (found) => [...found.values()].join("; "),
+        report,
+    });
+    if (open.size === 0) return Object.keys(record);
+    const runs = Object.keys(record).filter((runId) => open.has(runId) || accepted.includes(runId));
+    const how = unattended ? "run `quorate reboot` or `quorate upgrade` on a node by hand," : "continue anyway";
+    throw new RefusedError(
+        noun,
+        [...open.values()],
+        `nothing was changed, because the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or ${how} with \`--accept-faults ${runs.join(",")}\``,
+    );
+}
+
+/** Before these hosts are touched, records in the cluster what they may break: the process can die at any time. */
+export async function recordDisruption(run: PlanRun, next: readonly string[]): Promise<void> {
+    const nodes = plannedNodes(run.plan).filter((host) => next.includes(host));
+    if (nodes.length === 0) return;
+    await store(run, async () => {
+        const pods = await run.ports.pods.evictable(drainedHosts(run.plan).filter((host) => next.includes(host)));
+        const workloads = pods
+            .filter(({ owner }) => isServingOwner(owner))
+            .map(({ node: host, namespace, owner }) => {
+                return { host, namespace, owner, readyBefore: run.settings.baseline?.ready[`${namespace}/${owner}`] };
+            });
+        return disruptedBy(run, nodes, workloads);
+    });
+}
+
+/** When a run ends, however it does, reduces its record to what has not recovered. */
+export async function recordRemainingFaults(run: PlanRun): Promise<void> {
+    if (plannedNodes(run.plan).length === 0) return;
+    await store(run, async () => (await remainingFaults(disruptedBy(run, [], []), run.inventory, run.ports)).remaining);
+}
+
+function plannedNodes({ steps }: Plan): string[] {
+    return plannedHosts({ steps: steps.filter(({ role }) => role && isNode({ role })) });
+}
+
+/** The nodes that the journal has cordoned and their workloads, added to those that come next. */
+function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: Disrupted["workloads"]): Disrupted {
+    const { baseline, reachable, healthWarnings: before }: RunSettings = run.settings;
+    const verified = hostsIn(run.journal.entries, ["done"]);
+    const cordoned = run.journal.entries.flatMap((entry) =>
+        entry.kind === "phase" && entry.phase === cordon.name ? [entry.host] : [],
+    );
+    const evicted = recordedWorkloads(run).map(({ host, record }) => {
+        const { namespace, owner, bound, hasBudget } = record;
+        const isMovable = bound.length === 0 && kindToAwait(owner) !== undefined;
+        const readyBefore = isMovable ? baseline?.ready[ownerKey(record)] : record.readyBefore;
+        return { host, namespace, owner, readyBefore, isGuarded: hasBudget && bound.length > 0 };
+    });
+    return {
+        ...(before && cordoned.length + nextNodes.length > 0 && { warnings: { before } }),
+        nodes: [...new Set([...cordoned, ...nextNodes])].map((host) => ({
+            host,
+            unready: baseline?.unready[host] ?? [],
+            ...(distributionOf(run.inventory).hasAvailabilityGaps && {
+                downIn: (baseline?.downServers ?? [])
+                    .filter((each) => each.host === host)
+                    .map(({ backend }) => backend),
+            }),
+            reached: verified.includes(host) ? undefined : reachable?.[host],
+        })),
+        workloads: [...new Map([...nextWorkloads, ...evicted].map((each) => [ownerKey(each), each])).values()],
+    };
+}
+
+/** A failure is a warning: admission control that rejects the ConfigMap must not prevent all maintenance. @throws LockLostError */
+async function store({ ports, runId, settings, reporter }: PlanRun, observe: () => Promise<Disrupted>): Promise<void> {
+    const { settledRuns = [] }: RunSettings = settings;
+    const attempt = async (): Promise<string> => {
+        try {
+            const [before, own] = [await ports.faultRecord.read(), await observe()];
+            const kept = Object.entries({ ...before, [runId]: own }).filter(
+                ([id, { nodes, workloads, warnings }]) =>
+                    !settledRuns.includes(id) && (nodes.length + workloads.length > 0 || warnings !== undefined),
+            );
+            const after = Object.fromEntries(kept);
+            if (!isDeepStrictEqual(before, after)) await ports.faultRecord.write(after);
+            return "";
+        } catch (error) {
+            if (error instanceof LockLostError) throw error;
+            return errorLine(error);
+        }
+    };
+    const failure = await untilOrLast({
+        deadline: SETTLING,
+        clock: ports.clock,
+        observe: attempt,
+        satisfied: (why) => why === "",
+        describe: (why) => why,
+    });
+    if (failure !== "") reporter.warn(`could not record for later runs what this run disrupts: ${failure}`);
+}

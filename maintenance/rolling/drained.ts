@@ -1,0 +1,80 @@
+import { type ClusterInventory, inService } from "../../model/inventory";
+import { StoredFormatError } from "../../model/storedFormat";
+import { RefusedError } from "../base/refusedError";
+import { reasons } from "../checks/evaluate";
+import { drainedPeers } from "../checks/disruption/drainedPeers";
+import { drainOf, type DrainRecord, markDrained } from "../cluster/drains";
+import { type Plan, plannedHosts } from "../engine/plan";
+import type { MaintenanceCluster } from "../engine/session";
+
+/** Which hosts `quorate drain` has taken out of service. */
+export async function readDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {
+    return cluster.ports(undefined, () => undefined).drains.read();
+}
+
+/** The same for a command that also works without the API. A drained host then counts as one that has failed. */
+export function knownDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {
+    return readDrains(cluster).catch((error: unknown) => {
+        if (error instanceof StoredFormatError) throw error;
+        return {};
+    });
+}
+
+/** Whether the operator has named exactly one host, and that host is drained. */
+export function namesDrainedHost(named: readonly string[], record: DrainRecord): boolean {
+    return new Set(named).size === 1 && named.every((host) => Object.hasOwn(record, host));
+}
+
+/** The cluster without its drained hosts. @param kept those that the run itself drains or returns */
+export function withoutDrained(
+    whole: MaintenanceCluster,
+    record: DrainRecord,
+    kept: readonly string[] = [],
+): MaintenanceCluster {
+    const others = Object.fromEntries(Object.entries(record).filter(([host]) => !kept.includes(host)));
+    const inventory = inService(markDrained(whole.inventory, others));
+    if (inventory.drained === undefined) return whole;
+    // The load balancers in service, with the drained hosts still in their backends.
+    const loadBalancers = whole.inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
+    return {
+        ...whole,
+        inventory,
+        ports(route, warn, used = inventory) {
+            const ports = whole.ports(route, warn, used);
+            const withdraw = async (): Promise<void> => {
+                const { balancers } = whole.ports(route, warn, { ...whole.inventory, loadBalancers });
+                for (const { name, role, ingress } of whole.inventory.hosts.filter((each) =>
+                    drainOf(inventory, each.name),
+                )) {
+                    if (ingress) await balancers.setIngress(name, "maint");
+                    if (role === "control-plane") await balancers.setApi(name, "drain");
+                }
+            };
+            return { ...ports, drains: { ...ports.drains, withdraw } };
+        },
+    };
+}
+
+/** @throws RefusedError if the cluster cannot afford a plan while its drained hosts are away */
+export function refuseWhileDrained(noun: string, plan: Plan, inventory: ClusterInventory): void {
+    // A step without hosts changes the whole cluster, and counts on every control plane and etcd member having been changed.
+    const isClusterWide = plan.steps.some(({ hosts }) => hosts.length === 0);
+    const servers = inventory.hosts.filter(
+        ({ role }) => isClusterWide && (role === "control-plane" || role === "etcd"),
+    );
+    const going = [...plannedHosts(plan), ...servers.map(({ name }) => name)];
+    const objections = reasons([drainedPeers], { inventory, going, runId: "" });
+    if (objections.length > 0) throw new RefusedError(noun, objections, "nothing was changed");
+}
+
+/** For a plan that was made before the lock was taken. @throws RefusedError */
+export async function refuseChangedDrains(
+    noun: string,
+    planned: DrainRecord,
+    cluster: MaintenanceCluster,
+): Promise<void> {
+    const now = await readDrains(cluster);
+    const changed = Object.keys({ ...planned, ...now }).filter((host) => planned[host]?.runId !== now[host]?.runId);
+    const found = changed.map((host) => `${host} was drained or returned to service since the plan was made`);
+    if (found.length > 0) throw new RefusedError(noun, found, "nothing was changed; run again");
+}

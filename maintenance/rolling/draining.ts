@@ -1,0 +1,214 @@
+import { Duration } from "../../model/duration";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import { until } from "../base/until";
+import type { Check } from "../checks/check";
+import { PODS, DISRUPTION, WARNINGS } from "../checks/checks";
+import { reasons } from "../checks/evaluate";
+import { batches } from "../checks/disruption/batches";
+import { askPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import { type DrainPolicy, type HostScope } from "../phases/hostScope";
+import { cordonForDrain } from "../phases/node/cordon";
+import { evictRest } from "../phases/pods/evictRest";
+import { evictStorage } from "../phases/pods/evictStorage";
+import { surge } from "../phases/pods/surge";
+import { volumesDetached } from "../phases/pods/volumesDetached";
+import { withdrawIngress } from "../phases/traffic/withdrawIngress";
+import type { PlanRun, Steps } from "../engine/action";
+import { drainedHosts, plannedHosts, type Step } from "../engine/plan";
+import type { RunSettings } from "../phases/runSettings";
+import { overriddenBudgets } from "../checks/disruption/evictions";
+import { healthFailures } from "../cluster/health";
+import { isSingleNode } from "../cluster/outages";
+import { summary } from "../phases/awaitNothingLeft";
+import { awaitWorkloads } from "./awaitWorkloads";
+import type { Tolerance } from "./outOfService";
+import type { ScheduledAction } from "./scheduler";
+import { settleAfter } from "./settle";
+import { recordDisruption, recordRemainingFaults } from "./causedFaults";
+
+/** What the operator asks of an action that drains nodes. */
+export interface DrainRequest
+    extends
+        Tolerance,
+        Pick<
+            RunSettings,
+            | "policy"
+            | "takeAddressBack"
+            | "surge"
+            | "sigtermDelay"
+            | "acceptDowntime"
+            | "window"
+            | "hookBefore"
+            | "hookAfter"
+        > {
+    readonly host: readonly string[];
+    readonly role: readonly InventoryHost["role"][];
+    readonly maxParallelWorkers: number;
+    /** Runs whose faults become part of the baseline. */
+    readonly acceptFaults?: readonly string[];
+    readonly ingressHost?: string;
+    readonly ingressPath?: string;
+    readonly probeIngress?: string;
+    readonly probeIngressHost?: string;
+    readonly sessionsTimeout: Duration;
+    readonly drainTimeout: Duration;
+    readonly volumesTimeout: Duration;
+    readonly bootTimeout: Duration;
+    readonly readyTimeout: Duration;
+    readonly healthTimeout?: Duration;
+}
+
+/** The hosts that `--host` and `--role` select; an empty list means all. */
+export function selectedHosts(
+    inventory: ClusterInventory,
+    names: readonly string[],
+    roles: readonly InventoryHost["role"][],
+): InventoryHost[] {
+    return inventory.hosts.filter(({ name, role }) => selects(names, name) && selects(roles, role));
+}
+
+function selects<T>(selection: readonly T[], value: T): boolean {
+    return selection.length === 0 || selection.includes(value);
+}
+
+/** Tells the workers that `--host` and `--role` select. */
+export function isSelectedWorker({ host, role }: DrainRequest): (worker: { readonly name: string }) => boolean {
+    return ({ name }) => selects(host, name) && selects(role, "worker");
+}
+
+/** Takes a node out of ingress rotation and drains it. The only node is just cordoned. */
+export const DRAIN: Steps = [
+    [withdrawIngress],
+    [cordonForDrain],
+    ...[surge, evictStorage, evictRest, volumesDetached].map((phase) => [
+        {
+            ...phase,
+            shouldRun: (scope: HostScope) => !isSingleNode(scope.inventory) && (phase.shouldRun?.(scope) ?? true),
+        },
+    ]),
+];
+
+/** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
+export const DRAINING: Pick<
+    ScheduledAction,
+    "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"
+> = {
+    async awaitNext(run, next) {
+        const why = await awaitWorkloads(run, next);
+        if (why === "") await recordDisruption(run, next);
+        return why;
+    },
+    // A check may fail because of the interrupted drain, or of anything that has happened since.
+    async startsOver({ plan, ports, reporter }) {
+        if (drainedHosts(plan).length === 0) return false;
+        const failures = await ports.health.results().then(healthFailures, (error: unknown) => [errorLine(error)]);
+        if (failures.length > 0) reporter.line(`rolling back the hosts in progress first: ${summary(failures)}`);
+        return failures.length > 0;
+    },
+    verify: async (run, hosts) => (await settleAfter(run, hosts)) || awaitWorkloads(run, []),
+    // The taint keeps pods off nodes that are still to be drained, so that they move only once (TRAPS 34).
+    async markPending(run, hosts, isPending) {
+        const refusal = await setTaints(run, hosts, isPending);
+        const result = isPending
+            ? "pods may move to hosts that are still to be drained"
+            : `${hosts.join(", ")}: pods still avoid it`;
+        if (refusal !== "") run.reporter.warn(`${result}: ${refusal}`);
+    },
+    async cleanUp(run) {
+        await until({
+            what: "the taints of the run to be removed",
+            deadline: Duration.seconds(60),
+            clock: run.ports.clock,
+            observe: () => setTaints(run, plannedHosts(run.plan), false),
+            satisfied: (refusal) => refusal === "",
+            describe: (refusal) => refusal,
+        });
+        await recordRemainingFaults(run);
+    },
+    // Pods have moved since the plan was made.
+    async nextBatch({ inventory, plan, ports, runId }, left) {
+        const wanted = { drained: left, sentinelOf: [], underWay: [] };
+        const surveyed = { ...ports, ...ports.survey?.() };
+        const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
+            .then(async (found) => ({ ...found, ...(await askPods(found.pods, left, surveyed, true)) }))
+            .catch(() => undefined);
+        // A single host may go whenever its gate passes.
+        if (facts === undefined) return left.slice(0, 1);
+        const isInPlace = !drainedHosts(plan).some((name) => left.includes(name));
+        return batches(left, facts, { maxParallelWorkers: left.length, runId, isInPlace })[0] ?? [];
+    },
+};
+
+/** Returns why the API refused; empty on success. The plan also knows nodes that have left the configuration. @throws LockLostError */
+async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isPending: boolean): Promise<string> {
+    const nodes = drainedHosts(plan).filter((name) => hosts.includes(name));
+    try {
+        if (nodes.length > 0) await ports.nodes.setAvoided(nodes, isPending);
+        return "";
+    } catch (error) {
+        if (error instanceof LockLostError) throw error;
+        return errorLine(error);
+    }
+}
+
+/** Every reason against draining the hosts of these steps, and what the operator should know beforehand. Pure. */
+export function judgeDrains(
+    steps: readonly Step[],
+    facts: DisruptionFacts,
+    { policy, runId }: { readonly policy: DrainPolicy; readonly runId: string },
+): { readonly objections: readonly string[]; readonly warnings: readonly string[] } {
+    // Blocked pods are deleted in the end then, those without capacity wait, and the run may be meant to fix what is unhealthy.
+    const isForced = policy === "force";
+    const health = drainedHosts({ steps }).length === 0 ? [] : facts.health;
+    // Hosts of one step are away together, and those of the others are there.
+    const against = (checks: readonly Check<DisruptionFacts>[]): string[] => [
+        ...new Set(
+            steps.flatMap(({ hosts }) =>
+                reasons(checks, { ...facts, health, runId, going: hosts, allowsDowntime: true }),
+            ),
+        ),
+    ];
+    const going = plannedHosts({ steps });
+    return {
+        objections: against(isForced ? DISRUPTION.filter((check) => !PODS.includes(check)) : DISRUPTION),
+        warnings: [
+            ...(isForced ? against(PODS) : []),
+            ...reasons([...WARNINGS, ...(isForced ? [overriddenBudgets] : [])], { ...facts, runId, going }),
+        ],
+    };
+}
+
+/** Without the URL's query, which may hold a secret: the journal stores the route. */
+function probedRoute({ probeIngress = "", probeIngressHost }: DrainRequest): RunSettings["route"] {
+    if (!URL.canParse(probeIngress)) return undefined;
+    const { hostname, pathname } = new URL(probeIngress);
+    return { hostHeader: probeIngressHost?.replace(/:\d+$/, "") ?? hostname, path: pathname, isOptional: true };
+}
+
+/** The settings that a request asks for. */
+export function drainSettings(request: DrainRequest): RunSettings {
+    const { window, hookBefore, hookAfter, ingressHost: hostHeader, ingressPath: path } = request;
+    return {
+        policy: request.policy,
+        takeAddressBack: request.takeAddressBack,
+        surge: request.surge,
+        ...(request.strict && { strict: true }),
+        acceptDowntime: request.acceptDowntime,
+        sigtermDelay: request.sigtermDelay,
+        window,
+        hookBefore,
+        hookAfter,
+        route: (path ?? hostHeader) === undefined ? probedRoute(request) : { path: path ?? "/", hostHeader },
+        deadlines: {
+            sessions: request.sessionsTimeout,
+            drain: request.drainTimeout,
+            volumes: request.volumesTimeout,
+            boot: request.bootTimeout,
+            ready: request.readyTimeout,
+            ...(request.healthTimeout && { health: request.healthTimeout }),
+        },
+    };
+}

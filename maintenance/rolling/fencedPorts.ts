@@ -1,0 +1,125 @@
+import type { AddressReadings } from "../cluster/address";
+import type { BalancerReadings } from "../cluster/balancers";
+import type { CertificateReadings } from "../cluster/certificates";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import type { DrainStore } from "../cluster/drains";
+import type { EtcdReadings } from "../cluster/etcd";
+import type { FaultStore } from "../cluster/faultRecord";
+import type { HealthReadings } from "../cluster/health";
+import type { HostReadings } from "../cluster/hosts";
+import type { KubeadmReadings } from "../cluster/kubeadm";
+import type { KubernetesPackages } from "../cluster/kubernetesPackages";
+import type { LeaderReadings } from "../cluster/leaders";
+import type { NodeReadings } from "../cluster/nodes";
+import type { PodReadings } from "../cluster/pods";
+import type { AddonControl, PackageControl, ReleaseReadings } from "../cluster/releases";
+import type { ReplacementPodReadings } from "../cluster/replacementPods";
+import type { RolloutReadings } from "../cluster/rollouts";
+import type { RunMirror } from "../cluster/runStore";
+import type { ServiceReadings } from "../cluster/services";
+import type { Guard } from "../engine/action";
+
+/** Every reading of a port. The compiler asks for each of them; whatever else a port can do changes something. */
+type Names<Port> = Readonly<Record<keyof Port, true>>;
+
+/** A new port does not compile until it has its line. */
+const READINGS: Record<
+    Exclude<keyof ClusterPorts, "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
+    object
+> = {
+    balancers: {
+        servers: true,
+        unserved: true,
+        gaps: true,
+        observe: true,
+        ingressServers: true,
+    } satisfies Names<BalancerReadings>,
+    virtualAddress: { addresses: true, owners: true, obstacles: true } satisfies Names<AddressReadings>,
+    nodes: {
+        list: true,
+        node: true,
+        volumesAttached: true,
+        ownWork: true,
+        unreadyWork: true,
+        absentWork: true,
+        rebooters: true,
+    } satisfies Names<NodeReadings>,
+    pods: {
+        evictable: true,
+        budgets: true,
+        readyEndpoints: true,
+        evictionsAreWatched: true,
+        obstacles: true,
+        risks: true,
+        tryReplacements: true,
+        faults: true,
+        isPresent: true,
+        replicas: true,
+        lacking: true,
+        unsettled: true,
+    } satisfies Names<PodReadings>,
+    replacementPods: { unscheduled: true, unschedulable: true, evidence: true } satisfies Names<ReplacementPodReadings>,
+    rollouts: { singles: true, unfinished: true } satisfies Names<RolloutReadings>,
+    services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
+    health: { results: true, blockers: true } satisfies Names<HealthReadings>,
+    leaders: { leases: true } satisfies Names<LeaderReadings>,
+    etcd: { view: true, members: true, status: true, health: true, alarms: true } satisfies Names<EtcdReadings>,
+    hosts: {
+        services: true,
+        etcdDisk: true,
+        hasEtcdData: true,
+        snapshotStatus: true,
+        podBridge: true,
+        dnsFailure: true,
+        releaseState: true,
+        bootId: true,
+        rebootRequired: true,
+        packageState: true,
+        rebootObstacles: true,
+        stepUnderWay: true,
+        hostLock: true,
+        unreadyApiServer: true,
+        reachable: true,
+        ingressProof: true,
+        closedIngress: true,
+        ingressDoubt: true,
+    } satisfies Names<HostReadings>,
+    kubelets: {},
+    certificates: { onHost: true } satisfies Names<CertificateReadings>,
+    packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
+    addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
+    releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
+    drains: { read: true } satisfies Names<Pick<DrainStore, "read">>,
+    kubeadm: {
+        cluster: true,
+        manifestVersions: true,
+        imageTags: true,
+        preview: true,
+        addonEdits: true,
+    } satisfies Names<KubeadmReadings>,
+    kubernetesPackages: { resolve: true } satisfies Names<Pick<KubernetesPackages, "resolve">>,
+    faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
+    mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
+};
+
+type Method = (...args: unknown[]) => Promise<unknown>;
+
+/** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */
+export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
+    const { survey } = ports;
+    const at = (server: string) => fencedPorts(ports.at(server), guard);
+    return { ...guarded(ports, guard), at, ...(survey && { survey: () => guarded(survey(), guard) }) };
+}
+
+function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
+    const fenced = Object.entries(READINGS).flatMap(([name, readings]) => {
+        const port = ports[name as keyof typeof READINGS] as unknown as Readonly<Record<string, Method>> | undefined;
+        if (port === undefined) return [];
+        const methods = Object.entries(port).map(([method, work]) => {
+            const change: Method = (...args) => guard(() => work.apply(port, args));
+            return [method, method in readings ? work : change] as const;
+        });
+        return [[name, Object.fromEntries(methods)] as const];
+    });
+    return { ...ports, ...Object.fromEntries(fenced) };
+}

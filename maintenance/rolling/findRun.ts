@@ -1,0 +1,71 @@
+import { ConfigError } from "../../model/configError";
+import { StoredFormatError } from "../../model/storedFormat";
+import { isUpRun } from "../cluster/upRun";
+import { allPhases } from "../engine/action";
+import { HOOKS } from "./hooks";
+import type { RollingAction } from "./rolling";
+import type { JournalEntry } from "../engine/journal/journal";
+import { isOver, readRun } from "../engine/journal/runEnded";
+import { journalPath, runIds } from "../engine/journal/runFolder";
+import { type HostRecord, runState } from "../engine/journal/runState";
+
+type Begin = Extract<JournalEntry, { kind: "run" }>;
+
+/** A run that can go on. */
+export interface OpenRun {
+    readonly runId: string;
+    readonly begin: Begin;
+    readonly action: RollingAction;
+}
+
+/**
+ * The newest run, or the one that is named: an older one was left behind for a newer one, and its plan is no longer what
+ * anybody expects.
+ * @throws ConfigError when there is none, nothing of it is left to do, or another version has begun it and must go on
+ */
+export function findRun(runs: string, wanted: string | undefined, actions: readonly RollingAction[]): OpenRun {
+    const resumable = runIds(runs).filter((id) => !isUpRun(id));
+    for (const runId of resumable.filter((id) => id === (wanted ?? id))) {
+        const entries = readRun(runs, runId);
+        const begin = entries.find((entry) => entry.kind === "run");
+        // Killed before its first entry, so it has changed nothing.
+        if (entries.length === 0) continue;
+        if (begin === undefined) {
+            const message = `has no "run" entry with the plan; check the cluster with \`quorate status\`, then release the lock with \`quorate unlock --run ${runId}\``;
+            throw new StoredFormatError(journalPath(runs, runId), "(whole)", message);
+        }
+        if (!isOver(entries)) return { runId, begin, action: actionOf(runId, begin, entries, actions) };
+        const which = wanted === undefined ? `the newest run, ${runId},` : `run ${runId}`;
+        throw refused(`${which} has ended and nothing of it is left to do; write --run ID for another one`);
+    }
+    throw refused(
+        `there is no run${wanted === undefined ? "" : ` ${wanted}`} in ${runs}; run this on the machine and as the user of the run, or take its lock with \`quorate unlock --run ID\``,
+    );
+}
+
+/** What another version has begun, this one can only finish where it knows every phase of it. */
+function actionOf(
+    runId: string,
+    { action: name }: Begin,
+    entries: readonly JournalEntry[],
+    actions: readonly RollingAction[],
+): RollingAction {
+    const action = actions.find((one) => one.name === name);
+    if (action === undefined) throw refused(ofAnotherVersion(runId, `action ${name}`));
+    const known = Object.values(action.sequences).flatMap((sequence) => allPhases(sequence).map((phase) => phase.name));
+    const isUnderWay = ({ stage }: HostRecord) => stage === "away" || stage === "back";
+    const begun = Object.values(runState(entries))
+        .filter(isUnderWay)
+        .flatMap((host) => host.begun);
+    const unknown = begun.find((phase) => ![...known, ...HOOKS].includes(phase));
+    if (unknown !== undefined) throw refused(ofAnotherVersion(runId, `phase ${unknown}`));
+    return action;
+}
+
+function ofAnotherVersion(runId: string, what: string): string {
+    return `run ${runId} was started by another version of quorate, whose ${what} this one does not know; continue with that version`;
+}
+
+function refused(message: string): ConfigError {
+    return new ConfigError("command line", [{ path: "--run", message }]);
+}

@@ -1,0 +1,77 @@
+import { ConfigError } from "../../model/configError";
+import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
+import { withoutName } from "../base/withoutName";
+import type { ClusterPorts } from "../cluster/clusterPorts";
+import { drainedText, drainOf } from "../cluster/drains";
+import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import type { MaintenanceCluster } from "../engine/session";
+
+/** What the operator says about a cluster that is not entirely healthy. */
+export interface Tolerance {
+    /** Workers that this run skips, besides those of the stack. */
+    readonly outOfService?: readonly string[] | undefined;
+    /** Refuses what is otherwise a warning. */
+    readonly strict?: boolean | undefined;
+}
+
+/** A worker that is down although it is not declared out of service. */
+export interface DownWorker {
+    readonly name: string;
+    readonly isReachable: boolean;
+    readonly why: string;
+}
+
+/** The cluster without the workers that the stack or these names take out of service. */
+export function withoutWorkers(cluster: MaintenanceCluster, names: readonly string[] = []): MaintenanceCluster {
+    const inventory = inService(cluster.inventory, names);
+    return { ...cluster, inventory, ports: (route, warn, used = inventory) => cluster.ports(route, warn, used) };
+}
+
+/** The same for the arguments of `--out-of-service`. @throws ConfigError for any that is not a worker */
+export function withoutDeclared(cluster: MaintenanceCluster, { outOfService = [] }: Tolerance): MaintenanceCluster {
+    const { inventory } = cluster;
+    const workers = [...inventoryHosts(inventory, "worker").map(({ name }) => name), ...(inventory.outOfService ?? [])];
+    const message = `is not a worker of ${inventory.clusterName}; only workers can be out of service, so repair or remove any other host`;
+    const member =
+        "has an etcd member, which counts toward quorum; repair the host, or move the member to another host";
+    const problems = outOfService
+        .filter((name) => !workers.includes(name) || hasMember(inventory, name))
+        .map((name) => ({ path: `--out-of-service ${name}`, message: workers.includes(name) ? member : message }));
+    if (problems.length > 0) throw new ConfigError("command line", problems);
+    return withoutWorkers(cluster, outOfService);
+}
+
+/** The workers without an etcd member that are unreachable or not Ready. @throws when the API cannot be read */
+export async function downWorkers(inventory: ClusterInventory, { hosts, nodes }: ClusterPorts): Promise<DownWorker[]> {
+    const workers = inventoryHosts(inventory, "worker")
+        .map(({ name }) => name)
+        .filter((name) => !hasMember(inventory, name));
+    const [{ failed }, listed] = await Promise.all([
+        askEach(workers, (name) => hosts.bootId(name)),
+        nodes.list({ withRequests: false }),
+    ]);
+    const ready = new Set(listed.filter((node) => node.ready).map(({ name }) => name));
+    return workers
+        .filter((name) => name in failed || !ready.has(name))
+        .map((name) => ({
+            name,
+            isReachable: !(name in failed),
+            why: withoutName(failed[name] ?? "its node is not Ready", name),
+        }));
+}
+
+/** A warning for each worker that a run skips. */
+export function skipWarnings(inventory: ClusterInventory, down: readonly DownWorker[] = []): string[] {
+    return (inventory.outOfService ?? []).map((name) => {
+        const drained = drainOf(inventory, name);
+        const state = drained ? drainedText(drained) : "out of service";
+        const why = down.find((worker) => worker.name === name)?.why;
+        return `${name} is ${why === undefined ? state : `down (${why})`}: it is skipped, and counts for no capacity`;
+    });
+}
+
+/** Ends the advice of a refusal; empty without such workers. */
+export function skipAdvice(down: readonly DownWorker[]): string {
+    const names = down.map(({ name }) => name).join();
+    return names && `; to skip a worker that is in repair, pass --out-of-service ${names}`;
+}

@@ -1,0 +1,70 @@
+import { shortList } from "../base/shortList";
+import { impactOf } from "../checks/disruption/impact";
+import { healthSummaries, type HealthSummary } from "../cluster/health";
+import { isSingleNode, type Outage } from "../cluster/outages";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import type { RollingContext, DisruptionSettings } from "../phases/hostScope";
+import { impactText } from "../report/impactText";
+import { drainedHosts, type Plan } from "../engine/plan";
+
+/** What a plan means for the cluster's users: the text that follows its steps, and the whole plan for `-o json`. */
+export function planNotice(
+    { inventory, settings, plan }: RollingContext & { readonly plan: Plan },
+    downtime: readonly Outage[],
+    facts: DisruptionFacts | undefined,
+): { readonly notice: string; readonly data: object } {
+    const impact = facts && impactOf(facts, drainedHosts(plan), settings);
+    const healthChecks = healthSummaries(facts?.health ?? []);
+    const lines = [
+        ...outageLines(downtime),
+        ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
+        ...healthChecks.map(healthLine),
+        impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
+    ];
+    return {
+        notice: lines.filter(Boolean).join("\n"),
+        data: {
+            ...plan,
+            ...(downtime.length > 0 && { downtime }),
+            ...(impact && { impact }),
+            ...(healthChecks.length > 0 && { healthChecks }),
+        },
+    };
+}
+
+function outageLines(outages: readonly Outage[]): string[] {
+    return outages.length === 0 ? [] : ["Downtime:", ...outages.map(({ detail }) => `  ${detail}`)];
+}
+
+/** What happens to pods without a preStop hook, if the plan drains a node. */
+function sigtermLines(plan: Plan, { sigtermDelay }: DisruptionSettings, facts: DisruptionFacts | undefined): string[] {
+    if (sigtermDelay === undefined || drainedHosts(plan).length === 0) return [];
+    const result =
+        sigtermDelay.milliseconds === 0
+            ? "get SIGTERM at once, and may fail requests"
+            : `keep serving for ${sigtermDelay} while kubelet is paused`;
+    return [
+        `Evicted pods without a preStop hook ${result} (--sigterm-delay).`,
+        ...(facts && sigtermDelay.milliseconds > 0 ? undelayedLines(drainedHosts(plan), facts) : []),
+    ];
+}
+
+/** Names the nodes whose kubelet cannot be paused, if they have a pod that would need it. */
+function undelayedLines(drained: readonly string[], { pods, risks }: DisruptionFacts): string[] {
+    const affected = pods.filter(
+        ({ uid, node, serves, hasPreStop }) =>
+            risks?.[uid]?.pauseBlockers && serves && !hasPreStop && drained.includes(node),
+    );
+    if (affected.length === 0) return [];
+    const nodes = shortList([...new Set(affected.map(({ node }) => node))]);
+    const blockers = shortList([...new Set(affected.flatMap(({ uid }) => risks?.[uid]?.pauseBlockers ?? []))]);
+    return [
+        `  On ${nodes}, they get SIGTERM at once, because a pause could fail a liveness probe with failureThreshold: 1. Raise it in ${blockers}.`,
+    ];
+}
+
+/** What a health check has evaluated before a run. */
+function healthLine({ name, objects, warnings }: HealthSummary): string {
+    const existing = warnings.length === 0 ? "" : `; existing warnings: ${shortList(warnings)}`;
+    return `Health check ${name}: ${objects} ${objects === 1 ? "object" : "objects"}${existing}`;
+}

@@ -1,0 +1,69 @@
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { isSingleNode, needsEveryMember } from "../cluster/outages";
+import type { RunPlan } from "../engine/plan";
+import { hostLines, skippedLines, stepLines } from "../engine/planLines";
+
+/** A step that needs another host to take over. */
+interface Move {
+    readonly text: string;
+    isPossible(inventory: ClusterInventory): boolean;
+}
+
+/** The moves that plans name. */
+export const MOVE: Readonly<Record<"pods" | "api" | "leadership" | "vip", Move>> = {
+    pods: { text: "drain it", isPossible: (inventory) => !isSingleNode(inventory) },
+    api: {
+        text: "move API traffic away",
+        isPossible: (inventory) => inventoryHosts(inventory, "control-plane").length !== 1,
+    },
+    leadership: { text: "move etcd's leadership away", isPossible: (inventory) => !needsEveryMember(inventory) },
+    vip: { text: "move the VIP away", isPossible: ({ loadBalancers }) => loadBalancers.length !== 1 },
+};
+
+/** What the plan and the summary of a rolling action say. */
+export interface ActionWords {
+    /** Heads a plan: `Would reboot`. */
+    readonly would: string;
+    /** What each sequence does to a host, in plain words. */
+    readonly sequences: Readonly<Record<string, readonly (Move | string)[]>>;
+    /** A plan without hosts. */
+    readonly nothing: string;
+    /** The end of a run: `all hosts of the plan are rebooted`. */
+    readonly finished: string;
+    /** Before the names of the remaining hosts: `not rebooted`. */
+    readonly left: string;
+}
+
+/** The line above the steps of a plan that is only proposed. */
+export function planHeading({ words }: { readonly words: ActionWords }): string {
+    return `${words.would}, one step at a time:`;
+}
+
+/** The plan as text, without its heading or a final newline. */
+export function planText(
+    { steps, skipped, surged = [] }: RunPlan,
+    { words }: { readonly words: ActionWords },
+    inventory?: ClusterInventory,
+): string {
+    if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
+    return [
+        ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
+        ...hostLines(steps, possibleSteps(words.sequences, inventory)),
+        ...surged.map((deployment) => `New pod first: ${deployment}`),
+        ...skippedLines(skipped),
+    ].join("\n");
+}
+
+/** The description of each sequence, without the moves for which the cluster has no other host. */
+export function possibleSteps(
+    sequences: ActionWords["sequences"],
+    inventory?: ClusterInventory,
+): Readonly<Record<string, string>> {
+    const textOf = (step: Move | string): string[] => {
+        if (typeof step === "string") return [step];
+        return inventory === undefined || step.isPossible(inventory) ? [step.text] : [];
+    };
+    return Object.fromEntries(
+        Object.entries(sequences).map(([name, steps]) => [name, steps.flatMap(textOf).join(", ")]),
+    );
+}

@@ -1,0 +1,119 @@
+import { ConfigError } from "../../model/configError";
+import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { drainOf } from "../cluster/drains";
+import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
+import { systemClock } from "../base/clock";
+import type { Io } from "../base/io";
+import { runLocally } from "../base/localCommand";
+import { shortList } from "../base/shortList";
+import { windowOfRun } from "../base/window";
+import { onlyOwner } from "../cluster/address";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import type { RollingContext } from "../phases/hostScope";
+import { laneQuestions } from "../probe/observe/laneQuestions";
+import { observeLanes } from "../probe/observe/observer";
+import { type Guard, type PlanRun, RESUME } from "../engine/action";
+import type { Execution } from "../engine/execution";
+import { fencedPorts } from "./fencedPorts";
+import { withHooks } from "./hooks";
+import { mirroredJournal } from "../engine/journal/mirroredJournal";
+import { leaseRequest } from "../engine/lock/clusterLock";
+import { withoutWorkers } from "./outOfService";
+import { type PlanStep, subjectOf, withLast } from "../engine/plan";
+import { type ActionWords } from "./planText";
+import type { MaintenanceCluster } from "../engine/session";
+import { readSettings, type RunSettings, writeSettings } from "../phases/runSettings";
+import { type ScheduledAction, SCHEDULER } from "./scheduler";
+import { settleAfter } from "./settle";
+
+/** An action that takes hosts out of service one batch at a time, under the Lease, and is resumed from its journal. */
+export interface RollingAction extends ScheduledAction {
+    readonly journal: NonNullable<ScheduledAction["journal"]> & { read(stored: unknown): RunSettings };
+    readonly words: ActionWords;
+    /** Whether its own hosts may be drained ones. Other actions skip those. */
+    readonly takesDrainedHosts?: true;
+}
+
+/** Adds what all rolling actions share. */
+export function rollingAction(
+    action: Omit<RollingAction, "goOn" | "journal"> & Partial<Pick<RollingAction, "journal">>,
+): RollingAction {
+    return {
+        goOn: RESUME,
+        journal: { write: writeSettings, read: readSettings },
+        equip: equipRolling,
+        verify: settleAfter,
+        scheduler: SCHEDULER,
+        summary(outcome) {
+            const { finished, left } = action.words;
+            if (outcome.kind !== "finished") {
+                const hosts = shortList([...new Set(outcome.left.map(subjectOf))]);
+                return `${outcome.why}; nothing is left half done; ${hosts && `${left}: ${hosts}; `}\`${RESUME}\` continues`;
+            }
+            const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
+            const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
+            return `${finished}${skipped}${outcome.unwell && unhealthy}`;
+        },
+        ...action,
+    };
+}
+
+/** Fences the changes, hooks included, and mirrors the journal into the cluster. */
+export function equipRolling(run: PlanRun, guard: Guard): PlanRun {
+    const { hookBefore: before, hookAfter: after }: RunSettings = run.settings;
+    const ports = fencedPorts(run.ports, guard);
+    const runHook = runLocally((line) => run.reporter.line(line));
+    return {
+        ...run,
+        ports,
+        sequences: withHooks(run.sequences, { before, after }, (...hook) => guard(() => runHook(...hook))),
+        journal: mirroredJournal(run.journal, ports.mirror, { runId: run.runId, startedAt: new Date().toISOString() }),
+    };
+}
+
+/** What new and resumed rolling runs need of the cluster. @throws RefusedError when this machine lacks the load balancer hook */
+export function openRolling(whole: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
+    const cluster = withoutWorkers(whole, settings.outOfService);
+    const { inventory } = cluster;
+    const warn = (line: string) => void stderr.write(`quorate: warning: ${line}\n`);
+    const ports = cluster.ports(settings.route, warn);
+    refuseMissingHook(subject, inventory);
+    const lanes = lanesOf(cluster);
+    const context: RollingContext = { inventory, ports, settings };
+    const window = settings.window === undefined ? undefined : windowOfRun(settings.window, warn);
+    return { context, lanes, nodeEvents: cluster.nodeEvents?.(), window, lock: leaseRequest("lease", context), warn };
+}
+
+/** Observes the hosts for the report's timeline. */
+export function lanesOf(cluster: MaintenanceCluster): Execution["lanes"] {
+    return (write) => observeLanes(laneQuestions(cluster.inventory, cluster.laneSources()), systemClock, write);
+}
+
+/**
+ * @param prefix what precedes a name on the command line
+ * @throws ConfigError naming every unknown host
+ */
+export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory, prefix = "--host "): void {
+    const { hosts, clusterName, outOfService } = inventory;
+    const names = hosts.map(({ name }) => name);
+    const skipped = (name: string): string =>
+        drainOf(inventory, name)
+            ? `is drained; run \`quorate undrain ${name}\` first, or name another host; \`certs renew\` and \`reconcile\` accept it as their only host`
+            : "is out of service; return it to service first, or name another host";
+    const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
+    const problems = wanted
+        .filter((name) => !names.includes(name))
+        .map((name) => ({ path: prefix + name, message: outOfService?.includes(name) ? skipped(name) : unknown }));
+    if (problems.length > 0) throw new ConfigError("command line", problems);
+}
+
+/** A step for each host of a role. The etcd leader and the VIP's owner come last, so that each moves once (TRAPS 3). */
+export function oneByOne(
+    hosts: readonly InventoryHost[],
+    role: InventoryHost["role"],
+    { etcd, addressOwners }: Pick<DisruptionFacts, "etcd" | "addressOwners">,
+): PlanStep[] {
+    const names = hosts.filter((host) => host.role === role).map(({ name }) => name);
+    const leader = typeof etcd === "string" ? undefined : etcd.leader;
+    return withLast(withLast(names, onlyOwner(addressOwners)), leader).map((name) => ({ role, hosts: [name] }));
+}

@@ -1,0 +1,102 @@
+import { isOpen } from "../base/window";
+import type { PlanRun, Scheduler, Stopped } from "../engine/action";
+import { type Step, subjectOf } from "../engine/plan";
+import { reasonNotToBegin } from "../engine/runPlan";
+import { summary } from "../phases/awaitNothingLeft";
+import type { RunSettings } from "../phases/runSettings";
+import {
+    alertBlockages,
+    type Blockage,
+    blockageTexts,
+    gateAdvice,
+    type GatedAction,
+    podBlockages,
+    undeferred,
+} from "./gates";
+
+const INTERVAL_MILLISECONDS = 5000;
+const SECONDS_BETWEEN_OBJECTIONS = 60;
+
+/** An action that waits for the cluster and the operator's gates between hosts. */
+export interface ScheduledAction extends GatedAction {
+    /** Waits until the cluster is ready for the next of these hosts, or a signal arrives. Returns why it is not; empty when it is. */
+    awaitNext?(run: PlanRun, next: readonly string[]): Promise<string>;
+    /** Whether the steps depend on their order, so that only workers may overtake a worker that a gate defers. */
+    isOrdered?(run: PlanRun): boolean;
+}
+
+type ScheduledRun = PlanRun & { readonly action: ScheduledAction };
+
+/** When a rolling run starts its next hosts. */
+export const SCHEDULER: Scheduler = { withoutDeferred, mayOvertake, awaitDeferred, delay, awaitCluster };
+
+async function withoutDeferred(run: PlanRun, hosts: readonly string[]): Promise<string[]> {
+    const blockages = await podBlockages(run, hosts);
+    for (const text of blockageTexts(blockages)) run.reporter.line(text);
+    return undeferred(hosts, blockages);
+}
+
+function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): boolean {
+    if (deferred.length === 0 || run.action.isOrdered?.(run) !== true) return true;
+    return [step, ...deferred].every(({ role }) => role === "worker");
+}
+
+async function awaitDeferred(run: PlanRun, hosts: readonly string[]): Promise<string> {
+    const observe = async (): Promise<Blockage[]> => {
+        const blockages = await podBlockages(run, hosts);
+        return undeferred(hosts, blockages).length > 0 ? [] : blockages;
+    };
+    return awaitPassing(run, await observe(), observe, "every");
+}
+
+/** `--host-delay`: lets a slow fault show before the gates of the next host. */
+async function delay(run: PlanRun): Promise<Stopped | undefined> {
+    const { journal, ports, reporter, objection } = run;
+    const { hostDelay }: RunSettings = run.settings;
+    const last = journal.entries
+        .filter((entry) => entry.kind === "host")
+        .findLast(({ host }) => subjectOf(host) === host);
+    if (hostDelay === undefined || last?.state !== "done") return undefined;
+    reporter.line(`waiting ${hostDelay} before the next host`);
+    const end = ports.clock.monotonic() + hostDelay.milliseconds;
+    for (let second = 0; ports.clock.monotonic() < end; second++) {
+        const stopped =
+            reasonNotToBegin(run) ?? (second % SECONDS_BETWEEN_OBJECTIONS === 0 ? await objection?.() : undefined);
+        if (stopped !== undefined) return stopped;
+        await ports.clock.pause(1000);
+    }
+    return reasonNotToBegin(run);
+}
+
+async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise<string> {
+    // The action's conditions may no longer hold after a wait for the gates.
+    for (;;) {
+        const why = await run.action.awaitNext?.(run, next);
+        if (why) return why;
+        const found = await alertBlockages(run);
+        if (found.length === 0) return "";
+        const blocked = await awaitPassing(run, found, () => alertBlockages(run), "some");
+        if (blocked !== "") return blocked;
+    }
+}
+
+/** A signal and the end of the window also end the wait. @param timedOut how many gates must time out to end it */
+async function awaitPassing(
+    { ports: { clock }, stop, window, reporter }: PlanRun,
+    first: readonly Blockage[],
+    observe: () => Promise<Blockage[]>,
+    timedOut: "some" | "every",
+): Promise<string> {
+    const start = clock.monotonic();
+    let reported = "";
+    for (let found = first; found.length > 0; found = await observe()) {
+        const line = summary(blockageTexts(found));
+        const isOverdue = found[timedOut](({ gate }) => clock.monotonic() - start >= gate.timeout.milliseconds);
+        if (isOverdue || stop.reason !== undefined || (window !== undefined && !isOpen(window, clock.now())))
+            return `${line}; ${gateAdvice(found)}`;
+        if (line !== reported) for (const text of blockageTexts(found)) reporter.line(`waiting: ${text}`);
+        reported = line;
+        await clock.pause(INTERVAL_MILLISECONDS);
+    }
+    return "";
+}

@@ -1,0 +1,21 @@
+import type { Plan, Step } from "../engine/plan";
+
+/** What `--unattended` adds to the request for a rolling run. */
+export interface UnattendedRequest {
+    readonly unattended?: boolean;
+    /** Hosts that earlier runs have planned and not finished, with ISO 8601 times. */
+    readonly waitingSince?: Readonly<Record<string, string>> | undefined;
+}
+
+/**
+ * Moves the hosts that earlier windows did not reach to the front. Hosts that became due together keep the plan's order. Only for
+ * plans that change no Kubernetes version, whose steps do not depend on each other.
+ */
+export function longestWaitingFirst<P extends Plan>(plan: P, { waitingSince }: UnattendedRequest): P {
+    if (waitingSince === undefined) return plan;
+    const since = ({ hosts }: Step): number =>
+        Math.min(
+            ...hosts.map((host) => (waitingSince[host] ? Date.parse(waitingSince[host]) : Number.MAX_SAFE_INTEGER)),
+        );
+    return { ...plan, steps: plan.steps.toSorted((a, b) => since(a) - since(b)) };
+}

@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { sampleDisruptionFacts } from "./sampleDisruptionFacts";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
+import { quietWorld } from "../../engine/simulation/world";
+
+const DOUBT = "cannot verify that the ingress controller has loaded its routes";
+
+describe("an ingress proof that would prove no route", () => {
+    const warnings = (hosts: readonly string[]) => {
+        const selection = { hosts, roles: [], onlyRequired: false };
+        const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "run-1" } as const;
+        const planned = planReboot(sampleDisruptionFacts({ ingressDoubt: DOUBT }), options);
+        assert.ok(planned.kind === "plan");
+        return planned.warnings;
+    };
+
+    it("is told with the plan, and is no reason to refuse", () => {
+        assert.deepEqual(warnings([]), [`the ingress verification will check no route: ${DOUBT}`]);
+    });
+
+    it("is not told where no host with ingress goes", () => {
+        assert.deepEqual(warnings(["w1", "lb1"]), []);
+    });
+
+    it("is asked for before a plan only, and a question that fails is a doubt, too", async () => {
+        const world = quietWorld(sampleInventory());
+        const ports = simPorts(world, random(1), () => undefined);
+        const gather = (wanted = {}) =>
+            gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [], ...wanted });
+        const beforePlan = { report: () => undefined };
+        ports.hosts.ingressDoubt = () => Promise.resolve(DOUBT);
+        const drained = ["cp1"];
+        assert.equal((await gather({ drained })).ingressDoubt, "");
+        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, DOUBT);
+        assert.equal((await gather({ drained: ["w1"], beforePlan })).ingressDoubt, "", "no ingress host goes");
+        ports.hosts.ingressDoubt = () => Promise.reject(new Error("no load balancer can probe"));
+        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, "no load balancer can probe");
+    });
+});

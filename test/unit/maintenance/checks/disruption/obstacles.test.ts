@@ -1,0 +1,198 @@
+import assert from "node:assert/strict";
+import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import type { Planned } from "../../../../../maintenance/engine/plan";
+import { plannedHosts } from "../../../../../maintenance/engine/plan";
+import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { EvictablePod, EvictionResult } from "../../../../../maintenance/cluster/pods";
+import type { DrainPolicy } from "../../../../../maintenance/phases/hostScope";
+import { tryEvictions } from "../../../../../maintenance/facts/disruption/tryEvictions";
+import { samplePod, sampleDisruptionFacts } from "./sampleDisruptionFacts";
+
+const plan = (change: Partial<DisruptionFacts>, policy: DrainPolicy): Planned =>
+    planReboot(sampleDisruptionFacts(change), {
+        selection: { hosts: [], roles: ["worker"], onlyRequired: false },
+        maxParallelWorkers: 1,
+        policy,
+        surge: false,
+        runId: "run-1",
+    });
+
+const denied = 'admission webhook "guard" denied the request: busy';
+const AWKWARD: Partial<DisruptionFacts> = {
+    blocked: [
+        { pod: samplePod("w1", "a"), budget: "", reason: denied },
+        { pod: samplePod("w1", "b"), budget: "", reason: "namespace shop because it is being terminated" },
+    ],
+    obstacles: [
+        {
+            pod: "shop/db-0",
+            node: "w2",
+            isLasting: true,
+            why: "has the volume pv-1, which no other node can reach",
+            next: "move it",
+        },
+        { pod: "shop/copy-1", node: "w3", isLasting: false, why: "is the last attempt of Job copy", next: "wait" },
+    ],
+};
+
+describe("the plan where pods cannot be moved", () => {
+    it("is refused with every one of them, why, and what to do", () => {
+        assert.deepEqual(plan(AWKWARD, "block"), {
+            kind: "refused",
+            objections: [
+                `pod shop/a on w1 cannot be evicted (${denied}): fix the webhook or policy, or contact its owner`,
+                "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
+                "pod shop/db-0 on w2 has the volume pv-1, which no other node can reach: move it",
+            ],
+        });
+    });
+
+    it("leaves their hosts out with every reason when it is told to skip, and warns of pods that are lost", () => {
+        const planned = plan(AWKWARD, "skip");
+        assert.ok(planned.kind === "plan");
+        assert.deepEqual(planned.plan.skipped, [
+            {
+                host: "w1",
+                why: `pod shop/a on w1 cannot be evicted (${denied}); pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated)`,
+            },
+            { host: "w2", why: "pod shop/db-0 on w2 has the volume pv-1, which no other node can reach" },
+        ]);
+        assert.deepEqual(planned.warnings, ["pod shop/copy-1 on w3 is the last attempt of Job copy: wait"]);
+    });
+
+    it("gives a reason once for all pods of a node that share it", () => {
+        const blocked = ["a", "b", "c"].map((name) => ({
+            pod: samplePod("w1", name),
+            budget: "shop/web",
+            reason: "needs 3",
+        }));
+        const alike = { node: "w2", isLasting: true, why: "fits nowhere else", next: "move it" };
+        const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...alike }));
+        assert.deepEqual(plan({ blocked, obstacles }, "block").objections, [
+            "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption",
+            "pod shop/d on w2 fits nowhere else (also shop/e): move it",
+        ]);
+    });
+
+    it("warns once of all pods of a DaemonSet", () => {
+        const alike = { isLasting: false, why: "stays", next: "look", kin: "logs" };
+        const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...alike }));
+        const planned = plan({ obstacles }, "block");
+        assert.ok(planned.kind === "plan");
+        assert.deepEqual(planned.warnings, ["pod shop/logs-w1 on w1 stays (2 more alike): look"]);
+    });
+
+    it("only warns of them when it is told to force", () => {
+        const planned = plan(AWKWARD, "force");
+        assert.ok(planned.kind === "plan");
+        assert.deepEqual(plannedHosts(planned.plan), ["w1", "w2", "w3"]);
+        assert.deepEqual(
+            planned.warnings.map((line) => line.split(" on ")[0]),
+            ["pod shop/a", "pod shop/b", "pod shop/db-0", "pod shop/copy-1"],
+        );
+    });
+
+    it("leaves it to the policy what a pod without room elsewhere means", () => {
+        const large = samplePod("w1", "large", { requests: { cpu: 1900, memory: 0 } });
+        const facts = { pods: [large, samplePod("w2", "small")] };
+        const why = "pod shop/large of w1 fits onto no other node";
+        const told = [`${why}: add a worker, or lower its requests`];
+        assert.deepEqual(plan(facts, "block"), { kind: "refused", objections: told });
+        const skipping = plan(facts, "skip");
+        assert.ok(skipping.kind === "plan");
+        assert.deepEqual([plannedHosts(skipping.plan), skipping.plan.skipped], [["w2", "w3"], [{ host: "w1", why }]]);
+        const forced = plan(facts, "force");
+        assert.ok(forced.kind === "plan");
+        assert.deepEqual([plannedHosts(forced.plan), forced.warnings], [["w1", "w2", "w3"], told]);
+    });
+
+    it("is refused, whatever the policy, when the kubeconfig may not evict", () => {
+        for (const policy of ["block", "skip", "force"] as const) {
+            const planned = plan({ forbidden: 'User "ann" cannot' }, policy);
+            assert.ok(planned.kind === "refused");
+            assert.deepEqual(planned.objections, [
+                'this kubeconfig may not evict pods (User "ann" cannot): use one with the RBAC permission to create pods/eviction',
+            ]);
+        }
+    });
+});
+
+describe("evictions that are tried before a plan", () => {
+    const pods = [
+        samplePod("w1", "kept-1", { owner: "Deployment/kept" }),
+        samplePod("w1", "kept-2", { owner: "Deployment/kept" }),
+        samplePod("w1", "web-1"),
+        samplePod("w2", "web-2"),
+        samplePod("w2", "ending", { ending: true }),
+        samplePod("w2", "api-1", { owner: "Deployment/api" }),
+        samplePod("w2", "other-1", { namespace: "other" }),
+    ];
+    const budget = (disruptionsAllowed: number) => ({
+        namespace: "shop",
+        name: "kept",
+        disruptionsAllowed,
+        pods: ["kept-1", "kept-2"],
+    });
+
+    async function tried(
+        isWatched: boolean,
+        refuse: (pod: EvictablePod) => EvictionResult | undefined = () => undefined,
+        budgets = [budget(1)],
+    ) {
+        const asked: string[] = [];
+        const ports = {
+            pods: {
+                evictionsAreWatched: () => Promise.resolve(isWatched),
+                evict(pod: EvictablePod, { dryRun }: { readonly dryRun: boolean }) {
+                    assert.ok(dryRun);
+                    asked.push(pod.name);
+                    return Promise.resolve(refuse(pod) ?? { kind: "evicted" });
+                },
+            },
+        } as unknown as ClusterPorts;
+        const { blocked, forbidden } = await tryEvictions(pods, budgets, ports);
+        return { asked: asked.toSorted(), blocked: blocked.map(({ pod }) => pod.name).toSorted(), forbidden };
+    }
+
+    it("are those of one pod in each namespace", async () => {
+        assert.deepEqual((await tried(false)).asked, ["kept-1", "other-1"]);
+    });
+
+    it("are those of all pods of a budget that has nothing to give, and of one in each namespace", async () => {
+        for (const isWatched of [false, true]) {
+            const { asked } = await tried(isWatched, undefined, [budget(0)]);
+            assert.deepEqual(
+                asked,
+                ["kept-1", "kept-2", "other-1", "web-1", ...(isWatched ? ["api-1"] : [])].toSorted(),
+            );
+        }
+    });
+
+    it("are those of all pods that two budgets select", async () => {
+        const { asked } = await tried(false, undefined, [budget(1), budget(1)]);
+        assert.deepEqual(asked, ["kept-1", "kept-2", "other-1", "web-1"]);
+    });
+
+    it("are those of the next pod where one has gone meanwhile", async () => {
+        const refuse = ({ name }: EvictablePod): EvictionResult | undefined => {
+            if (name === "kept-1") return { kind: "gone" };
+            return name === "kept-2" ? { kind: "blocked", budget: "shop/kept", reason: "no" } : undefined;
+        };
+        assert.deepEqual((await tried(false, refuse)).blocked, ["kept-2"]);
+    });
+
+    it("are those of one pod of each owner where admission has a say", async () => {
+        assert.deepEqual((await tried(true)).asked, ["api-1", "kept-1", "other-1", "web-1"]);
+    });
+
+    it("find every pod that is refused like the one that was tried for it", async () => {
+        const refuse = ({ owner }: EvictablePod): EvictionResult | undefined =>
+            owner === "Deployment/shop" ? { kind: "blocked", budget: "", reason: denied } : undefined;
+        assert.deepEqual((await tried(true, refuse)).blocked, ["other-1", "web-1", "web-2"]);
+    });
+
+    it("find credentials that may not evict", async () => {
+        assert.equal((await tried(false, () => ({ kind: "forbidden", reason: "no" }))).forbidden, "no");
+    });
+});

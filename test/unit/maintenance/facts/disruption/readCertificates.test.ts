@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { setImmediate as turn } from "node:timers/promises";
+import { readCertificates } from "../../../../../maintenance/facts/disruption/readCertificates";
+import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+
+describe("certificates read from hosts", () => {
+    it("stand in the order of the hosts, whoever answers first, with the reason of one that does not", async () => {
+        const onHost = async (host: string) => {
+            if (host === "cp2") throw new Error("no SSH");
+            if (host === "cp1") await turn();
+            return [];
+        };
+        const certificates = { onHost } as Partial<ClusterPorts["certificates"]> as ClusterPorts["certificates"];
+        const read = await readCertificates(["cp1", "cp2", "cp3"], { certificates });
+        assert.deepEqual(Object.entries(read), [
+            ["cp1", []],
+            ["cp2", "no SSH"],
+            ["cp3", []],
+        ]);
+    });
+});
