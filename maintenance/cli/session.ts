@@ -22,10 +22,10 @@ import { incompleteFileError } from "../cluster/fileDifference";
 import { accessTo } from "./clusterAccess";
 import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
+import { resolveHosts, resolveOneHost } from "./hostSelection";
 import { withHosts } from "./hostsOfCluster";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
-import { resolvePools } from "./poolSelection";
 import { startProber } from "./proberProcess";
 import type { RunOptions, SessionOptions } from "./options/runOptions";
 import { knownDrains, namesDrainedHost } from "../rolling/drained";
@@ -71,6 +71,17 @@ export async function withCluster<T>(
     } finally {
         ssh.close();
     }
+}
+
+/** The host that a command's argument and `--selector` select. Only the selector needs the API. @throws ConfigError */
+export async function selectedHost<Named extends string | undefined>(
+    named: Named,
+    options: ClusterOptions & { readonly selector?: string },
+    io: Io,
+): Promise<Named | string> {
+    const { selector } = options;
+    if (selector === undefined) return named;
+    return withCluster(options, io, (cluster) => resolveOneHost(named, selector, cluster), REFUSES.none);
 }
 
 /** How the options ask for a run. */
@@ -148,7 +159,7 @@ export async function rebootCluster(
     io: Io,
 ): Promise<number> {
     return run(
-        actions.rebootJob(cluster, await resolvePools(options, cluster), io),
+        actions.rebootJob(cluster, await resolveHosts(options, cluster), io),
         await probedSession(cluster, options, io),
     );
 }
@@ -160,7 +171,7 @@ export async function upgradeCluster(
     io: Io,
 ): Promise<number> {
     return run(
-        actions.upgradeJob(cluster, await resolvePools(options, cluster), io),
+        actions.upgradeJob(cluster, await resolveHosts(options, cluster), io),
         await probedSession(cluster, options, io),
     );
 }
@@ -171,7 +182,7 @@ export async function renewCerts(
     options: CertsRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    const request = await resolvePools(options, cluster);
+    const request = await resolveHosts(options, cluster);
     refuseUnknownHosts(request.host, cluster.inventory);
     // Renewing expired certificates restarts all control planes at once, so an operator has to start it.
     if (!options.unattended && (await actions.needsExpiredRenewal(cluster, request.host)))

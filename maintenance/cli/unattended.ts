@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { errorLine } from "../base/errorLine";
 import { EXIT, exitCodeOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
@@ -17,6 +18,7 @@ import type { UnattendedRequest } from "../rolling/unattendedOrder";
 import { OwnRuns } from "../engine/unattended/ownRuns";
 import { Supervisor } from "../engine/unattended/supervisor";
 import { workOnRun } from "./commands/runResume";
+import { resolveHosts } from "./hostSelection";
 import { REFUSES } from "./matchClusterFile";
 import type { RunOptions } from "./options/runOptions";
 import { withCluster } from "./session";
@@ -40,7 +42,7 @@ export function runRolling<O extends Options>(command: RollingCommand<O>, option
     const start = (added: Partial<Options>) =>
         withCluster(options, io, (cluster) => command.run(cluster, { ...options, ...added }, io));
     if (!options.unattended) return start({});
-    const name = [command.name, ...(options.role ?? []), ...(options.pool ?? [])].join(".").replace(/[^\w.-]/g, "-");
+    const name = scheduleName(command.name, options);
     // A cluster file that no longer matches prevents a new run, but not the rollback of the previous one.
     return withCluster(
         options,
@@ -48,6 +50,16 @@ export function runRolling<O extends Options>(command: RollingCommand<O>, option
         (cluster) => new Invocation(cluster, { ...command, name }, options, io, start).run(),
         REFUSES.none,
     );
+}
+
+/** Timers that select different hosts need different names. The name is part of an annotation's key, which has no room for a selector. */
+export function scheduleName(
+    command: string,
+    { role = [], pool = [], selector }: Pick<Options, "role" | "pool" | "selector">,
+): string {
+    const digest = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 6);
+    const labels = selector === undefined ? [] : [`l-${digest(selector)}`];
+    return [command, ...role, ...pool, ...labels].join(".").replace(/[^\w.-]/g, "-");
 }
 
 class Invocation {
@@ -156,7 +168,7 @@ class Invocation {
     private async startAffordable(added: Partial<Options>): Promise<number> {
         const { cluster, options } = this;
         const { inventory } = withoutDeclared(withoutDrained(cluster, await readDrains(cluster)), options);
-        const host = affordableHosts(inventory, options.host);
+        const host = affordableHosts(inventory, (await resolveHosts(options, cluster)).host);
         if (host === undefined) return this.start(added);
         this.log("hosts with the same role as a drained host wait until `quorate undrain`");
         const code = await this.start({ ...added, host });

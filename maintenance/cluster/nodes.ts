@@ -64,6 +64,8 @@ export interface Rebooter {
 export interface NodeReadings {
     /** @param options whether the requests of all pods are asked for as well, which costs by far the most; they are when it is left out */
     list(options?: { readonly withRequests?: boolean }): Promise<readonly NodeView[]>;
+    /** Names of the nodes that match a label selector, which the API server evaluates. @throws ApiError 400 for an invalid one */
+    matching(selector: string): Promise<readonly string[]>;
     /** Undefined when there is no such node. Its pods are not asked for. */
     node(name: string): Promise<NodeView | undefined>;
     /**

@@ -16,7 +16,7 @@ export const unattendedSchema = z.object({
     pause: z.object({ by: z.string(), reason: z.string(), until: time }).optional(),
     /** A failed host or an exceeded error budget. It stops all unattended runs until an operator accepts it. */
     fault: z.object({ runId: z.string(), reason: z.string() }).optional(),
-    /** By name: the command, with any roles and pools that it selects. */
+    /** By name: the command, with any roles and pools that it selects, and a hash of its selector. */
     schedules: z.record(z.string(), schedule),
 });
 

@@ -37,6 +37,7 @@ const READINGS: Record<
     virtualAddress: { addresses: true, owners: true, obstacles: true } satisfies Names<AddressReadings>,
     nodes: {
         list: true,
+        matching: true,
         node: true,
         volumesAttached: true,
         ownWork: true,

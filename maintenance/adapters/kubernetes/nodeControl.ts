@@ -5,7 +5,8 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { changeInTurn } from "./changeInTurn";
 import { k8s } from "./client";
-import { freshReads, type ClusterReads } from "./clusterReads";
+import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
+import { listPages } from "./listPages";
 import { absentWork, ownWork, unreadyWork, workKey } from "./nodeWork";
 import { type Node, nodeFacts, lacksFlannel } from "./node";
 import { podsOnNodes } from "./podsOnNodes";
@@ -82,6 +83,10 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             ]);
             const loads = pods && loadByNode(pods);
             return nodes.map((node) => nodeView(node, loads && (loads.get(node.metadata?.name ?? "") ?? EMPTY)));
+        },
+        async matching(labelSelector) {
+            const question = { path: "/api/v1/nodes", accept: METADATA_ONLY, query: { labelSelector } };
+            return (await listPages<MetadataOnly>(api, question)).map(({ metadata }) => metadata?.name ?? "");
         },
         async node(name) {
             const node = await reads.read("v1/nodes", name);

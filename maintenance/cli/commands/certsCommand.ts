@@ -13,6 +13,7 @@ import {
     poolOption,
     RUN_OPTIONS,
     type RunOptions,
+    selectorOption,
     unattendedOptions,
     takeOverOption,
 } from "../options/runOptions";
@@ -52,6 +53,7 @@ function renewCommand(io: Io): Command {
         ...inGroup("Which hosts:", [
             hostOption(),
             poolOption(),
+            selectorOption(),
             outOfServiceOption(),
             durationOption(
                 "--within <duration>",

@@ -10,16 +10,19 @@ import {
     poolOption,
     RUN_OPTIONS,
     type RunOptions,
+    selectorOption,
     yesOption,
 } from "../options/runOptions";
-import type { HostSelection } from "../poolSelection";
+import type { HostSelection } from "../hostSelection";
 
 const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
 const load = () => require("./runDiff") as typeof import("./runDiff");
 
 function addSelection(command: Command): void {
     addHostArguments(command);
-    inGroup("Which hosts:", [hostOption(), poolOption()]).forEach((option) => command.addOption(option));
+    inGroup("Which hosts:", [hostOption(), poolOption(), selectorOption()]).forEach((option) =>
+        command.addOption(option),
+    );
 }
 
 /** `quorate diff`: configuration drift. */
@@ -27,7 +30,7 @@ export function diffCommand(io: Io): Command {
     const command = new Command("diff")
         .summary("show configuration drift")
         .description(
-            "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. With hosts or --pool, it compares only these hosts, and no add-ons, labels or taints. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
+            "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. With hosts, --pool or --selector, it compares only these hosts, and no add-ons, labels or taints. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
         );
     command.addHelpText("after", examples(command, [["--stack prod", "show what `quorate reconcile` would repair"]]));
     addSelection(addClusterOptions(command, TIMEOUT));

@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, outOfServiceOption, policyOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
+import { addHostArgument, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "../options/runOptions";
 
 const LONGEST_REASON = 200;
 
@@ -51,14 +51,14 @@ export function undrainCommand(io: Io): Command {
 }
 
 function hostCommand(verb: "drain" | "undrain", offers: (option: string) => boolean, io: Io): Command {
-    const command = new Command(verb).argument("<host>", "name of the host");
+    const command = addHostArgument(new Command(verb), "name of the host");
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     for (const option of OPTIONS) {
         if (offers(option.name())) command.addOption(option);
         else command.setOptionValueWithSource(option.attributeName(), option.defaultValue, "default");
     }
     RUN_OPTIONS.forEach((option) => command.addOption(option));
-    return command.action(async (host: string, options: HostRequest & RunOptions) => {
+    return command.action(async (host: string | undefined, options: HostRequest & RunOptions) => {
         const { runDrain } = require("./runDrain") as typeof import("./runDrain");
         io.exit(await runDrain(verb, host, options, io));
     });

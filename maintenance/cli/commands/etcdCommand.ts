@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
-import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
+import { addChangeOptions, addHostArgument, type ChangeOptions, oneHostSelectorOption } from "../options/runOptions";
 
 const session = () => require("../session") as typeof import("../session");
 
@@ -13,7 +13,7 @@ export function etcdCommand(io: Io): Command {
     const command = new Command("etcd")
         .summary("maintain etcd's members and data")
         .description(
-            "These commands need only SSH. Those that change etcd take the cluster lock, and after an interruption are continued by `quorate resume` or by running them again.",
+            "These commands need only SSH, unless you pass --selector. Those that change etcd take the cluster lock, and after an interruption are continued by `quorate resume` or by running them again.",
         );
     for (const subcommand of [...memberCommands(io), ...dataCommands(io)]) command.addCommand(subcommand);
     return command;
@@ -33,29 +33,33 @@ function memberCommands(io: Io): Command[] {
         changes: [],
     })
         .argument("[host]", "host of the new leader (default: any other healthy member)")
-        .action((host: string | undefined, options: ChangeOptions) =>
-            session().runOnHosts(options, io, (cluster, jobs) => jobs.moveLeaderJob(cluster, host)),
-        );
+        .addOption(oneHostSelectorOption())
+        .action(async (named: string | undefined, options: ChangeOptions) => {
+            const host = await session().selectedHost(named, options, io);
+            await session().runOnHosts(options, io, (cluster, jobs) => jobs.moveLeaderJob(cluster, host));
+        });
     const promote = subcommand("promote", "promote a learner to a voting member", {
         description:
             "Waits until the learner has caught up. A join does this by itself; use this command after an interrupted join.",
         example: ["cp3 --stack prod", "promote the learner on cp3"],
         changes: [],
-    })
-        .argument("<host>", "host whose member is a learner")
-        .action((host: string, options: ChangeOptions) =>
-            session().runOnHosts(options, io, (cluster, jobs) => jobs.promoteJob(cluster, host)),
-        );
+    });
+    addHostArgument(promote, "host whose member is a learner").action(async (named: string, options: ChangeOptions) => {
+        const host = await session().selectedHost(named, options, io);
+        await session().runOnHosts(options, io, (cluster, jobs) => jobs.promoteJob(cluster, host));
+    });
     const remove = subcommand("remove", "remove a dead or unknown member", {
         description:
             "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host from `hosts` and run `pulumi up`.",
         example: ["8e9e05c52164694d --stack prod --dry-run", "check that the others have quorum without it"],
         changes: [],
-    })
-        .argument("<member>", "the member's host, or its ID as `quorate etcd members` prints it")
-        .action((member: string, options: ChangeOptions) =>
-            session().runOnHosts(options, io, (cluster, jobs) => jobs.removeJob(cluster, member)),
-        );
+    });
+    addHostArgument(remove, "the member's host, or its ID as `quorate etcd members` prints it", "member").action(
+        async (named: string, options: ChangeOptions) => {
+            const member = await session().selectedHost(named, options, io);
+            await session().runOnHosts(options, io, (cluster, jobs) => jobs.removeJob(cluster, member));
+        },
+    );
     const replace = subcommand("replace", "replace a member whose data is lost or corrupt", {
         description:
             "Stops the member and the API server on its host, sets its data aside, removes it, and adds a new member that gets its data from the others. The others must be healthy.",
@@ -63,11 +67,13 @@ function memberCommands(io: Io): Command[] {
         changes: [
             new Option("--even-healthy", "replace a member that still responds, such as a corrupt one").default(false),
         ],
-    })
-        .argument("<host>", "a reachable host")
-        .action((host: string, options: ChangeOptions & { evenHealthy: boolean }) =>
-            session().runOnHosts(options, io, (cluster, jobs) => jobs.replaceJob(cluster, host, options)),
-        );
+    });
+    addHostArgument(replace, "a reachable host").action(
+        async (named: string, options: ChangeOptions & { evenHealthy: boolean }) => {
+            const host = await session().selectedHost(named, options, io);
+            await session().runOnHosts(options, io, (cluster, jobs) => jobs.replaceJob(cluster, host, options));
+        },
+    );
     return [members, moveLeader, promote, remove, replace];
 }
 

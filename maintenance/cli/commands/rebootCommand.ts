@@ -10,6 +10,7 @@ import {
     poolOption,
     RUN_OPTIONS,
     type RunOptions,
+    selectorOption,
     unattendedOptions,
 } from "../options/runOptions";
 
@@ -17,6 +18,7 @@ const REBOOT_OPTIONS: readonly Option[] = [
     ...inGroup("Which hosts:", [
         ...selectionOptions(),
         poolOption(),
+        selectorOption(),
         new Option("--only-required", "only hosts whose packages or kernel require a reboot").default(false),
     ]),
     ...NEW_RUN_OPTIONS,
@@ -45,6 +47,7 @@ export function rebootCommand(io: Io): Command {
         examples(command, [
             ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
             ["w1 --stack prod", "one host"],
+            ["-l topology.kubernetes.io/zone=a --stack prod", "the nodes of one zone"],
             ["--stack prod --probe-ingress http://shop.example.org/", "all hosts, measured as users see them"],
             ['--stack prod --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
         ]),

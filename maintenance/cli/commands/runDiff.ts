@@ -14,7 +14,7 @@ import { driftText } from "../../report/driftText";
 import { paintFor } from "../../report/paint";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
-import { type HostSelection, resolvePools, withPoolHosts } from "../poolSelection";
+import { type HostSelection, resolveHosts } from "../hostSelection";
 import { sessionOf, withCluster, probedSession } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 
@@ -22,7 +22,7 @@ import { skipOutOfService } from "../skippedWorkers";
 export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (cluster) => {
         const inventory = skipOutOfService(markDrained(cluster.inventory, await knownDrains(cluster)), io);
-        const { host } = withPoolHosts(options, inventory);
+        const { host } = await resolveHosts(options, cluster);
         refuseUnknownHosts(host, inventory);
         const ports = { drift: cluster.recovery.drift, nodes: cluster.ports(undefined, () => undefined).nodes };
         const { drift, unknown } = await gatherDrift(inventory, ports, host);
@@ -45,7 +45,7 @@ export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promis
 export function runReconcile(options: RunOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (whole) => {
         const cluster = withoutDeclared(whole, options);
-        const request = await resolvePools(options, cluster);
+        const request = await resolveHosts(options, cluster);
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));

@@ -12,6 +12,7 @@ import {
     poolOption,
     RUN_OPTIONS,
     type RunOptions,
+    selectorOption,
     unattendedOptions,
 } from "../options/runOptions";
 
@@ -58,7 +59,7 @@ export function upgradeCommand(io: Io): Command {
     const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);
     [
         ...inGroup("What to upgrade:", WHAT),
-        ...inGroup("Which hosts:", [...selectionOptions(), poolOption()]),
+        ...inGroup("Which hosts:", [...selectionOptions(), poolOption(), selectorOption()]),
         ...NEW_RUN_OPTIONS,
         ...unattendedOptions("needs --packages, and installs nothing else"),
         ...drainOptions(policy),

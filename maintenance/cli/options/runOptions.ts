@@ -23,6 +23,7 @@ export type SessionOptions = ChangeOptions & Partial<RunOptions>;
 /** Options of rolling runs. */
 export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly pool?: readonly string[];
+    readonly selector?: string;
     readonly notify?: string;
     /** Set by `openNotifier` before the command runs. */
     readonly notifier?: Notifier;
@@ -153,6 +154,32 @@ export function hostOption(): Option {
 /** `--pool`, for a command with {@link hostOption}. */
 export function poolOption(): Option {
     return listOption("--pool <name...>", "only workers of these pools, separated by commas or spaces", "all");
+}
+
+/** `--selector`. Repeating it narrows the selection. An empty one, as from an unset shell variable, must not mean "all". */
+export function selectorOption(meaning = "only nodes that match this label selector, as in kubectl"): Option {
+    return new Option("-l, --selector <labels>", meaning).argParser((text: string, before: string | undefined) => {
+        if (text.trim() === "") throw new InvalidArgumentError("expected a label selector, such as disk=ssd");
+        return before === undefined ? text : `${before},${text}`;
+    });
+}
+
+/** `--selector`, for a command that takes one host. */
+export function oneHostSelectorOption(): Option {
+    return selectorOption("select the host by a label selector that matches exactly one node").helpGroup(
+        "Which hosts:",
+    );
+}
+
+/** Adds the argument of a command that needs one host, and `--selector`, which can replace it. */
+export function addHostArgument(command: Command, meaning: string, name = "host"): Command {
+    return command
+        .argument(`[${name}]`, `${meaning}; required without --selector`)
+        .addOption(oneHostSelectorOption())
+        .hook("preAction", () => {
+            if (command.args.length === 0 && command.getOptionValue("selector") === undefined)
+                command.error(`error: missing required argument '${name}'`, { code: "commander.missingArgument" });
+        });
 }
 
 /** Lets a command with {@link hostOption} take hosts as arguments, too: `quorate reboot w1`. */

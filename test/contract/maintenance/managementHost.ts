@@ -11,7 +11,15 @@ import { simCluster } from "../../unit/maintenance/cli/simExecution";
 import { refusal, startRebootApi } from "./rebootApi";
 
 const CLI = "../../../maintenance/cli";
-const RELOADED = ["proberProcess", "session", "unattended", "commands/runResume", "commands/runPause"];
+const RELOADED = [
+    "proberProcess",
+    "session",
+    "unattended",
+    "commands/runResume",
+    "commands/runPause",
+    "commands/runDrain",
+    "commands/runDiff",
+];
 
 /** Runs real command lines against the ports of a simulated cluster, with a webhook, a scripted prober and a state directory. */
 export class ManagementHost {
@@ -74,7 +82,7 @@ export class ManagementHost {
             onInterrupt: (stop) => (this.interrupt = stop),
             cluster: { ...cluster, laneSources: () => lanes },
         });
-        const notify = /pause/.test(words[0]) ? [] : ["--notify", this.url];
+        const notify = /pause|diff/.test(words[0]) ? [] : ["--notify", this.url];
         const code = await Promise.race([run([...words, ...notify], io), killed]);
         return { code, text: printed().out + printed().err };
     }

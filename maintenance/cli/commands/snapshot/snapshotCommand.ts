@@ -1,10 +1,12 @@
 import { Command, Option } from "commander";
 import { addClusterOptions, inGroup, type ClusterOptions } from "../../options/commonOptions";
 import { examples } from "../../options/examples";
+import { oneHostSelectorOption } from "../../options/runOptions";
 import type { Io } from "../../../base/io";
 
 export interface CreateSnapshotOptions extends ClusterOptions {
-    readonly host?: string;
+    readonly host?: string | undefined;
+    readonly selector?: string;
     readonly label?: string;
 }
 
@@ -56,11 +58,16 @@ function createCommand(io: Io): Command {
     );
     inGroup("The snapshot:", [
         new Option("--host <name>", "control plane that takes the snapshot (default: the first available one)"),
+        oneHostSelectorOption().helpGroup("The snapshot:"),
         new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
         const { runSnapshotCreate } = require("./runSnapshotCreate") as typeof import("./runSnapshotCreate");
-        io.exit(await runSnapshotCreate(options, io));
+        // The Kubernetes client is slow to load, and only the selector needs it.
+        const session = () => require("../../session") as typeof import("../../session");
+        const { host: named, selector } = options;
+        const host = selector === undefined ? named : await session().selectedHost(named, options, io);
+        io.exit(await runSnapshotCreate({ ...options, host }, io));
     });
 }
 
